@@ -88,7 +88,7 @@ impl Controller {
         self.tasks.is_some()
     }
 
-    /// `None` for a broker that is fenced.
+    /// The time of a broker's last heartbeat, or `None` if the broker is fenced.
     pub(crate) fn last_heartbeat_of(&self, broker_id: i32) -> Option<Instant> {
         let broker = self.image.brokers.get(&broker_id).filter(|broker| !broker.fenced)?;
         self.sessions.last_contact(broker.life())
@@ -117,14 +117,17 @@ impl Controller {
     ) -> Result<(), QuorumError> {
         let now = out.at().now;
         self.tasks = Some(PeriodicTasks::new(&self.config, now.mono));
+
         // A sole voter's broker stopped together with its controller, so its old session is dropped. Kafka's controller
         // cannot know that and waits for the session to expire.
         let local_broker = (self.config.voters.len() == 1).then_some(self.config.node_id);
         self.sessions.activate(&self.image, now.mono, local_broker);
+
         if self.image.features.is_empty() {
             let bootstrap = read_bootstrap_records(disk)?.unwrap_or_else(|| default_bootstrap_records(&self.config));
             self.append(disk, quorum, bootstrap_transaction(&self.config, bootstrap), now.wall_ms)?;
         }
+
         quorum.request_flush(disk, out)
     }
 
@@ -134,6 +137,7 @@ impl Controller {
         if let Some(committed) = &self.committed {
             self.image = committed.clone();
         }
+
         std::mem::take(&mut self.waiting)
             .into_iter()
             .map(|waiting| waiting.answer)
@@ -180,9 +184,11 @@ impl Controller {
     ) -> Result<(), QuorumError> {
         let at = out.at();
         self.next_offset = quorum.end_offset();
+
         let mut records = Vec::new();
         let frame = self.decide(request, at.now, &mut records);
         self.append(disk, quorum, records, at.now.wall_ms)?;
+
         let answer = Answer { token, frame, cause: at.event };
         // Even a response without records waits, because it may reflect uncommitted state.
         self.waiting
@@ -236,6 +242,7 @@ impl Controller {
         if records.is_empty() {
             return Ok(());
         }
+
         let records: Vec<Arc<MetadataRecord>> = records.into_iter().map(Arc::new).collect();
         let base_offset = quorum.append(disk, &records, now_ms)?;
         for (offset, record) in (base_offset..).zip(&records) {
@@ -271,25 +278,25 @@ impl Controller {
         request: &AllocateProducerIdsRequest,
         records: &mut Vec<MetadataRecord>,
     ) -> AllocateProducerIdsResponse {
-        let mut response = AllocateProducerIdsResponse::default();
         let broker = self.image.brokers.get(&request.broker_id);
         if broker.is_none_or(|broker| broker.broker_epoch != request.broker_epoch) {
-            response.error_code = ErrorCode::STALE_BROKER_EPOCH.0;
-        } else {
-            let start = self.image.next_producer_id;
-            response.producer_id_start = start;
-            response.producer_id_len = PRODUCER_ID_BLOCK_SIZE as i32;
-            records.push(
-                ProducerIdsRecord {
-                    broker_id: request.broker_id,
-                    broker_epoch: request.broker_epoch,
-                    next_producer_id: start.saturating_add(PRODUCER_ID_BLOCK_SIZE),
-                    ..Default::default()
-                }
-                .into(),
-            );
+            return AllocateProducerIdsResponse { error_code: ErrorCode::STALE_BROKER_EPOCH.0, ..Default::default() };
         }
-        response
+
+        let start = self.image.next_producer_id;
+        let record = ProducerIdsRecord {
+            broker_id: request.broker_id,
+            broker_epoch: request.broker_epoch,
+            next_producer_id: start.saturating_add(PRODUCER_ID_BLOCK_SIZE),
+            ..Default::default()
+        };
+        records.push(record.into());
+
+        AllocateProducerIdsResponse {
+            producer_id_start: start,
+            producer_id_len: PRODUCER_ID_BLOCK_SIZE as i32,
+            ..Default::default()
+        }
     }
 }
 
@@ -310,9 +317,11 @@ fn bootstrap_transaction(config: &ServerConfig, bootstrap: Vec<MetadataRecord>) 
         matches!(record, MetadataRecord::FeatureLevel(feature)
             if feature.name == ELIGIBLE_LEADER_REPLICAS_VERSION && feature.feature_level > 0)
     });
+
     let name = Some("Bootstrap records".to_string());
     let mut records: Vec<MetadataRecord> = vec![BeginTransactionRecord { name, ..Default::default() }.into()];
     records.extend(bootstrap);
+
     if has_elr {
         let min_isr = config.get(broker_key!("min.insync.replicas" as i32)).to_string();
         records.push(
@@ -325,6 +334,7 @@ fn bootstrap_transaction(config: &ServerConfig, bootstrap: Vec<MetadataRecord>) 
             .into(),
         );
     }
+
     records.push(EndTransactionRecord::default().into());
     records
 }

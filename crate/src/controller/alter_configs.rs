@@ -25,15 +25,9 @@ impl ConfigControl<'_> {
         request: &IncrementalAlterConfigsRequest,
     ) -> (Vec<AlterConfigsResourceResponse>, Vec<MetadataRecord>) {
         let resources = request.resources.iter().map(|resource| {
-            let of = Resource { kind: resource.resource_type, name: &resource.resource_name };
-            (
-                of,
-                resource
-                    .configs
-                    .iter()
-                    .map(|change| self.new_value(of, change))
-                    .collect(),
-            )
+            let target = Resource { kind: resource.resource_type, name: &resource.resource_name };
+            let changes = resource.configs.iter().map(|change| self.new_value(target, change));
+            (target, changes.collect())
         });
         self.apply(resources, request.validate_only)
     }
@@ -41,20 +35,20 @@ impl ConfigControl<'_> {
     /// AlterConfigs: replaces whole configurations, deleting the keys that the request omits.
     pub fn replace(&self, request: &AlterConfigsRequest) -> (Vec<AlterConfigsResourceResponse>, Vec<MetadataRecord>) {
         let resources = request.resources.iter().map(|resource| {
-            let of = Resource { kind: resource.resource_type, name: &resource.resource_name };
+            let target = Resource { kind: resource.resource_type, name: &resource.resource_name };
             let mut changes: Changes = resource
                 .configs
                 .iter()
                 .map(|config| (config.name.clone(), config.value.clone()))
                 .collect();
-            let is_named = |name: &&String| resource.configs.iter().any(|config| config.name == **name);
-            let others = self
-                .current(of)
-                .into_iter()
-                .flat_map(BTreeMap::keys)
-                .filter(|name| !is_named(name));
-            changes.extend(others.map(|name| (name.clone(), None)));
-            (of, Ok(changes))
+
+            for name in self.current(target).into_iter().flat_map(BTreeMap::keys) {
+                let is_omitted = !resource.configs.iter().any(|config| config.name == *name);
+                if is_omitted {
+                    changes.push((name.clone(), None));
+                }
+            }
+            (target, Ok(changes))
         });
         self.apply(resources, request.validate_only)
     }
@@ -83,10 +77,12 @@ impl ConfigControl<'_> {
                 ..Default::default()
             });
         }
+
         records.extend(self.cleared_elr(&records));
         if validate_only {
             records.clear();
         }
+
         (responses, records)
     }
 
@@ -105,6 +101,7 @@ impl ConfigControl<'_> {
             // Kafka throws a NullPointerException for an unknown operation.
             _ => return Err((ErrorCode::UNKNOWN_SERVER_ERROR, None)),
         };
+
         let table: Option<Table> = match resource.kind {
             TOPIC_RESOURCE => Some(TOPIC_KEYS),
             BROKER_RESOURCE => Some(BROKER_KEYS),
@@ -117,6 +114,7 @@ impl ConfigControl<'_> {
             let text = format!("Can't {operation} to key {name} because its type is not LIST.");
             return Err((ErrorCode::INVALID_CONFIG, Some(text)));
         };
+
         let current = self
             .current(resource)
             .and_then(|configs| configs.get(&name))
@@ -130,6 +128,7 @@ impl ConfigControl<'_> {
         if !self.image.is_elr_enabled() {
             return Vec::new();
         }
+
         let cleared = records.iter().filter_map(|record| match record {
             MetadataRecord::Config(config) if config.name == MIN_INSYNC_REPLICAS => {
                 let topic_name = match config.resource_type {

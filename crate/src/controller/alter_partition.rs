@@ -21,6 +21,7 @@ impl ReplicationControl<'_> {
         if broker.is_none_or(|broker| broker.broker_epoch != request.broker_epoch) {
             return AlterPartitionResponse { error_code: ErrorCode::STALE_BROKER_EPOCH.0, ..Default::default() };
         }
+
         let topics = request.topics.iter().map(|topic| {
             let altered = topic.partitions.iter().map(|data| {
                 self.alter(request.broker_id, topic.topic_id, data, records)
@@ -48,6 +49,7 @@ impl ReplicationControl<'_> {
             .partitions
             .get(&partition_id)
             .ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
+
         // Version 2 has no broker epochs.
         let unchecked = |id: &i32| BrokerState { broker_id: *id, ..Default::default() };
         let members: Vec<BrokerState> = data
@@ -57,11 +59,13 @@ impl ReplicationControl<'_> {
             .chain(data.new_isr.iter().map(unchecked))
             .collect();
         self.check(broker_id, partition, data, &members)?;
+
         let change = PartitionChange {
             target_isr: members.iter().map(|member| member.broker_id).collect(),
             recovery: RecoveryState::of(data.leader_recovery_state),
             ..self.change(topic, self.leader_rules(topic), partition_id, partition)
         };
+
         let mut altered = partition.clone();
         if let Some(record) = change.build() {
             altered.change(&record);
@@ -72,6 +76,7 @@ impl ReplicationControl<'_> {
                 return Err(ErrorCode::NEW_LEADER_ELECTED);
             }
         }
+
         Ok(AlteredPartition {
             partition_index: partition_id,
             leader_id: altered.leader,
@@ -91,10 +96,12 @@ impl ReplicationControl<'_> {
         data: &AlterPartitionData,
         members: &[BrokerState],
     ) -> Result<(), ErrorCode> {
-        let request_partition_epoch = match self.config.rules.holds(Rule::PartitionEpochs) {
-            true => data.partition_epoch,
-            false => partition.partition_epoch,
+        let request_partition_epoch = if self.config.rules.holds(Rule::PartitionEpochs) {
+            data.partition_epoch
+        } else {
+            partition.partition_epoch
         };
+
         // A leader with a newer epoch got it from a newer controller, so this one is stale.
         if data.leader_epoch > partition.leader_epoch || request_partition_epoch > partition.partition_epoch {
             return Err(ErrorCode::NOT_CONTROLLER);
@@ -109,25 +116,24 @@ impl ReplicationControl<'_> {
         if request_partition_epoch < partition.partition_epoch {
             return Err(ErrorCode::INVALID_UPDATE_VERSION);
         }
+
         let ids: BTreeSet<i32> = members.iter().map(|member| member.broker_id).collect();
         let recovering = RecoveryState::of(data.leader_recovery_state) == RecoveryState::Recovering;
+        let may_be_recovering = members.len() <= 1 && partition.recovery != RecoveryState::Recovered;
         let is_valid = ids.len() == members.len()
             && ids.contains(&partition.leader)
             && ids.iter().all(|id| partition.replicas.contains(id))
-            && !(recovering && (members.len() > 1 || partition.recovery == RecoveryState::Recovered));
+            && (!recovering || may_be_recovering);
         if !is_valid {
             return Err(ErrorCode::INVALID_REQUEST);
         }
+
         let checks_broker_epoch = self.config.rules.holds(Rule::FencingByBrokerEpoch);
         // A broker that has restarted since its fetch may have lost the fetched records (KIP-903).
         let is_eligible = |member: &BrokerState| {
-            let broker = self
-                .image
-                .brokers
-                .get(&member.broker_id)
-                .filter(|broker| broker.is_active());
-            broker
-                .is_some_and(|broker| !checks_broker_epoch || [-1, broker.broker_epoch].contains(&member.broker_epoch))
+            let Some(broker) = self.image.brokers.get(&member.broker_id) else { return false };
+            let has_current_epoch = [-1, broker.broker_epoch].contains(&member.broker_epoch);
+            broker.is_active() && (has_current_epoch || !checks_broker_epoch)
         };
         if members.iter().all(is_eligible) { Ok(()) } else { Err(ErrorCode::INELIGIBLE_REPLICA) }
     }

@@ -120,21 +120,23 @@ impl ReplicationControl<'_> {
         records: &mut Vec<MetadataRecord>,
     ) -> BrokerRegistrationResponse {
         let existing = self.image.brokers.get(&request.broker_id);
-        let another = existing.filter(|broker| broker.incarnation_id != request.incarnation_id);
+        let other_incarnation = existing.filter(|broker| broker.incarnation_id != request.incarnation_id);
         let checked = if request.cluster_id != cluster_id {
             Err(ErrorCode::INCONSISTENT_CLUSTER_ID)
-        } else if another.is_some_and(|broker| sessions.has_valid_session(broker.life(), context.now)) {
+        } else if other_incarnation.is_some_and(|broker| sessions.has_valid_session(broker.life(), context.now)) {
             Err(ErrorCode::DUPLICATE_BROKER_REGISTRATION)
         } else {
             check_registration(request, self.image)
         };
+
         if let Err(error) = checked {
             return BrokerRegistrationResponse { error_code: error.0, ..Default::default() };
         }
+
         let mut record = registration_record(request, context.next_offset);
         match existing {
             // The same incarnation is retrying its registration, and keeps its epoch and state.
-            Some(same) if another.is_none() => {
+            Some(same) if other_incarnation.is_none() => {
                 record.fenced = same.fenced;
                 record.in_controlled_shutdown = same.in_controlled_shutdown;
                 record.broker_epoch = same.broker_epoch;
@@ -145,6 +147,7 @@ impl ReplicationControl<'_> {
                 self.end_incarnation(request.broker_id, clean, records);
             }
         }
+
         sessions.heartbeats.insert(request.broker_id, NO_HEARTBEAT);
         let broker_epoch = record.broker_epoch;
         records.push(record.into());
@@ -160,14 +163,11 @@ impl ReplicationControl<'_> {
     ) -> BrokerHeartbeatResponse {
         let session = (request.broker_id, request.broker_epoch);
         sessions.record_heartbeat(session, context.now);
-        let Some(broker) = self
-            .image
-            .brokers
-            .get(&request.broker_id)
-            .filter(|broker| broker.life() == session)
-        else {
+        let broker = self.image.brokers.get(&request.broker_id);
+        let Some(broker) = broker.filter(|broker| broker.life() == session) else {
             return BrokerHeartbeatResponse { error_code: ErrorCode::STALE_BROKER_EPOCH.0, ..Default::default() };
         };
+
         let is_caught_up = request.current_metadata_offset >= broker.registered_at;
         let mut shutdown_offset = sessions.heartbeat(broker.broker_id).shutdown_offset;
         let current = match shutdown_offset {
@@ -175,6 +175,7 @@ impl ReplicationControl<'_> {
             None if broker.fenced => BrokerControlState::Fenced,
             None => BrokerControlState::Unfenced,
         };
+
         let next = self.next_state(broker, request, is_caught_up, sessions);
         if next != current {
             match next {
@@ -184,12 +185,14 @@ impl ReplicationControl<'_> {
             }
         }
         self.update_directories(broker, request, records);
+
         let is_fenced = matches!(next, BrokerControlState::Fenced | BrokerControlState::ShutdownNow);
         if next == BrokerControlState::ControlledShutdown {
             shutdown_offset.get_or_insert(context.next_offset + records.len() as i64 - 1);
         } else {
             shutdown_offset = None;
         }
+
         // Kafka resets the offset on every registration change, until the next heartbeat.
         let changed = records
             .iter()
@@ -198,6 +201,7 @@ impl ReplicationControl<'_> {
         sessions
             .heartbeats
             .insert(broker.broker_id, Heartbeat { metadata_offset, shutdown_offset });
+
         BrokerHeartbeatResponse {
             is_caught_up,
             is_fenced,
@@ -237,11 +241,10 @@ impl ReplicationControl<'_> {
         records: &mut Vec<MetadataRecord>,
     ) {
         sessions.contacts.remove(&session);
-        if let Some(broker) = self
-            .image
-            .brokers
-            .get(&session.0)
-            .filter(|broker| broker.life() == session)
+
+        let (broker_id, _) = session;
+        if let Some(broker) = self.image.brokers.get(&broker_id)
+            && broker.life() == session
         {
             sessions.heartbeats.remove(&broker.broker_id);
             self.fence(broker, records);
@@ -260,6 +263,7 @@ fn check_registration(request: &BrokerRegistrationRequest, image: &MetadataImage
     if request.is_migrating_zk_broker {
         return Err(ErrorCode::BROKER_ID_NOT_REGISTERED);
     }
+
     let log_dirs: BTreeSet<Uuid> = request.log_dirs.iter().copied().collect();
     let belongs_to_other_broker = |log_dir: &Uuid| {
         let mut others = image
@@ -268,25 +272,24 @@ fn check_registration(request: &BrokerRegistrationRequest, image: &MetadataImage
             .filter(|broker| broker.broker_id != request.broker_id);
         others.any(|broker| broker.log_dirs.contains(log_dir))
     };
-    if log_dirs.is_empty()
-        || log_dirs.len() < request.log_dirs.len()
-        || log_dirs
-            .iter()
-            .any(|log_dir| directory::is_reserved(*log_dir) || belongs_to_other_broker(log_dir))
-    {
+    let has_duplicates = log_dirs.len() < request.log_dirs.len();
+    let is_taken = |log_dir: &Uuid| directory::is_reserved(*log_dir) || belongs_to_other_broker(log_dir);
+    if log_dirs.is_empty() || has_duplicates || log_dirs.iter().any(is_taken) {
         return Err(ErrorCode::INVALID_REGISTRATION);
     }
+
     for feature in &request.features {
         let level = image.feature_level(&feature.name);
         if !(feature.min_supported_version..=feature.max_supported_version).contains(&level) {
             return Err(ErrorCode::UNSUPPORTED_VERSION);
         }
     }
-    let names = |name: &str| request.features.iter().any(|feature| feature.name == name);
-    if !names(METADATA_VERSION) {
+
+    let supports = |name: &str| request.features.iter().any(|feature| feature.name == name);
+    if !supports(METADATA_VERSION) {
         return Err(ErrorCode::INVALID_REGISTRATION);
     }
-    if image.features.keys().all(|name| names(name)) { Ok(()) } else { Err(ErrorCode::UNSUPPORTED_VERSION) }
+    if image.features.keys().all(|name| supports(name)) { Ok(()) } else { Err(ErrorCode::UNSUPPORTED_VERSION) }
 }
 
 /// A new registration starts fenced. Its broker epoch is the offset of the first record that the request writes.

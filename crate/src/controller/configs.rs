@@ -36,7 +36,7 @@ impl ConfigControl<'_> {
         self.image.configs_of(resource.kind, resource.name)
     }
 
-    /// Validates the changes and returns their records.
+    /// Validates the changes and returns their records. `is_new` means that the request also creates the resource.
     pub(super) fn checked(
         &self,
         resource: Resource<'_>,
@@ -53,6 +53,7 @@ impl ConfigControl<'_> {
             if before == value.as_ref() && resource.kind != BROKER_RESOURCE {
                 continue;
             }
+
             if self.image.is_elr_enabled() && name == MIN_INSYNC_REPLICAS && resource.kind == BROKER_RESOURCE {
                 if !resource.name.is_empty() {
                     return config(format!("Broker-level {name} cannot be altered while ELR is enabled."));
@@ -61,6 +62,7 @@ impl ConfigControl<'_> {
                     return config(format!("Cluster-level {name} cannot be removed while ELR is enabled."));
                 }
             }
+
             match &value {
                 None => all.remove(&name),
                 Some(value) if value.len() > VALUE_BYTES_MAX => {
@@ -79,6 +81,7 @@ impl ConfigControl<'_> {
                 ..Default::default()
             }));
         }
+
         self.check_rules(resource, &all)?;
         if !is_new {
             self.check_existence(resource)?;
@@ -86,7 +89,7 @@ impl ConfigControl<'_> {
         Ok(records)
     }
 
-    /// `ControllerConfigurationValidator`.
+    /// Validates a resource's name and its whole configuration (`ControllerConfigurationValidator`).
     fn check_rules(&self, resource: Resource<'_>, all: &BTreeMap<String, String>) -> Result<(), ApiError> {
         let request = |text: &str| Err((ErrorCode::INVALID_REQUEST, Some(text.to_string())));
         let invalid = |error: &dyn ToString| (ErrorCode::INVALID_CONFIG, Some(error.to_string()));

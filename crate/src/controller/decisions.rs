@@ -145,10 +145,12 @@ fn decide(
     let key = line["key"].as_i64().expect("a key") as i16;
     let version = ApiKey(key).api().expect("known").last_version;
     let request = request_frame(key, version, &hex(&line["request"]));
+
     let mut ours = Vec::new();
     let mut answer = controller
         .decide(&request, Now { mono: now, wall_ms: 0 }, &mut ours)
         .expect("an answer");
+
     if let (Some(our_id), Some(their_id)) = (created_topic(&ours), created_topic(theirs)) {
         answer = replace(&answer, our_id, their_id);
         for record in &mut ours {
@@ -156,10 +158,12 @@ fn decide(
             *record = MetadataRecord::decode(&bytes).expect("a record");
         }
     }
+
     if line["draws"].is_array() {
         check_placement(&controller.image, line, theirs);
         ours = theirs.to_vec();
     }
+
     let expected = response_frame(&hex(&line["response"]));
     (Answers { ours: readable(key, version, &answer), theirs: readable(key, version, &expected) }, ours)
 }
@@ -205,12 +209,14 @@ fn responses_and_records_match_kafkas_controller() {
     let mut controller = controller();
     let mut differences = Vec::new();
     let mut answers = BTreeSet::new();
+
     for (number, line) in (1..).zip(recorded()) {
         let theirs = records(&line);
         let now = Instant(line["at"].as_u64().expect("a time") * 1000);
         let mut differs = |what: &str, ours: &dyn Debug, theirs: &dyn Debug| {
             differences.push(format!("line {number}, {what}: {line}\nours:    {ours:?}\nKafka's: {theirs:?}"));
         };
+
         controller.next_offset = controller.image.end_offset;
         let ours = match line["task"].as_str() {
             Some("start") => {
@@ -238,6 +244,7 @@ fn responses_and_records_match_kafkas_controller() {
                 ours
             }
         };
+
         if bytes_of(&ours) != bytes_of(&theirs) {
             differs("records", &ours, &theirs);
         }
@@ -245,6 +252,7 @@ fn responses_and_records_match_kafkas_controller() {
             controller.image.replay(controller.image.end_offset, record);
         }
     }
+
     let first: Vec<&str> = differences.iter().take(5).map(String::as_str).collect();
     assert!(first.is_empty(), "{} differences, among them:\n{}", differences.len(), first.join("\n\n"));
     assert!(answers.len() >= 40, "{answers:?}");

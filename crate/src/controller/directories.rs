@@ -14,7 +14,8 @@ use super::elections::{BrokerEvent, Election, PartitionChange};
 use super::replication::{ReplicationControl, registration_change};
 
 impl ReplicationControl<'_> {
-    /// `handleAssignReplicasToDirs`.
+    /// Records the directory of each replica (`handleAssignReplicasToDirs`). A replica that is assigned to an offline
+    /// directory leaves its ISR.
     pub fn assign_replicas_to_dirs(
         &self,
         body: &AssignReplicasToDirsRequest,
@@ -24,6 +25,7 @@ impl ReplicationControl<'_> {
         let Some(broker) = broker.filter(|broker| broker.broker_epoch == body.broker_epoch) else {
             return AssignReplicasToDirsResponse { error_code: ErrorCode::STALE_BROKER_EPOCH.0, ..Default::default() };
         };
+
         let mut lost = BTreeSet::new();
         let mut directories = Vec::with_capacity(body.directories.len());
         for requested in &body.directories {
@@ -49,6 +51,7 @@ impl ReplicationControl<'_> {
             }
             directories.push(AssignedDirectory { id: requested.id, topics, ..Default::default() });
         }
+
         let event = BrokerEvent::Leaving(broker.broker_id);
         self.update_partitions(event, &|topic_id, index, _| lost.contains(&(topic_id, index)), records);
         AssignReplicasToDirsResponse { directories, ..Default::default() }
@@ -69,6 +72,7 @@ impl ReplicationControl<'_> {
         if !partition.replicas.contains(&broker.broker_id) {
             return Err(ErrorCode::NOT_LEADER_OR_FOLLOWER);
         }
+
         let change = PartitionChange {
             directory: Some((broker.broker_id, log_dir)),
             election: Election::Online,
@@ -85,20 +89,21 @@ impl ReplicationControl<'_> {
         request: &BrokerHeartbeatRequest,
         records: &mut Vec<MetadataRecord>,
     ) {
-        let (lost, left): (Vec<Uuid>, Vec<Uuid>) = broker
+        let (offline, online): (Vec<Uuid>, Vec<Uuid>) = broker
             .log_dirs
             .iter()
             .partition(|log_dir| request.offline_log_dirs.contains(log_dir));
-        if !lost.is_empty() {
+        if !offline.is_empty() {
             let event = BrokerEvent::Leaving(broker.broker_id);
             let is_in_offline_dir = |_: Uuid, _: i32, partition: &PartitionRegistration| {
                 partition
                     .directory(broker.broker_id)
-                    .is_some_and(|log_dir| lost.contains(&log_dir))
+                    .is_some_and(|log_dir| offline.contains(&log_dir))
             };
             self.update_partitions(event, &is_in_offline_dir, records);
-            records.push(BrokerRegistrationChangeRecord { log_dirs: left, ..registration_change(broker) }.into());
+            records.push(BrokerRegistrationChangeRecord { log_dirs: online, ..registration_change(broker) }.into());
         }
+
         let set = |log_dirs: &Vec<Uuid>| log_dirs.iter().copied().collect::<BTreeSet<Uuid>>();
         let cordoned = request.cordoned_log_dirs.as_ref();
         if cordoned.is_some() && cordoned.map(set) != broker.cordoned_log_dirs.as_ref().map(set) {

@@ -17,8 +17,10 @@ impl ReplicationControl<'_> {
             1 => Election::Unclean,
             other => return unknown_type_response(body, other),
         };
+
         let mut results = Vec::new();
-        let mut elect = |topic: &str, partitions: &mut dyn Iterator<Item = i32>, all: bool| {
+        let is_for_all_partitions = body.topic_partitions.is_none();
+        let mut elect = |topic: &str, partitions: &mut dyn Iterator<Item = i32>| {
             let mut partition_result = Vec::new();
             for partition_id in partitions {
                 let (error, text) = match self.elect_leader(topic, partition_id, election) {
@@ -27,7 +29,7 @@ impl ReplicationControl<'_> {
                         (ErrorCode::NONE, None)
                     }
                     // In a request for all partitions, Kafka omits those that need no election.
-                    Err((ErrorCode::ELECTION_NOT_NEEDED, _)) if all => continue,
+                    Err((ErrorCode::ELECTION_NOT_NEEDED, _)) if is_for_all_partitions => continue,
                     Err(refusal) => refusal,
                 };
                 partition_result.push(PartitionResult {
@@ -39,18 +41,20 @@ impl ReplicationControl<'_> {
             }
             results.push(ReplicaElectionResult { topic: topic.to_string(), partition_result, ..Default::default() });
         };
+
         match &body.topic_partitions {
             Some(topics) => {
-                topics
-                    .iter()
-                    .for_each(|topic| elect(&topic.topic, &mut topic.partitions.iter().copied(), false));
+                for topic in topics {
+                    elect(&topic.topic, &mut topic.partitions.iter().copied());
+                }
             }
             None => {
-                self.image
-                    .topics_by_name()
-                    .for_each(|topic| elect(&topic.name, &mut topic.partitions.keys().copied(), true));
+                for topic in self.image.topics_by_name() {
+                    elect(&topic.name, &mut topic.partitions.keys().copied());
+                }
             }
         }
+
         ElectLeadersResponse { replica_election_results: results, ..Default::default() }
     }
 
@@ -62,6 +66,7 @@ impl ReplicationControl<'_> {
             .ok_or_else(|| unknown(format!("No such topic as {topic}")))?;
         let partition = image.partitions.get(&partition_id);
         let partition = partition.ok_or_else(|| unknown(format!("No such partition as {topic}-{partition_id}")))?;
+
         let in_place = match election {
             Election::Preferred => partition.has_preferred_leader(),
             Election::Online | Election::Unclean => partition.leader != NO_LEADER,
@@ -69,6 +74,7 @@ impl ReplicationControl<'_> {
         if in_place {
             return Err(refused(ErrorCode::ELECTION_NOT_NEEDED, "Leader election not needed for topic partition."));
         }
+
         let record = self.elect(image, partition_id, partition, election);
         record.map(MetadataRecord::from).ok_or_else(|| match election {
             Election::Preferred => {

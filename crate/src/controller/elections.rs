@@ -62,31 +62,38 @@ impl PartitionChange<'_> {
         let partition = self.partition;
         let mut record =
             PartitionChangeRecord { partition_id: self.partition_id, topic_id: self.topic_id, ..Default::default() };
+
         if let Some((replicas, isr)) = self.assignment.completed(&self.target_isr) {
             self.target_isr = isr;
             self.assignment = Reassignment { replicas, ..Default::default() };
         }
+
         let mut target_elr = self.target_elr();
         self.elect(&mut record, &mut target_elr);
+
         // Removing a replica bumps the leader epoch, which fences fetches based on the old assignment.
         if record.leader == LEADER_UNCHANGED && !contains_all(&self.assignment.replicas, &partition.replicas) {
             record.leader = partition.leader;
         }
+
         // Only an unclean election has set the ISR at this point. It invalidates the ELR.
         if record.isr.is_some() || !self.elr_enabled {
             target_elr.clear();
         }
         record.eligible_leader_replicas = changed(target_elr, &partition.elr);
+
         // Without ELR, the last member stays in the ISR: nothing else records which replica is safe to elect.
         let may_be_empty = self.elr_enabled;
         if record.isr.is_none() && (may_be_empty || !self.target_isr.is_empty()) {
             record.isr = changed(std::mem::take(&mut self.target_isr), &partition.isr);
         }
+
         self.update_last_known_leader(&mut record);
         self.assign(&mut record);
         if self.recovery != partition.recovery {
             record.leader_recovery_state = self.recovery as i8;
         }
+
         has_changes(&record).then_some(record)
     }
 
@@ -99,6 +106,7 @@ impl PartitionChange<'_> {
         if self.target_isr.len() >= self.min_isr {
             return Vec::new();
         }
+
         let mut candidates: Vec<i32> = self
             .partition
             .elr
@@ -118,6 +126,7 @@ impl PartitionChange<'_> {
         if elected.leader == self.partition.leader {
             return;
         }
+
         if target_elr.contains(&elected.leader) {
             self.target_isr = vec![elected.leader];
             target_elr.retain(|replica| *replica != elected.leader);
@@ -139,7 +148,7 @@ impl PartitionChange<'_> {
             self.target_isr.contains(&replica) || (self.target_isr.is_empty() && target_elr.contains(&replica))
         };
         let replicas = &self.assignment.replicas;
-        let preferred = replicas.first().filter(|_| self.election == Election::Preferred);
+        let preferred = if self.election == Election::Preferred { replicas.first() } else { None };
         let candidates = preferred.into_iter().chain([&self.partition.leader]).chain(replicas);
         let mut candidates = candidates
             .copied()
@@ -147,6 +156,7 @@ impl PartitionChange<'_> {
         if let Some(leader) = candidates.find(|replica| self.may_lead(*replica)) {
             return Elected { leader, unclean: !is_eligible(leader) };
         }
+
         if self.elr_enabled
             && target_elr.is_empty()
             && self.target_isr.is_empty()
@@ -155,14 +165,13 @@ impl PartitionChange<'_> {
         {
             return Elected { leader, unclean: true };
         }
-        let unclean_candidates = replicas
-            .iter()
-            .copied()
-            .filter(|_| self.election == Election::Unclean);
-        match unclean_candidates.into_iter().find(|replica| self.may_lead(*replica)) {
-            Some(leader) => Elected { leader, unclean: true },
-            None => Elected { leader: NO_LEADER, unclean: false },
+
+        if self.election == Election::Unclean
+            && let Some(leader) = replicas.iter().copied().find(|replica| self.may_lead(*replica))
+        {
+            return Elected { leader, unclean: true };
         }
+        Elected { leader: NO_LEADER, unclean: false }
     }
 
     fn may_lead(&self, broker_id: i32) -> bool {
@@ -171,6 +180,7 @@ impl PartitionChange<'_> {
             Some(BrokerEvent::Leaving(id) | BrokerEvent::UncleanShutdown(id)) if id == broker_id => false,
             _ => self.image.is_active(broker_id),
         };
+
         // The last known leader may no longer be in the assignment, and then has no directory.
         let has_disk = |broker: &BrokerRegistration| {
             self.partition
@@ -180,7 +190,7 @@ impl PartitionChange<'_> {
         is_active && self.image.brokers.get(&broker_id).is_some_and(has_disk)
     }
 
-    /// For balanced recovery, LastKnownElr holds the last leader of a leaderless partition.
+    /// Keeps the last leader of a leaderless partition in LastKnownElr, which balanced recovery reads.
     fn update_last_known_leader(&self, record: &mut PartitionChangeRecord) {
         if !self.elr_enabled {
             return;
@@ -209,6 +219,7 @@ impl PartitionChange<'_> {
     }
 }
 
+/// The value of a field in a change record: `target` if it differs from `current`, otherwise `None`.
 fn changed<T: PartialEq>(target: Vec<T>, current: &[T]) -> Option<Vec<T>> {
     (target != current).then_some(target)
 }

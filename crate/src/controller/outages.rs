@@ -32,6 +32,7 @@ impl OnePartition {
         let address = Address { host: "127.0.0.1".to_string(), port: 9092 };
         let config = ServerConfig::from_properties(&ServerConfig::standalone_properties(1, &address)).expect("valid");
         let mut cluster = OnePartition { image: MetadataImage::default(), config };
+
         let feature = "eligible.leader.replicas.version".to_string();
         let level = i16::from(outage["elr"].as_bool().unwrap_or(true));
         let set = |resource_type: i8, resource: &str, name: &str, value: String| ConfigRecord {
@@ -44,6 +45,7 @@ impl OnePartition {
         let min_isr = outage["min_isr"].as_i64().unwrap_or(1).to_string();
         let unclean = outage["unclean"].as_bool().unwrap_or(false).to_string();
         let replicas = numbers(&outage["replicas"]);
+
         let mut records: Vec<MetadataRecord> = vec![
             FeatureLevelRecord { name: feature, feature_level: level, ..Default::default() }.into(),
             TopicRecord { name: "t".to_string(), topic_id: TOPIC, ..Default::default() }.into(),
@@ -52,6 +54,7 @@ impl OnePartition {
         ];
         let broker = |id: &i32| RegisterBrokerRecord { broker_id: *id, fenced: false, ..Default::default() };
         records.extend(replicas.iter().map(|id| broker(id).into()));
+
         let partition = PartitionRecord {
             partition_id: 0,
             topic_id: TOPIC,
@@ -64,6 +67,7 @@ impl OnePartition {
             ..Default::default()
         };
         records.push(partition.into());
+
         cluster.replay(&records);
         cluster
     }
@@ -87,6 +91,7 @@ impl OnePartition {
         let broker = numbers.first().map(|id| &self.image.brokers[id]);
         let topic = self.image.topic_by_id(TOPIC).expect("created");
         let mut records = Vec::new();
+
         match (words[0], broker) {
             ("fence", Some(broker)) => control.fence(broker, &mut records),
             ("unfence", Some(broker)) => control.unfence(broker, &mut records),
@@ -98,21 +103,16 @@ impl OnePartition {
                 assert_eq!(response.topics[0].partitions[0].error_code, 0);
             }
             ("prefer", _) => {
-                records.extend(
-                    control
-                        .elect(topic, 0, self.partition(), Election::Preferred)
-                        .map(MetadataRecord::from),
-                );
+                let change = control.elect(topic, 0, self.partition(), Election::Preferred);
+                records.extend(change.map(MetadataRecord::from));
             }
             ("force", _) => {
-                records.extend(
-                    control
-                        .elect(topic, 0, self.partition(), Election::Unclean)
-                        .map(MetadataRecord::from),
-                );
+                let change = control.elect(topic, 0, self.partition(), Election::Unclean);
+                records.extend(change.map(MetadataRecord::from));
             }
             (other, _) => panic!("{other}"),
         }
+
         self.replay(&records);
         records
     }
@@ -229,11 +229,8 @@ fn stale_partition_epoch_is_rejected_unless_rule_is_off() {
         let before = cluster.partition().clone();
         cluster.step("fence 3");
         let control = ReplicationControl { image: &cluster.image, config: &cluster.config };
-        control
-            .alter_partition(&alter_isr_request(&before, &[1, 2]), &mut Vec::new())
-            .topics[0]
-            .partitions[0]
-            .error_code
+        let response = control.alter_partition(&alter_isr_request(&before, &[1, 2]), &mut Vec::new());
+        response.topics[0].partitions[0].error_code
     };
     assert_eq!(answer(Rules::default()), ErrorCode::INVALID_UPDATE_VERSION.0);
     assert_eq!(answer(Rules::default().without(Rule::PartitionEpochs)), 0);

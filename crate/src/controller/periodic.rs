@@ -40,17 +40,18 @@ impl PeriodicTasks {
         let rebalances = config.get(broker_key!("auto.leader.rebalance.enable" as bool));
         let rebalance_ms = number(broker_key!("leader.imbalance.check.interval.seconds" as i64)).saturating_mul(1000);
         let session = Duration::from_ms(number(broker_key!("broker.session.timeout.ms" as i64)));
+
         let tasks = [
             (Task::WriteNoOp, Duration::from_ms(number(broker_key!("metadata.max.idle.interval.ms" as i64)))),
             (Task::FenceStaleBroker, Duration(session.0 / CHECKS_PER_SESSION)),
             (Task::ElectPreferred, Duration::from_ms(if rebalances { rebalance_ms } else { 0 })),
             (Task::ElectUnclean, Duration::from_ms(number(broker_key!("unclean.leader.election.interval.ms" as i64)))),
         ];
-        let on = tasks.into_iter().filter(|(_, period)| *period > Duration::ZERO);
-        PeriodicTasks(
-            on.map(|(task, period)| ScheduledTask { task, period, next: now + period })
-                .collect(),
-        )
+
+        // A period of zero disables a task.
+        let enabled = tasks.into_iter().filter(|(_, period)| *period > Duration::ZERO);
+        let scheduled = enabled.map(|(task, period)| ScheduledTask { task, period, next: now + period });
+        PeriodicTasks(scheduled.collect())
     }
 
     pub fn next_timeout(&self, sessions: &BrokerSessions) -> Option<Instant> {
@@ -67,6 +68,7 @@ impl PeriodicTasks {
     ) -> bool {
         let is_due = |scheduled: &&mut ScheduledTask| scheduled.due(sessions).is_some_and(|due| due <= now);
         let Some(scheduled) = self.0.iter_mut().find(is_due) else { return false };
+
         let more = match scheduled.task {
             Task::WriteNoOp => {
                 records.push(NoOpRecord::default().into());
@@ -74,13 +76,15 @@ impl PeriodicTasks {
             }
             Task::FenceStaleBroker => {
                 let expired = sessions.expired(now).next();
-                expired
-                    .inspect(|session| control.end_session(*session, sessions, records))
-                    .is_some()
+                if let Some(session) = expired {
+                    control.end_session(session, sessions, records);
+                }
+                expired.is_some()
             }
             Task::ElectPreferred => control.balance_leaders(records),
             Task::ElectUnclean => control.elect_unclean_leaders(records),
         };
+
         scheduled.next = now + if more { IMMEDIATE } else { scheduled.period };
         true
     }
@@ -93,8 +97,9 @@ impl ScheduledTask {
             return Some(self.next);
         }
         let valid_until = sessions.valid_until()?;
-        let idle = if valid_until < self.next { 0 } else { valid_until.since(self.next).0 / self.period.0 + 1 };
-        Some(self.next + Duration(idle * self.period.0))
+        let skipped_checks =
+            if valid_until < self.next { 0 } else { valid_until.since(self.next).0 / self.period.0 + 1 };
+        Some(self.next + Duration(skipped_checks * self.period.0))
     }
 }
 

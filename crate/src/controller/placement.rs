@@ -44,11 +44,13 @@ impl BrokerList {
         if self.brokers.is_empty() {
             return None;
         }
+
         if self.epoch != epoch {
             self.epoch = epoch;
             self.index = 0;
             self.offset = (self.offset + 1) % self.brokers.len();
         }
+
         if self.index >= self.brokers.len() {
             return None;
         }
@@ -92,13 +94,17 @@ impl ReplicaPlacer {
             let list = if fenced { &mut rack.fenced } else { &mut rack.unfenced };
             list.brokers.push(id);
             total += 1;
-            unfenced += usize::from(!fenced);
+            if !fenced {
+                unfenced += 1;
+            }
         }
+
         let mut racks: Vec<Rack> = racks.into_values().collect();
         for rack in &mut racks {
             rack.fenced.initialize(draw);
             rack.unfenced.initialize(draw);
         }
+
         let offset = if racks.is_empty() { 0 } else { draw(racks.len() as u64) as usize };
         let rack_order = (0..racks.len()).collect();
         ReplicaPlacer { racks, rack_order, total, unfenced, epoch: 0, offset }
@@ -121,6 +127,7 @@ impl ReplicaPlacer {
                 self.total
             ));
         }
+
         // After one round of all brokers the lists are shuffled, so that partitions do not pair the same ones again.
         if self.epoch == self.unfenced && self.unfenced > 1 {
             shuffle(&mut self.rack_order, draw);
@@ -133,6 +140,7 @@ impl ReplicaPlacer {
         if self.offset == self.racks.len() {
             self.offset = 0;
         }
+
         let replicas = self.next_replicas(factor);
         self.epoch += 1;
         self.offset += 1;
@@ -149,6 +157,7 @@ impl ReplicaPlacer {
         let racks = self.racks.len();
         let first = self.offset;
         let mut replicas = Vec::with_capacity(factor);
+
         // The leader: from the first rack in turn that has an unfenced broker left.
         let mut leader_turn = None;
         for turn in first..first + racks {
@@ -158,6 +167,7 @@ impl ReplicaPlacer {
                 break;
             }
         }
+
         // The followers: round-robin over the racks, skipping the leader's rack once. A rack can run out of brokers, so
         // the bound allows one round per broker.
         for turn in first..first + racks.saturating_mul(self.total + 1) {

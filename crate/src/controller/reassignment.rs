@@ -31,22 +31,27 @@ impl Reassignment {
         if !self.is_in_progress() {
             return None;
         }
+
         let replicas = without(&self.replicas, &self.removing);
         let isr = without(isr, &self.removing);
-        let reduces_factor = self.adding.len() < self.removing.len();
-        let done = (self.removing.is_empty() || !(isr.is_empty() || replicas.is_empty()))
-            && contains_all(&isr, &self.adding)
-            && (!reduces_factor || contains_all(&isr, &replicas));
-        done.then_some((replicas, isr))
-    }
-}
+        let removal_leaves_none = !self.removing.is_empty() && (isr.is_empty() || replicas.is_empty());
+        if removal_leaves_none || !contains_all(&isr, &self.adding) {
+            return None;
+        }
 
-impl Reassignment {
+        let reduces_factor = self.adding.len() < self.removing.len();
+        if reduces_factor && !contains_all(&isr, &replicas) {
+            return None;
+        }
+        Some((replicas, isr))
+    }
+
+    /// The reassignment that moves a partition from the replicas `current` to `target`.
     pub fn between(current: &[i32], target: &[i32]) -> Reassignment {
-        let difference = |of: &[i32], without_those: &[i32]| {
-            let mut left = without(of, without_those);
-            left.shared_sort();
-            left
+        let difference = |list: &[i32], excluded: &[i32]| {
+            let mut remaining = without(list, excluded);
+            remaining.shared_sort();
+            remaining
         };
         let adding = difference(target, current);
         let removing = difference(current, target);
@@ -67,13 +72,13 @@ impl Reassignment {
     }
 }
 
-pub(super) fn without(list: &[i32], those: &[i32]) -> Vec<i32> {
+pub(super) fn without(list: &[i32], excluded: &[i32]) -> Vec<i32> {
     list.iter()
         .copied()
-        .filter(|replica| !those.contains(replica))
+        .filter(|replica| !excluded.contains(replica))
         .collect()
 }
 
-pub(super) fn contains_all(list: &[i32], those: &[i32]) -> bool {
-    those.iter().all(|replica| list.contains(replica))
+pub(super) fn contains_all(list: &[i32], required: &[i32]) -> bool {
+    required.iter().all(|replica| list.contains(replica))
 }

@@ -40,6 +40,7 @@ impl ReplicationControl<'_> {
             }
             responses.push(ReassignableTopicResponse { name: topic.name.clone(), partitions, ..Default::default() });
         }
+
         AlterPartitionReassignmentsResponse {
             allow_replication_factor_change: body.allow_replication_factor_change,
             error_message: None,
@@ -62,6 +63,7 @@ impl ReplicationControl<'_> {
         let index = requested.partition_index;
         let partition = image.partitions.get(&index);
         let partition = partition.ok_or_else(|| unknown(format!("Unable to find partition {topic}:{index}.")))?;
+
         let change = match &requested.replicas {
             None => self.cancelled(image, index, partition)?,
             Some(target) => {
@@ -74,16 +76,16 @@ impl ReplicationControl<'_> {
                     let text = format!("The replication factor is changed from {factor} to {}", target.len());
                     return Err(refused(ErrorCode::INVALID_REPLICATION_FACTOR, text));
                 }
+
                 let mut assignment = Reassignment::between(&partition.replicas, target);
                 // An empty list does not replace that of a reassignment in progress.
-                for (list, before) in [
-                    (&mut assignment.adding, &partition.adding_replicas),
-                    (&mut assignment.removing, &partition.removing_replicas),
-                ] {
-                    if list.is_empty() {
-                        list.clone_from(before);
-                    }
+                if assignment.adding.is_empty() {
+                    assignment.adding.clone_from(&partition.adding_replicas);
                 }
+                if assignment.removing.is_empty() {
+                    assignment.removing.clone_from(&partition.removing_replicas);
+                }
+
                 let change = self.change(image, self.leader_rules(image), index, partition);
                 PartitionChange { assignment, election: Election::Online, ..change }
             }
@@ -102,6 +104,7 @@ impl ReplicationControl<'_> {
         if !assignment.is_in_progress() {
             return Err((ErrorCode::NO_REASSIGNMENT_IN_PROGRESS, None));
         }
+
         let rules = self.leader_rules(topic);
         let (replicas, target_isr, unclean) = assignment.reverted(&partition.isr);
         if unclean && !rules.unclean {
@@ -112,6 +115,7 @@ impl ReplicationControl<'_> {
             );
             return Err(refused(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
         }
+
         let assignment = Reassignment { replicas, ..Default::default() };
         Ok(PartitionChange { target_isr, assignment, ..self.change(topic, rules, index, partition) })
     }
@@ -122,37 +126,41 @@ pub fn list_partition_reassignments(
     image: &MetadataImage,
     body: &ListPartitionReassignmentsRequest,
 ) -> ListPartitionReassignmentsResponse {
-    let moving = |topic: &TopicImage, index: i32| {
-        let partition = topic.partitions.get(&index)?;
-        Reassignment::of(partition)
-            .is_in_progress()
-            .then(|| OngoingPartitionReassignment {
+    let mut topics = Vec::new();
+    match &body.topics {
+        None => {
+            for topic in image.topics_by_name() {
+                topics.push(ongoing_reassignments(topic, &mut topic.partitions.keys().copied()));
+            }
+        }
+        Some(requested_topics) => {
+            for requested in requested_topics {
+                if let Some(topic) = image.topic(&requested.name) {
+                    topics.push(ongoing_reassignments(topic, &mut requested.partition_indexes.iter().copied()));
+                }
+            }
+        }
+    }
+
+    topics.retain(|topic| !topic.partitions.is_empty());
+    ListPartitionReassignmentsResponse { error_message: None, topics, ..Default::default() }
+}
+
+/// The reassignments in progress among the given partitions of a topic.
+fn ongoing_reassignments(topic: &TopicImage, indexes: &mut dyn Iterator<Item = i32>) -> OngoingTopicReassignment {
+    let mut partitions = Vec::new();
+    for index in indexes {
+        if let Some(partition) = topic.partitions.get(&index)
+            && Reassignment::of(partition).is_in_progress()
+        {
+            partitions.push(OngoingPartitionReassignment {
                 partition_index: index,
                 replicas: partition.replicas.clone(),
                 adding_replicas: partition.adding_replicas.clone(),
                 removing_replicas: partition.removing_replicas.clone(),
                 ..Default::default()
-            })
-    };
-    let of = |topic: &TopicImage, indexes: &mut dyn Iterator<Item = i32>| OngoingTopicReassignment {
-        name: topic.name.clone(),
-        partitions: indexes.filter_map(|index| moving(topic, index)).collect(),
-        ..Default::default()
-    };
-    let mut topics: Vec<OngoingTopicReassignment> = match &body.topics {
-        None => image
-            .topics_by_name()
-            .map(|topic| of(topic, &mut topic.partitions.keys().copied()))
-            .collect(),
-        Some(requested) => {
-            let known = requested
-                .iter()
-                .filter_map(|requested| Some((image.topic(&requested.name)?, requested)));
-            known
-                .map(|(topic, requested)| of(topic, &mut requested.partition_indexes.iter().copied()))
-                .collect()
+            });
         }
-    };
-    topics.retain(|topic| !topic.partitions.is_empty());
-    ListPartitionReassignmentsResponse { error_message: None, topics, ..Default::default() }
+    }
+    OngoingTopicReassignment { name: topic.name.clone(), partitions, ..Default::default() }
 }

@@ -24,10 +24,10 @@ impl ReplicaLimit {
     pub fn add(&mut self, assignments: &[Vec<i32>]) -> Result<(), Refusal> {
         let mut changed = BTreeMap::new();
         for broker in assignments.iter().flatten() {
-            *changed
-                .entry(*broker)
-                .or_insert_with(|| self.counts.get(broker).copied().unwrap_or(0)) += 1;
+            let current = self.counts.get(broker).copied().unwrap_or(0);
+            *changed.entry(*broker).or_insert(current) += 1;
         }
+
         if let Some((broker, count)) = changed.iter().find(|(_, count)| **count > self.limit) {
             let text = format!(
                 "Broker {broker} would have {count} partitions, but the limit is {}. Delete topics, add brokers, or raise \
@@ -36,6 +36,7 @@ impl ReplicaLimit {
             );
             return Err((ErrorCode::POLICY_VIOLATION, text));
         }
+
         self.counts.extend(changed);
         Ok(())
     }

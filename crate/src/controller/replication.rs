@@ -16,6 +16,9 @@ use super::reassignment::{Reassignment, without};
 
 /// The most elections in one run of a periodic task (`MAX_ELECTIONS_PER_IMBALANCE`).
 const ELECTIONS_MAX: usize = 1000;
+/// Values of the field `fenced` in a registration change (`BrokerRegistrationFencingChange`).
+const FENCE: i8 = 1;
+const UNFENCE: i8 = -1;
 
 /// The state that partition changes are computed from.
 #[derive(Clone, Copy)]
@@ -90,6 +93,7 @@ impl<'a> ReplicationControl<'a> {
             if partitions.peek().is_none() {
                 continue;
             }
+
             let rules = self.leader_rules(topic);
             for (partition_id, partition) in partitions {
                 let mut change = self.change(topic, rules, *partition_id, partition);
@@ -105,11 +109,12 @@ impl<'a> ReplicationControl<'a> {
     /// Fences a broker and removes it from its ISRs, electing new leaders where it led.
     pub fn fence(&self, broker: &BrokerRegistration, records: &mut Vec<MetadataRecord>) {
         self.remove_from_isrs(broker.broker_id, records);
-        records.push(BrokerRegistrationChangeRecord { fenced: 1, ..registration_change(broker) }.into());
+        records.push(BrokerRegistrationChangeRecord { fenced: FENCE, ..registration_change(broker) }.into());
     }
 
+    /// Unfences a broker, and elects leaders for the partitions that have none.
     pub fn unfence(&self, broker: &BrokerRegistration, records: &mut Vec<MetadataRecord>) {
-        records.push(BrokerRegistrationChangeRecord { fenced: -1, ..registration_change(broker) }.into());
+        records.push(BrokerRegistrationChangeRecord { fenced: UNFENCE, ..registration_change(broker) }.into());
         self.update_partitions(
             BrokerEvent::Unfenced(broker.broker_id),
             &|_, _, partition| partition.leader == NO_LEADER,
@@ -187,10 +192,8 @@ impl<'a> ReplicationControl<'a> {
                     return true;
                 }
                 if election == Election::Preferred || self.leader_rules(topic).unclean {
-                    records.extend(
-                        self.elect(topic, *partition_id, partition, election)
-                            .map(MetadataRecord::from),
-                    );
+                    let change = self.elect(topic, *partition_id, partition, election);
+                    records.extend(change.map(MetadataRecord::from));
                 }
             }
         }
@@ -198,10 +201,12 @@ impl<'a> ReplicationControl<'a> {
     }
 }
 
+/// Whether the broker is in the partition's ISR or ELR.
 pub fn is_eligible(partition: &PartitionRegistration, broker_id: i32) -> bool {
     partition.isr.contains(&broker_id) || partition.elr.contains(&broker_id)
 }
 
+/// A change record for the broker's registration that changes nothing yet.
 pub(super) fn registration_change(broker: &BrokerRegistration) -> BrokerRegistrationChangeRecord {
     let broker_id = broker.broker_id;
     let broker_epoch = broker.broker_epoch;

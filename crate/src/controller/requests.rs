@@ -77,7 +77,7 @@ impl Controller {
     }
 }
 
-/// `ClusterControlManager.registerController`.
+/// Registers a controller (`ClusterControlManager.registerController`).
 fn register_controller(
     body: &ControllerRegistrationRequest,
     records: &mut Vec<MetadataRecord>,

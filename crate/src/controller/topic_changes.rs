@@ -29,16 +29,35 @@ struct Occurrences<T> {
 }
 
 impl<T: Ord + Clone> Occurrences<T> {
-    fn of(all: impl Iterator<Item = T>) -> Occurrences<T> {
-        let mut given = Occurrences { unique: BTreeSet::new(), duplicates: BTreeSet::new() };
-        for item in all {
-            if given.duplicates.contains(&item) || !given.unique.insert(item.clone()) {
-                given.unique.remove(&item);
-                given.duplicates.insert(item);
-            }
-        }
-        given
+    fn new() -> Occurrences<T> {
+        Occurrences { unique: BTreeSet::new(), duplicates: BTreeSet::new() }
     }
+
+    fn add(&mut self, item: T) {
+        if self.duplicates.contains(&item) || !self.unique.insert(item.clone()) {
+            self.unique.remove(&item);
+            self.duplicates.insert(item);
+        }
+    }
+}
+
+/// A topic that DeleteTopics refers to. A valid reference has either a name or a nonzero id.
+#[derive(Clone, Copy)]
+struct TopicReference<'a> {
+    name: Option<&'a str>,
+    id: Uuid,
+}
+
+fn topic_references(request: &DeleteTopicsRequest) -> Vec<TopicReference<'_>> {
+    let by_name = request
+        .topic_names
+        .iter()
+        .map(|name| TopicReference { name: Some(name), id: Uuid::ZERO });
+    let by_name_or_id = request
+        .topics
+        .iter()
+        .map(|topic| TopicReference { name: topic.name.as_deref(), id: topic.topic_id });
+    by_name.chain(by_name_or_id).collect()
 }
 
 impl TopicControl<'_> {
@@ -59,57 +78,38 @@ impl TopicControl<'_> {
                 ..Default::default()
             });
         };
-        let names = request
-            .topic_names
-            .iter()
-            .map(|name| (Some(name.as_str()), Uuid::ZERO));
-        let requested: Vec<(Option<&str>, Uuid)> = names
-            .chain(
-                request
-                    .topics
-                    .iter()
-                    .map(|topic| (topic.name.as_deref(), topic.topic_id)),
-            )
-            .collect();
+        let requested = topic_references(request);
         let invalid = ErrorCode::INVALID_REQUEST;
+
         if !self.config.get(broker_key!("delete.topic.enable" as bool)) {
-            for (name, id) in requested {
-                let (error, text) = match version < FIRST_WITH_DISABLED {
-                    true => (invalid, "This version does not support topic deletion."),
-                    false => (ErrorCode::TOPIC_DELETION_DISABLED, "Topic deletion is disabled."),
-                };
+            let (error, text) = if version < FIRST_WITH_DISABLED {
+                (invalid, "This version does not support topic deletion.")
+            } else {
+                (ErrorCode::TOPIC_DELETION_DISABLED, "Topic deletion is disabled.")
+            };
+            for TopicReference { name, id } in requested {
                 respond(name, id, error, Some(text));
             }
             return (DeleteTopicsResponse { responses, ..Default::default() }, Vec::new());
         }
-        for (name, id) in &requested {
-            match (name, id.is_zero()) {
-                (None, true) => respond(None, *id, invalid, Some("Neither topic name nor id were specified.")),
-                (Some(name), false) => {
-                    respond(Some(name), *id, invalid, Some("You may not specify both topic name and topic id."));
-                }
-                _ => {}
+
+        let mut names = Occurrences::new();
+        let mut ids = Occurrences::new();
+        for TopicReference { name, id } in requested {
+            match name {
+                None if id.is_zero() => respond(None, id, invalid, Some("Neither topic name nor id were specified.")),
+                None => ids.add(id),
+                Some(name) if id.is_zero() => names.add(name),
+                Some(_) => respond(name, id, invalid, Some("You may not specify both topic name and topic id.")),
             }
         }
-        let names = Occurrences::of(
-            requested
-                .iter()
-                .filter(|(_, id)| id.is_zero())
-                .filter_map(|(name, _)| *name),
-        );
-        let ids = Occurrences::of(
-            requested
-                .iter()
-                .filter(|(name, id)| name.is_none() && !id.is_zero())
-                .map(|(_, id)| *id),
-        );
-        names
-            .duplicates
-            .iter()
-            .for_each(|name| respond(Some(name), Uuid::ZERO, invalid, Some("Duplicate topic name.")));
-        ids.duplicates
-            .iter()
-            .for_each(|id| respond(None, *id, invalid, Some("Duplicate topic id.")));
+        for name in &names.duplicates {
+            respond(Some(name), Uuid::ZERO, invalid, Some("Duplicate topic name."));
+        }
+        for id in &ids.duplicates {
+            respond(None, *id, invalid, Some("Duplicate topic id."));
+        }
+
         let mut to_delete: BTreeMap<Uuid, &str> = BTreeMap::new();
         for id in &ids.unique {
             match self.image.topic_by_id(*id) {
@@ -120,18 +120,19 @@ impl TopicControl<'_> {
             }
         }
         for name in &names.unique {
-            match self.image.topic(name) {
-                None => respond(Some(name), Uuid::ZERO, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, Some(UNKNOWN_NAME)),
-                Some(topic)
-                    if ids.duplicates.contains(&topic.id) || to_delete.insert(topic.id, &topic.name).is_some() =>
-                {
-                    to_delete.remove(&topic.id);
-                    let text = "The provided topic name maps to an ID that was already supplied.";
-                    respond(Some(name), topic.id, invalid, Some(text));
-                }
-                Some(_) => {}
+            let Some(topic) = self.image.topic(name) else {
+                respond(Some(name), Uuid::ZERO, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, Some(UNKNOWN_NAME));
+                continue;
+            };
+            if ids.duplicates.contains(&topic.id) || to_delete.contains_key(&topic.id) {
+                to_delete.remove(&topic.id);
+                let text = "The provided topic name maps to an ID that was already supplied.";
+                respond(Some(name), topic.id, invalid, Some(text));
+            } else {
+                to_delete.insert(topic.id, &topic.name);
             }
         }
+
         let mut records: Vec<MetadataRecord> = Vec::new();
         for (topic_id, name) in to_delete {
             respond(Some(name), topic_id, ErrorCode::NONE, None);
@@ -152,17 +153,22 @@ impl TopicControl<'_> {
             error_message,
             ..Default::default()
         };
+
         let mut limit = ReplicaLimit::new(self.image, self.config);
-        let given = Occurrences::of(request.topics.iter().map(|topic| topic.name.as_str()));
+        let mut given = Occurrences::new();
+        for topic in &request.topics {
+            given.add(topic.name.as_str());
+        }
+
         let mut results: Vec<CreatePartitionsTopicResult> = Vec::new();
         for name in &given.duplicates {
             results.push(result(name, ErrorCode::INVALID_REQUEST, Some("Duplicate topic name.".to_string())));
         }
-        for topic in request
-            .topics
-            .iter()
-            .filter(|topic| given.unique.contains(topic.name.as_str()))
-        {
+
+        for topic in &request.topics {
+            if !given.unique.contains(topic.name.as_str()) {
+                continue;
+            }
             results.push(match self.add_partitions(topic, records.len(), &mut limit) {
                 Ok(more) => {
                     records.extend(more);
@@ -171,6 +177,7 @@ impl TopicControl<'_> {
                 Err((error, text)) => result(&topic.name, error, text),
             });
         }
+
         if request.validate_only {
             records.clear();
         }
@@ -187,6 +194,7 @@ impl TopicControl<'_> {
         let Some(topic) = self.image.topic(&requested.name) else {
             return Err((ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, None));
         };
+
         let topic_id = topic.id;
         let existing = topic.partitions.len() as i32;
         let factor = topic
@@ -206,6 +214,7 @@ impl TopicControl<'_> {
                 ),
             );
         }
+
         let additional = requested.count - existing;
         let assignments = match &requested.assignments {
             Some(given) if given.len() as i32 != additional => {
@@ -233,16 +242,15 @@ impl TopicControl<'_> {
                 .place(additional, i16::try_from(factor).unwrap_or(i16::MAX))
                 .map_err(|text| (ErrorCode::INVALID_REPLICATION_FACTOR, Some(text)))?,
         };
-        if assignments
-            .iter()
-            .any(|replicas| !replicas.iter().any(|replica| self.image.is_active(*replica)))
-        {
+
+        if !assignments.iter().all(|replicas| self.has_active_replica(replicas)) {
             return refuse(
                 ErrorCode::INVALID_REPLICATION_FACTOR,
                 format!("Unable to replicate the partition {factor} time(s): {ALL_FENCED}"),
             );
         }
         limit.add(&assignments).map_err(|(error, text)| (error, Some(text)))?;
+
         let record = |(index, replicas)| self.partition_record(topic_id, index, replicas).into();
         Ok((existing..).zip(assignments).map(record).collect())
     }

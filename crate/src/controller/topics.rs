@@ -22,7 +22,7 @@ const TOPIC_NAME_LENGTH_MAX: usize = 249;
 pub(super) const ALL_FENCED: &str = "All brokers are currently fenced or in controlled shutdown.";
 /// A request for more partitions than this is refused as a whole (`MAX_PARTITIONS_PER_BATCH`).
 const PARTITIONS_PER_REQUEST_MAX: i64 = 10_000;
-/// Of the response.
+/// The first version of CreateTopics whose response has the topic's configs.
 const FIRST_VERSION_WITH_CONFIGS: i16 = 5;
 
 /// A topic's error code and Kafka's message.
@@ -64,6 +64,7 @@ impl TopicControl<'_> {
         let mut limit = ReplicaLimit::new(self.image, self.config);
         let mut default_configs = None;
         let duplicates = duplicate_names(request);
+
         let mut topics: Vec<CreatableTopicResult> = Vec::new();
         for topic in &request.topics {
             if duplicates.contains(topic.name.as_str()) || topic.name == METADATA_TOPIC {
@@ -81,6 +82,7 @@ impl TopicControl<'_> {
                 Err((error, message)) => refused(&topic.name, error, message),
             });
         }
+
         let invalid = |name: &str, text: &str| refused(name, ErrorCode::INVALID_REQUEST, text.to_string());
         topics.extend(duplicates.iter().map(|name| invalid(name, "Duplicate topic name.")));
         let asks_for_metadata = request.topics.iter().any(|topic| topic.name == METADATA_TOPIC);
@@ -88,6 +90,7 @@ impl TopicControl<'_> {
             let text = "Creation of internal topic __cluster_metadata is prohibited.";
             topics.push(invalid(METADATA_TOPIC, text));
         }
+
         if request.validate_only {
             records.clear();
         }
@@ -105,7 +108,8 @@ impl TopicControl<'_> {
         (total > PARTITIONS_PER_REQUEST_MAX).then(|| (ErrorCode::POLICY_VIOLATION, text.to_string()))
     }
 
-    /// `default_configs` caches the described configs of a topic without overrides.
+    /// Validates one topic, and returns its result and records. `default_configs` caches the described configs of a
+    /// topic without overrides.
     fn create_topic(
         &mut self,
         topic: &CreatableTopic,
@@ -119,18 +123,23 @@ impl TopicControl<'_> {
             return Err((ErrorCode::TOPIC_ALREADY_EXISTS, format!("Topic '{name}' already exists.")));
         }
         self.check_collision(name)?;
+
         let (configs, config_records) = self.checked_configs(topic)?;
         let assignments = self.assignments(topic)?;
         limit.add(&assignments)?;
+
         let topic_id = self.random_topic_id();
         let replication_factor = assignments.first().map_or(-1, |replicas| replicas.len() as i16);
-        let described = match configs.is_empty() {
-            _ if version < FIRST_VERSION_WITH_CONFIGS => Vec::new(),
-            true => default_configs
+        let described = if version < FIRST_VERSION_WITH_CONFIGS {
+            Vec::new()
+        } else if configs.is_empty() {
+            default_configs
                 .get_or_insert_with(|| self.described_configs(&configs))
-                .clone(),
-            false => self.described_configs(&configs),
+                .clone()
+        } else {
+            self.described_configs(&configs)
         };
+
         let result = CreatableTopicResult {
             name: name.to_string(),
             topic_id,
@@ -139,6 +148,7 @@ impl TopicControl<'_> {
             configs: Some(described),
             ..Default::default()
         };
+
         let mut records: Vec<MetadataRecord> =
             vec![TopicRecord { name: name.to_string(), topic_id, ..Default::default() }.into()];
         records.extend(config_records);
@@ -176,6 +186,7 @@ impl TopicControl<'_> {
                 "Number of partitions was set to an invalid non-positive value.".to_string(),
             ));
         }
+
         let partitions = if topic.num_partitions == -1 { self.config.num_partitions } else { topic.num_partitions };
         let factor = match topic.replication_factor {
             -1 => self.config.default_replication_factor,
@@ -187,14 +198,16 @@ impl TopicControl<'_> {
                 format!("Unable to replicate the partition {factor} time(s): {why}"),
             )
         };
+
         let assignments = self.place(partitions, factor).map_err(unable)?;
-        if assignments
-            .iter()
-            .any(|replicas| !replicas.iter().any(|replica| self.image.is_active(*replica)))
-        {
+        if !assignments.iter().all(|replicas| self.has_active_replica(replicas)) {
             return Err(unable(ALL_FENCED.to_string()));
         }
         Ok(assignments)
+    }
+
+    pub(super) fn has_active_replica(&self, replicas: &[i32]) -> bool {
+        replicas.iter().any(|replica| self.image.is_active(*replica))
     }
 
     /// Assigns replicas for `partitions` new partitions.
@@ -213,6 +226,7 @@ impl TopicControl<'_> {
         if topic.num_partitions != -1 {
             return request("A manual partition assignment was specified, but numPartitions was not set to -1.");
         }
+
         let mut partitions: BTreeMap<i32, Vec<i32>> = BTreeMap::new();
         let mut factor = None;
         for given in &topic.assignments {
@@ -224,10 +238,11 @@ impl TopicControl<'_> {
             factor = Some(given.broker_ids.len());
             partitions.insert(index, given.broker_ids.clone());
         }
-        if !(0..)
+
+        let is_consecutive = (0..)
             .zip(partitions.keys())
-            .all(|(expected, index)| expected == *index)
-        {
+            .all(|(expected, index)| expected == *index);
+        if !is_consecutive {
             return assignment("partitions should be a consecutive 0-based integer sequence".to_string());
         }
         Ok(partitions.into_values().collect())
@@ -241,9 +256,10 @@ impl TopicControl<'_> {
         factor: Option<usize>,
     ) -> Result<(), Refusal> {
         check_manual_replicas(self.image, replicas, factor)?;
-        if replicas.iter().any(|replica| self.image.is_active(*replica)) {
+        if self.has_active_replica(replicas) {
             return Ok(());
         }
+
         let text = format!(
             "All brokers specified in the manual partition assignment for partition {index} are fenced or in \
              controlled shutdown."
@@ -273,8 +289,8 @@ impl TopicControl<'_> {
         }
     }
 
-    fn described_configs(&self, own: &BTreeMap<String, String>) -> Vec<CreatableTopicConfigs> {
-        let layers = TopicConfigs { topic: Some(own), broker: self.image.broker_configs(self.config) };
+    fn described_configs(&self, overrides: &BTreeMap<String, String>) -> Vec<CreatableTopicConfigs> {
+        let layers = TopicConfigs { topic: Some(overrides), broker: self.image.broker_configs(self.config) };
         let described = layers.all().map(|(name, value, source)| CreatableTopicConfigs {
             name: name.to_string(),
             value: Some(value),
@@ -292,24 +308,28 @@ impl TopicControl<'_> {
         if topic.configs.is_empty() {
             return Ok(Default::default());
         }
+
         let nulls = topic.configs.iter().filter(|config| config.value.is_none());
         let nulls: Vec<&str> = nulls.map(|config| config.name.as_str()).collect();
         if !nulls.is_empty() {
             let text = format!("Null value not supported for topic configs: {}", nulls.join(","));
             return Err((ErrorCode::INVALID_CONFIG, text));
         }
-        let own = topic
+        let overrides = topic
             .configs
             .iter()
             .filter_map(|config| Some((config.name.clone(), config.value.clone()?)));
-        let own: BTreeMap<String, String> = own.collect();
+        let overrides: BTreeMap<String, String> = overrides.collect();
+
         let control = ConfigControl { image: self.image, server: self.config };
         let resource = Resource { kind: TOPIC_RESOURCE, name: &topic.name };
-        let changes = own.iter().map(|(name, value)| (name.clone(), Some(value.clone())));
+        let changes = overrides
+            .iter()
+            .map(|(name, value)| (name.clone(), Some(value.clone())));
         let records = control
             .checked(resource, changes.collect(), true)
             .map_err(|(error, text)| (error, text.unwrap_or_default()))?;
-        Ok((own, records))
+        Ok((overrides, records))
     }
 
     fn random_topic_id(&mut self) -> Uuid {
@@ -331,6 +351,7 @@ pub(super) fn check_manual_replicas(
     if replicas.is_empty() {
         return assignment("The manual partition assignment includes an empty replica list.".to_string());
     }
+
     let mut sorted = replicas.to_vec();
     sorted.shared_sort();
     for (place, replica) in sorted.iter().enumerate() {
@@ -345,6 +366,7 @@ pub(super) fn check_manual_replicas(
             ));
         }
     }
+
     match factor {
         Some(factor) if factor != replicas.len() => assignment(format!(
             "The manual partition assignment includes a partition with {} replica(s), but this is not consistent \

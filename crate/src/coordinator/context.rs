@@ -73,6 +73,7 @@ impl<S: Shard> Context<'_, S> {
         if records.is_empty() {
             return Ok(());
         }
+
         let batch_bytes_max = (self.append_limits)(self.partition).map_err(client_error)?;
         let mut builder = BatchBuilder::new().transactional(producer.is_some());
         for record in records {
@@ -82,6 +83,7 @@ impl<S: Shard> Context<'_, S> {
                 return Err(client_error(ErrorCode::MESSAGE_TOO_LARGE));
             }
         }
+
         let base_offset = self.progress.written;
         self.progress.written += i64::from(builder.record_count());
         let mut identity = ProducerIdentity { base_sequence: S::BASE_SEQUENCE, ..ProducerIdentity::NONE };
@@ -89,6 +91,7 @@ impl<S: Shard> Context<'_, S> {
             identity.producer_id = producer.id;
             identity.producer_epoch = producer.epoch;
         }
+
         let batch = builder.build(identity);
         self.queues
             .outputs

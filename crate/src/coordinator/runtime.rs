@@ -71,7 +71,7 @@ pub(super) struct Queues<S: Shard> {
     /// Tasks with the offset that they wait for, and their cause.
     pub after_commit: BTreeMap<i32, VecDeque<(i64, EventId, S::Task)>>,
     pub outputs: VecDeque<(EventId, Output<S::Response>)>,
-    /// No queue in it is empty.
+    /// The responses that wait for a commit. No queue in the map is empty.
     held: BTreeMap<i32, VecDeque<HeldResponse<S::Response>>>,
     open_requests: BTreeSet<(i32, RequestToken)>,
     commit_timeout: Duration,
@@ -155,7 +155,8 @@ pub(crate) struct Runtime<S: Shard> {
 }
 
 impl<S: Shard> Runtime<S> {
-    /// A response that is not committed within `commit_timeout` fails with COORDINATOR_NOT_AVAILABLE.
+    /// Creates a runtime without shards. A response that is not committed within `commit_timeout` fails with
+    /// COORDINATOR_NOT_AVAILABLE.
     pub fn new(shared: S::Shared, commit_timeout: Duration, rng: Rng) -> Self {
         let queues = Queues {
             timers: Timers::new(),
@@ -202,7 +203,8 @@ impl<S: Shard> Runtime<S> {
     /// A partition that is loading, and the offset from which it needs batches.
     pub fn next_load(&self) -> Option<(i32, i64)> {
         let partition = *self.loading.first()?;
-        Some((partition, self.shards.get(&partition)?.1.written))
+        let (_, progress) = self.shards.get(&partition)?;
+        Some((partition, progress.written))
     }
 
     /// Applies batches to a loading shard, and returns the offset after them. The last batch may be incomplete. The
@@ -213,11 +215,13 @@ impl<S: Shard> Runtime<S> {
             .get_mut(&partition)
             .ok_or("the partition is not loading")?;
         debug_assert!(self.loading.contains(&partition), "a loaded shard has applied its records already");
+
         let start = progress.written;
         for batch in Batches::new(batches).map_while(Result::ok) {
             replay_batch(shard, &batch).map_err(|error| format!("batch at offset {}: {error}", batch.base_offset()))?;
             progress.written = batch.next_offset();
         }
+
         if progress.written > start { Ok(progress.written) } else { Err(format!("no valid batch at offset {start}")) }
     }
 
@@ -235,11 +239,10 @@ impl<S: Shard> Runtime<S> {
 
     /// Applies a transaction marker that the broker has appended. A loading shard finds it in the log instead.
     pub fn on_marker(&mut self, partition: i32, producer_id: i64, committed: bool, end_offset: i64) {
-        if let Some((shard, progress)) = self
-            .shards
-            .get_mut(&partition)
-            .filter(|_| !self.loading.contains(&partition))
-        {
+        if self.loading.contains(&partition) {
+            return;
+        }
+        if let Some((shard, progress)) = self.shards.get_mut(&partition) {
             shard.replay_marker(producer_id, committed);
             progress.written = end_offset;
         }
@@ -248,9 +251,12 @@ impl<S: Shard> Runtime<S> {
     pub fn on_high_watermark(&mut self, env: Environment<'_>, partition: i32, offset: i64) {
         let Some((_, progress)) = self.shards.get_mut(&partition) else { return };
         progress.high_watermark = offset;
+
         while let Some(held) = self.queues.pop_held_if(partition, |held| held.until_offset <= offset) {
             self.queues.complete(partition, held.token, held.cause, held.result);
         }
+
+        // An empty operation runs the tasks whose records are now committed.
         self.call(env, partition, env.at.event, |_, _| {});
     }
 
@@ -288,14 +294,11 @@ impl<S: Shard> Runtime<S> {
         let now = env.at.now.mono;
         for partition in self.queues.held.keys().copied().collect::<Vec<_>>() {
             while let Some(held) = self.queues.pop_held_if(partition, |held| held.deadline <= now) {
-                self.queues.complete(
-                    partition,
-                    held.token,
-                    held.cause,
-                    Err(client_error(ErrorCode::REQUEST_TIMED_OUT)),
-                );
+                let error = client_error(ErrorCode::REQUEST_TIMED_OUT);
+                self.queues.complete(partition, held.token, held.cause, Err(error));
             }
         }
+
         while let Some(((partition, task), cause)) = self.queues.timers.pop_due(now) {
             self.run(env, partition, cause, task);
         }
@@ -334,11 +337,11 @@ impl<S: Shard> Runtime<S> {
         cause: EventId,
         operation: impl FnOnce(&mut S, &mut Context<'_, S>),
     ) {
-        let loaded = self
-            .shards
-            .get_mut(&partition)
-            .filter(|_| !self.loading.contains(&partition));
-        let Some((shard, progress)) = loaded else { return };
+        if self.loading.contains(&partition) {
+            return;
+        }
+        let Some((shard, progress)) = self.shards.get_mut(&partition) else { return };
+
         let committed = progress.high_watermark;
         let mut cx = Context {
             now: env.at.now,
@@ -353,6 +356,7 @@ impl<S: Shard> Runtime<S> {
             progress,
             queues: &mut self.queues,
         };
+
         operation(shard, &mut cx);
         while let Some(waiting) = cx.queues.after_commit.get_mut(&partition)
             && let Some((_, cause, task)) = waiting.pop_front_if(|(offset, ..)| *offset <= committed)
@@ -370,6 +374,7 @@ fn replay_batch<S: Shard>(shard: &mut S, batch: &Batch<Bytes>) -> Result<(), Str
         }
         return Ok(());
     }
+
     let transaction = batch.is_transactional().then(|| batch.producer_id());
     let records = batch
         .decompressed_records(DECOMPRESSED_BYTES_MAX)

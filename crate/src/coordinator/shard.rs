@@ -30,7 +30,7 @@ pub(crate) trait CoordinatorRecord: Sized {
     /// The key and the value. A tombstone has no value.
     fn encode(&self) -> Result<(Bytes, Option<Bytes>), WireError>;
 
-    /// `None` for a record type that this coordinator skips.
+    /// Decodes a record. Returns `None` for a record type that this coordinator skips.
     fn decode(key: &Bytes, value: Option<&Bytes>) -> Result<Option<Self>, WireError>;
 }
 

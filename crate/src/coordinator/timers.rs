@@ -38,7 +38,10 @@ impl<K: Clone + Ord> Timers<K> {
 
     /// Removes the earliest timer if it is due.
     pub fn pop_due(&mut self, now: Instant) -> Option<(K, EventId)> {
-        self.next_deadline().filter(|deadline| *deadline <= now)?;
+        if self.next_deadline()? > now {
+            return None;
+        }
+
         let (_, key) = self.by_deadline.pop_first()?;
         let (_, cause) = self.by_key.remove(&key)?;
         Some((key, cause))

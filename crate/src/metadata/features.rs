@@ -15,7 +15,7 @@ const fn feature(name: &'static str, min: i16, max: i16) -> SupportedFeature {
 pub const METADATA_VERSION: &str = "metadata.version";
 pub const ELIGIBLE_LEADER_REPLICAS_VERSION: &str = "eligible.leader.replicas.version";
 
-/// In the order in which Kafka's ApiVersions lists them.
+/// The supported features, in the order in which Kafka's ApiVersions lists them.
 pub const SUPPORTED_FEATURES: [SupportedFeature; 7] = [
     feature("group.version", 0, 1),
     feature("kraft.version", 0, 1),

@@ -10,14 +10,19 @@ use crate::wire::messages::metadata_records::{ClientQuotaRecord, QuotaEntityData
 
 use super::{ApiError, refused};
 
-/// The quota keys for users and clients, and for IP addresses (`QuotaConfig`), each with whether it may be fractional.
-const USER_AND_CLIENT: &[(&str, bool)] = &[
-    ("producer_byte_rate", false),
-    ("consumer_byte_rate", false),
-    ("request_percentage", true),
-    ("controller_mutation_rate", true),
+/// A quota that can be set (`QuotaConfig`).
+struct QuotaKey {
+    name: &'static str,
+    may_be_fractional: bool,
+}
+
+const USER_AND_CLIENT_KEYS: &[QuotaKey] = &[
+    QuotaKey { name: "producer_byte_rate", may_be_fractional: false },
+    QuotaKey { name: "consumer_byte_rate", may_be_fractional: false },
+    QuotaKey { name: "request_percentage", may_be_fractional: true },
+    QuotaKey { name: "controller_mutation_rate", may_be_fractional: true },
 ];
-const ADDRESS: &[(&str, bool)] = &[("connection_creation_rate", false)];
+const IP_KEYS: &[QuotaKey] = &[QuotaKey { name: "connection_creation_rate", may_be_fractional: false }];
 
 /// Applies the valid entries. An invalid entity fails without affecting the others.
 pub(super) fn alter(
@@ -50,6 +55,7 @@ pub(super) fn alter(
             ..Default::default()
         });
     }
+
     AlterClientQuotasResponse { entries, ..Default::default() }
 }
 
@@ -87,44 +93,49 @@ fn alter_entity(
             return Err(invalid(text));
         }
     }
+
     let keys = keys_for(entity)?;
     let current = image.client_quotas.get(entity);
     let mut records = Vec::new();
     for (key, value) in wanted {
-        let known = current.and_then(|quotas| quotas.get(key)).copied();
-        let record = |value: f64, remove: bool| ClientQuotaRecord {
-            entity: entity
-                .iter()
-                .map(|(kind, name)| QuotaEntityData {
-                    entity_type: kind.clone(),
-                    entity_name: name.clone(),
-                    ..Default::default()
-                })
-                .collect(),
-            key: key.to_string(),
-            value,
-            remove,
-            ..Default::default()
-        };
+        let current_bits = current.and_then(|quotas| quotas.get(key)).copied();
         match value {
-            None if known.is_some() => records.push(record(0.0, true).into()),
+            None if current_bits.is_some() => records.push(quota_record(entity, key, None)),
             None => {}
             Some(value) => {
                 check_value(keys, key, value)?;
-                if known != Some(value.to_bits()) {
-                    records.push(record(value, false).into());
+                if current_bits != Some(value.to_bits()) {
+                    records.push(quota_record(entity, key, Some(value)));
                 }
             }
         }
     }
+
     Ok(records)
 }
 
+/// The record that sets a quota to `value`, or removes it if `value` is `None`.
+fn quota_record(entity: &QuotaEntityKey, key: &str, value: Option<f64>) -> MetadataRecord {
+    let parts = entity.iter().map(|(kind, name)| QuotaEntityData {
+        entity_type: kind.clone(),
+        entity_name: name.clone(),
+        ..Default::default()
+    });
+    MetadataRecord::from(ClientQuotaRecord {
+        entity: parts.collect(),
+        key: key.to_string(),
+        value: value.unwrap_or(0.0),
+        remove: value.is_none(),
+        ..Default::default()
+    })
+}
+
 /// Validates an entity and returns the quota keys that it allows.
-fn keys_for(entity: &QuotaEntityKey) -> Result<&'static [(&'static str, bool)], ApiError> {
+fn keys_for(entity: &QuotaEntityKey) -> Result<&'static [QuotaKey], ApiError> {
     if entity.is_empty() {
         return Err(invalid("Invalid empty client quota entity"));
     }
+
     for (kind, name) in entity {
         if !matches!(kind.as_str(), "user" | "client-id" | "ip") {
             return Err(invalid(format!("Unhandled client quota entity type: {kind}")));
@@ -133,8 +144,9 @@ fn keys_for(entity: &QuotaEntityKey) -> Result<&'static [(&'static str, bool)], 
             return Err(invalid(format!("Empty {kind} not supported")));
         }
     }
+
     match entity.get("ip") {
-        None => Ok(USER_AND_CLIENT),
+        None => Ok(USER_AND_CLIENT_KEYS),
         Some(_) if entity.len() > 1 => {
             Err(invalid("Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId"))
         }
@@ -142,18 +154,18 @@ fn keys_for(entity: &QuotaEntityKey) -> Result<&'static [(&'static str, bool)], 
         Some(Some(ip)) if ip.parse::<std::net::IpAddr>().is_err() => {
             Err(invalid(format!("{ip} is not a valid IP or resolvable host.")))
         }
-        Some(_) => Ok(ADDRESS),
+        Some(_) => Ok(IP_KEYS),
     }
 }
 
-fn check_value(keys: &[(&str, bool)], key: &str, value: f64) -> Result<(), ApiError> {
-    let Some((_, fraction)) = keys.iter().find(|(known, _)| *known == key) else {
+fn check_value(keys: &[QuotaKey], key: &str, value: f64) -> Result<(), ApiError> {
+    let Some(quota) = keys.iter().find(|quota| quota.name == key) else {
         return Err(invalid(format!("Invalid configuration key {key}")));
     };
     if value <= 0.0 {
         return Err(invalid(format!("Quota {key} must be greater than 0")));
     }
-    if !fraction && (value % 1.0).abs() > 1e-6 {
+    if !quota.may_be_fractional && (value % 1.0).abs() > 1e-6 {
         return Err(invalid(format!("{key} cannot be a fractional value.")));
     }
     Ok(())

@@ -42,9 +42,11 @@ pub(super) fn alter(
         };
         record_result(&mut users, &deletion.name, checked.map(|()| record.into()));
     }
+
     for upsertion in &body.upsertions {
         record_result(&mut users, &upsertion.name, credential(upsertion).map(MetadataRecord::from));
     }
+
     let mut results = Vec::with_capacity(users.len());
     for (user, outcome) in users {
         let (error, text) = match outcome {
@@ -61,6 +63,7 @@ pub(super) fn alter(
             ..Default::default()
         });
     }
+
     AlterUserScramCredentialsResponse { results, ..Default::default() }
 }
 
@@ -101,6 +104,7 @@ fn credential(upsertion: &ScramCredentialUpsertion) -> Result<UserScramCredentia
     if upsertion.iterations > ITERATIONS_MAX {
         return Err(refused(ErrorCode::UNACCEPTABLE_CREDENTIAL, "Too many iterations"));
     }
+
     let keyed = |text: &[u8]| match upsertion.mechanism {
         SHA_256 => mac::<Hmac<Sha256>>(&upsertion.salted_password, text),
         _ => mac::<Hmac<Sha512>>(&upsertion.salted_password, text),
@@ -110,6 +114,7 @@ fn credential(upsertion: &ScramCredentialUpsertion) -> Result<UserScramCredentia
         SHA_256 => Bytes::copy_from_slice(&Sha256::digest(&client_key)),
         _ => Bytes::copy_from_slice(&Sha512::digest(&client_key)),
     };
+
     Ok(UserScramCredentialRecord {
         name: upsertion.name.clone(),
         mechanism: upsertion.mechanism,

@@ -8,7 +8,6 @@ use crate::metadata::{
     BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, MetadataRecord, SUPPORTED_FEATURES,
     is_feature_served,
 };
-use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::administration::update_features::{
     FeatureUpdateKey, UpdatableFeatureResult, UpdateFeaturesRequest, UpdateFeaturesResponse,
@@ -53,6 +52,7 @@ impl Controller {
                 updates.push(record.into());
             }
         }
+
         if !body.validate_only {
             let needs_min_isr = |update: &FeatureUpdateKey| {
                 update.feature == ELIGIBLE_LEADER_REPLICAS_VERSION && update.max_version_level > 0
@@ -62,19 +62,17 @@ impl Controller {
             }
             records.append(&mut updates);
         }
-        let results = body.feature_updates.iter().filter(|_| version <= LAST_WITH_RESULTS);
-        UpdateFeaturesResponse {
-            error_message: None,
-            results: results
-                .map(|update| UpdatableFeatureResult {
-                    feature: update.feature.clone(),
-                    // Kafka sends the error's name here, not a message.
-                    error_message: Some("NONE".to_string()),
-                    ..Default::default()
-                })
-                .collect(),
-            ..Default::default()
+
+        let mut results = Vec::new();
+        if version <= LAST_WITH_RESULTS {
+            results.extend(body.feature_updates.iter().map(|update| UpdatableFeatureResult {
+                feature: update.feature.clone(),
+                // Kafka sends the error's name here, not a message.
+                error_message: Some("NONE".to_string()),
+                ..Default::default()
+            }));
         }
+        UpdateFeaturesResponse { error_message: None, results, ..Default::default() }
     }
 
     /// Ensures a cluster-wide `min.insync.replicas` and removes per-broker overrides: ELR requires the controller and
@@ -87,25 +85,22 @@ impl Controller {
             value,
             ..Default::default()
         };
-        let given = |(kind, _): &(i8, String), configs: &BTreeMap<String, String>| {
-            *kind == BROKER_RESOURCE && configs.contains_key(MIN_INSYNC_REPLICAS)
-        };
-        let given = self
-            .image
-            .configs
-            .iter()
-            .filter(|(resource, configs)| given(resource, configs));
-        let given: Vec<&str> = given.map(|((_, resource), _)| resource.as_str()).collect();
-        if !given.contains(&"") {
+
+        // The broker resources that set the key. The empty name stands for the whole cluster.
+        let mut resources: Vec<&str> = Vec::new();
+        for ((kind, name), configs) in &self.image.configs {
+            if *kind == BROKER_RESOURCE && configs.contains_key(MIN_INSYNC_REPLICAS) {
+                resources.push(name);
+            }
+        }
+
+        if !resources.contains(&"") {
             let value = self.config.get(broker_key!("min.insync.replicas" as i32));
             records.push(set("", Some(value.to_string())).into());
         }
-        records.extend(
-            given
-                .iter()
-                .filter(|broker| !broker.is_empty())
-                .map(|broker| set(broker, None).into()),
-        );
+        for broker in resources.iter().filter(|name| !name.is_empty()) {
+            records.push(set(broker, None).into());
+        }
     }
 
     fn check_update(&self, name: &str, level: i16, upgrade_type: i8) -> Result<(), String> {
@@ -116,14 +111,17 @@ impl Controller {
         if level < 0 {
             return invalid("A feature version cannot be less than 0.".to_string());
         }
+
         let who = format!("Local controller {}", self.config.node_id);
-        let supported = SUPPORTED_FEATURES.iter().find(|feature| feature.name == name);
-        let Some(supported) = supported.filter(|_| level == 0 || is_feature_served(name)) else {
-            return invalid(format!("{who} does not support this feature."));
+        let may_be_set = level == 0 || is_feature_served(name);
+        let supported = match SUPPORTED_FEATURES.iter().find(|feature| feature.name == name) {
+            Some(supported) if may_be_set => supported,
+            _ => return invalid(format!("{who} does not support this feature.")),
         };
         if !(supported.min..=supported.max).contains(&level) {
             return invalid(format!("{who} only supports versions {}-{}", supported.min, supported.max));
         }
+
         let current = self.image.feature_level(name);
         if level < current && upgrade_type == UPGRADE {
             let text = "Can't downgrade the version of this feature without setting the upgrade type to either safe or \
@@ -133,6 +131,7 @@ impl Controller {
         if level > current && upgrade_type != UPGRADE {
             return invalid("Can't downgrade to a newer version.".to_string());
         }
+
         if name == METADATA_VERSION && level < current {
             return check_metadata_downgrade(current, level, upgrade_type);
         }
@@ -144,12 +143,13 @@ impl Controller {
 }
 
 fn check_metadata_downgrade(current: i16, level: i16, upgrade_type: i8) -> Result<(), String> {
-    if !CHANGED_METADATA
+    let loses_metadata = CHANGED_METADATA
         .iter()
-        .any(|changed| (level + 1..=current).contains(changed))
-    {
+        .any(|changed| (level + 1..=current).contains(changed));
+    if !loses_metadata {
         return Ok(());
     }
+
     let why = if upgrade_type == UNSAFE_DOWNGRADE {
         "Unsafe metadata downgrade is not supported in this version."
     } else {

@@ -15,12 +15,16 @@ use crate::wire::messages::{consumer_group_describe as consumer, describe_groups
 
 /// Earlier versions of DescribeGroups report an unknown group as `Dead`, without an error (KIP-1043).
 const GROUP_ID_NOT_FOUND_VERSION: i16 = 6;
+/// Values of `member_type` in the response to ConsumerGroupDescribe.
+const CLASSIC_MEMBER_TYPE: i8 = 0;
+const CONSUMER_MEMBER_TYPE: i8 = 1;
 
 impl GroupShard {
     pub(super) fn list(&self, request: &ListGroupsRequest) -> Vec<ListedGroup> {
         let passes = |filter: &[String], value: &str| {
             filter.is_empty() || filter.iter().any(|wanted| wanted.trim().eq_ignore_ascii_case(value))
         };
+
         let groups = self.groups.iter().map(|(id, group)| ListedGroup {
             group_id: id.clone(),
             protocol_type: match group {
@@ -55,6 +59,7 @@ impl GroupShard {
                 ..Default::default()
             };
         };
+
         let is_stable = group.state == GroupState::Stable;
         let members = group
             .members
@@ -68,11 +73,12 @@ impl GroupShard {
                 member_assignment: member.assignment.clone(),
                 ..Default::default()
             });
+
         classic::DescribedGroup {
             group_id,
             group_state: group.state.to_string(),
             protocol_type: group.protocol_type.clone(),
-            protocol_data: group.protocol_name.clone().filter(|_| is_stable).unwrap_or_default(),
+            protocol_data: if is_stable { group.protocol_name.clone().unwrap_or_default() } else { String::new() },
             members: members.collect(),
             ..Default::default()
         }
@@ -87,6 +93,7 @@ impl GroupShard {
                 ..Default::default()
             };
         };
+
         let members = group.members.iter().map(|(id, member)| {
             let metadata = member.metadata.clone();
             consumer::Member {
@@ -100,10 +107,11 @@ impl GroupShard {
                 subscribed_topic_regex: metadata.subscribed_topic_regex,
                 assignment: describe_assignment(cx.image, member.current.owned()),
                 target_assignment: describe_assignment(cx.image, member.target.iter()),
-                member_type: i8::from(member.classic().is_none()),
+                member_type: if member.classic().is_some() { CLASSIC_MEMBER_TYPE } else { CONSUMER_MEMBER_TYPE },
                 ..Default::default()
             }
         });
+
         consumer::DescribedGroup {
             group_id,
             group_state: group.state().to_string(),
@@ -138,6 +146,7 @@ impl GroupShard {
                 ..Default::default()
             }
         });
+
         Ok(share::DescribedGroup {
             group_id,
             group_state: group.state().to_string(),

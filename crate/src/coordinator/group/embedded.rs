@@ -17,7 +17,7 @@ use crate::wire::{ErrorCode, Message};
 
 pub const CONSUMER_PROTOCOL_TYPE: &str = "consumer";
 
-/// The payloads are copied, so that a member does not keep a connection's read buffer alive.
+/// The protocols of a request. The payloads are copied, so that a member does not keep a connection's read buffer alive.
 pub fn protocols_of(request: &JoinGroupRequest) -> Vec<ClassicProtocol> {
     let protocols = request.protocols.iter().map(|protocol| ClassicProtocol {
         name: protocol.name.clone(),
@@ -29,29 +29,32 @@ pub fn protocols_of(request: &JoinGroupRequest) -> Vec<ClassicProtocol> {
 
 /// The names that occur in every list.
 pub fn common_protocols<'a>(lists: impl Iterator<Item = &'a [ClassicProtocol]>) -> BTreeSet<&'a str> {
+    // A name's streak counts the lists that have it, up to the first that does not. A repeated name counts once.
     let mut streaks = BTreeMap::new();
     let mut count = 0;
     for list in lists {
         for protocol in list {
             let streak = streaks.entry(protocol.name.as_str()).or_insert(0);
-            *streak += usize::from(*streak == count);
+            if *streak == count {
+                *streak += 1;
+            }
         }
         count += 1;
     }
-    streaks
-        .into_iter()
-        .filter_map(|(name, streak)| (streak == count).then_some(name))
-        .collect()
+
+    let common = streaks.into_iter().filter(|(_, streak)| *streak == count);
+    common.map(|(name, _)| name).collect()
 }
 
-/// Reads the payload as version 0, because some clients declare a version whose fields they do not write.
+/// The topics of a subscription. It is read as version 0, because some clients declare a version whose fields they do
+/// not write.
 pub fn subscribed_topics(subscription: &Bytes) -> Option<Vec<String>> {
     read_prefix(subscription).ok()?;
     let decoded: ConsumerProtocolSubscription = crate::wire::decode(subscription, size_of::<i16>(), 0).ok()?;
     Some(decoded.topics)
 }
 
-/// Empty if the payload cannot be read.
+/// The partitions of an assignment, or none if the payload cannot be read.
 pub fn assigned_partitions(assignment: &Bytes) -> Vec<TopicPartition> {
     let assignment: ConsumerProtocolAssignment = decode_versioned(assignment).unwrap_or_default();
     let partitions = assignment.assigned_partitions.iter().flat_map(|topic| {
@@ -63,7 +66,7 @@ pub fn assigned_partitions(assignment: &Bytes) -> Vec<TopicPartition> {
     partitions.collect()
 }
 
-/// Empty if the topic does not exist.
+/// The ids of a topic's partitions, or none if the topic does not exist.
 pub fn partition_ids(image: &MetadataImage, topic: &str, partitions: &[i32]) -> Vec<PartitionId> {
     image
         .topic(topic)

@@ -15,7 +15,8 @@ use crate::wire::ErrorCode;
 use crate::wire::messages::consumer_protocol::ConsumerProtocolAssignment;
 use crate::wire::prefixed::decode_versioned;
 
-/// The generation becomes the epoch, and each member's assignment its target. The error is the message for the client.
+/// Converts a classic group to a consumer group. The generation becomes the epoch, and each member's assignment its
+/// target. The error is the message for the client.
 pub fn upgrade(cx: &Context<'_>, classic: &ClassicGroup) -> Result<ModernGroup, String> {
     let refusal = |reason| format!("Cannot upgrade classic group {} to consumer group because {reason}.", classic.id);
     if !cx.shared.settings.allows_upgrade {
@@ -25,14 +26,15 @@ pub fn upgrade(cx: &Context<'_>, classic: &ClassicGroup) -> Result<ModernGroup, 
     } else if classic.members.len() > cx.shared.settings.consumer_size_max {
         return Err(refusal("the group size exceeds the consumer group maximum size"));
     }
+
     let mut group = ModernGroup::new(classic.id.clone(), Protocol::Consumer);
     group.epoch = classic.generation.max(INITIAL_EPOCH);
     group.assignment_epoch = group.epoch;
     for (id, member) in &classic.members {
-        group
-            .members
-            .insert(id.clone(), Arc::new(upgrade_member(cx.image, classic, member).map_err(refusal)?));
+        let member = upgrade_member(cx.image, classic, member).map_err(refusal)?;
+        group.members.insert(id.clone(), Arc::new(member));
     }
+
     group.metadata_hash = group.hash_topics(cx.image);
     Ok(group)
 }
@@ -43,9 +45,10 @@ fn upgrade_member(
     classic: &ClassicMember,
 ) -> Result<Member, &'static str> {
     let malformed = |_| "the embedded consumer protocol is malformed";
-    let assignment = match classic.assignment.is_empty() {
-        true => ConsumerProtocolAssignment::default(),
-        false => decode_versioned(&classic.assignment).map_err(malformed)?,
+    let assignment = if classic.assignment.is_empty() {
+        ConsumerProtocolAssignment::default()
+    } else {
+        decode_versioned(&classic.assignment).map_err(malformed)?
     };
     if assignment.user_data.is_some_and(|data| !data.is_empty()) {
         return Err(
@@ -53,6 +56,7 @@ fn upgrade_member(
                     assignor before re-attempting the upgrade",
         );
     }
+
     let subscription = decode_versioned(&classic.subscription(&group.protocol_name)).map_err(malformed)?;
     let mut member = Member::default();
     member.set_classic_metadata(classic.clone(), subscription);
@@ -61,6 +65,7 @@ fn upgrade_member(
             .target
             .extend(embedded::partition_ids(image, &topic.topic, &topic.partitions));
     }
+
     member.current.epoch = group.generation;
     member.current.previous_epoch = group.generation;
     member.current.assigned = member
@@ -83,6 +88,7 @@ impl ModernGroup {
         group.state = GroupState::Stable;
         group.generation = self.epoch;
         group.protocol_type = CONSUMER_PROTOCOL_TYPE.to_string();
+
         for (id, member) in &self.members {
             let metadata = member.metadata.clone();
             let classic = metadata.classic_member_metadata.unwrap_or_default();
@@ -97,6 +103,7 @@ impl ModernGroup {
             };
             group.insert_member(id.clone(), member);
         }
+
         group.protocol_name = group.select_protocol();
         for (classic, member) in group.members.values_mut().zip(self.members.values()) {
             let subscription = classic.subscription(&group.protocol_name);
@@ -111,10 +118,12 @@ impl GroupShard {
     pub(super) fn downgrade(&mut self, cx: &mut Context<'_>, draft: &Draft, rebalance: bool) -> Result<(), ErrorCode> {
         let mut group = draft.to_classic(cx)?;
         self.append_classic_replacement(cx, &group)?;
+
         draft.publish_membership(cx);
         for member_id in draft.members.keys() {
             draft.cancel_timers(cx, member_id);
         }
+
         group.activate(cx);
         if rebalance {
             group.rebalance(cx);

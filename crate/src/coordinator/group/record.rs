@@ -17,6 +17,7 @@ use crate::wire::messages::share::records::{
 use crate::wire::prefixed::{decode_key, decode_versioned, encode_key, encode_versioned, read_prefix};
 use crate::wire::{Message, WireError};
 
+// The record types, which prefix the keys.
 const LEGACY_OFFSET_COMMIT: i16 = 0;
 const OFFSET_COMMIT: i16 = 1;
 const CLASSIC_GROUP: i16 = 2;
@@ -45,9 +46,9 @@ pub const NO_TIME: i64 = -1;
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum GroupRecord {
     Offset(OffsetCommitKey, Option<OffsetCommitValue>),
-    /// With the group id.
+    /// The id and the state of a classic group.
     Classic(String, Option<GroupMetadataValue>),
-    /// With the group id.
+    /// The protocol, the id and one part of a consumer or share group.
     Modern(Protocol, String, ModernRecord),
 }
 
@@ -114,6 +115,7 @@ fn decode_modern(record_type: i16, key: &Bytes, value: Option<&Bytes>) -> Result
         }
         _ => return Ok(None),
     };
+
     let record = match record_type {
         GROUP_EPOCH => GroupEpoch(decode_value(value)?),
         MEMBER => Member(id, decode_value(value)?.map(Box::new)),
@@ -126,6 +128,7 @@ fn decode_modern(record_type: i16, key: &Bytes, value: Option<&Bytes>) -> Result
         SHARE_PARTITION_METADATA => decode_value(value)?.map_or(PartitionMetadataTombstone, StatePartitions),
         _ => Regex(id, decode_value(value)?),
     };
+
     let is_share = (SHARE_MEMBER..=SHARE_PARTITION_METADATA).contains(&record_type);
     Ok(Some(GroupRecord::Modern(if is_share { Protocol::Share } else { Protocol::Consumer }, group_id, record)))
 }
@@ -146,6 +149,7 @@ impl ModernRecord {
             member_id: id.clone(),
             ..Default::default()
         };
+
         match (protocol, self) {
             (Consumer, GroupEpoch(value)) => encode(GROUP_EPOCH, group, value.as_ref(), 0),
             (Consumer, PartitionMetadataTombstone) => Ok((encode_key(group, PARTITION_METADATA)?, None)),

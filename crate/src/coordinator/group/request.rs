@@ -24,7 +24,7 @@ use crate::wire::messages::{consumer_group_describe, describe_groups, share};
 pub(crate) struct GroupRequest {
     pub api_version: i16,
     pub client_id: String,
-    /// As Kafka prints it: `/127.0.0.1`.
+    /// The client's address as Kafka prints it, such as `/127.0.0.1`.
     pub client_host: String,
     pub operation: Operation,
 }

@@ -13,7 +13,7 @@ pub(crate) struct GroupSettings {
     pub(super) consumer_size_max: usize,
     pub(super) share_size_max: usize,
     pub(super) share_initialize_retry_interval_ms: i64,
-    /// The first is the default.
+    /// The assignors that members may request. The first is the default.
     pub(super) assignors: Vec<Assignor>,
     pub(super) regex_refresh_interval_ms: i64,
     pub(super) allows_upgrade: bool,
@@ -30,6 +30,7 @@ impl GroupSettings {
             .get(broker_key!("group.consumer.migration.policy" as String))
             .to_ascii_lowercase();
         let assignors = config.get(broker_key!("group.consumer.assignors" as Vec<String>));
+
         GroupSettings {
             initial_rebalance_delay_ms: config
                 .get(broker_key!("group.initial.rebalance.delay.ms" as i32))

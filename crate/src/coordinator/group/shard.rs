@@ -35,7 +35,7 @@ pub(crate) struct GroupShard {
 #[derive(Clone)]
 pub(crate) struct Shared {
     pub settings: GroupSettings,
-    /// The broker drains this queue.
+    /// The requests for share coordinators, which the broker drains and carries out.
     pub state_requests: VecDeque<StateRequest>,
     pub(super) next_call_id: u64,
 }
@@ -142,7 +142,9 @@ impl Shard for GroupShard {
         match record {
             GroupRecord::Offset(key, value) => {
                 // A group that only stores offsets has no record of its own.
-                if let Some(value) = value.as_ref().filter(|_| !self.groups.contains_key(&key.group)) {
+                if let Some(value) = &value
+                    && !self.groups.contains_key(&key.group)
+                {
                     self.insert_classic(ClassicGroup::new(key.group.clone(), value.commit_timestamp));
                 }
                 self.offsets.replay(position, key, value);
@@ -177,6 +179,7 @@ impl Shard for GroupShard {
                 Group::Consumer(group) | Group::Share(group) => Arc::make_mut(group).activate(cx),
             }
         }
+
         self.loaded_at_offset = cx.image.end_offset - 1;
         self.offsets.watch_all_topics(cx.image);
         cx.schedule(Task::ExpireOffsets, cx.shared.settings.retention_check_interval);
@@ -273,6 +276,7 @@ impl GroupShard {
                 Err(error) => GroupResponse::Rejected(error),
             },
         };
+
         cx.respond(token, response);
         Ok(())
     }
@@ -316,11 +320,11 @@ impl GroupShard {
     }
 
     fn sync(&mut self, cx: &mut Context<'_>, token: RequestToken, request: SyncGroupRequest) -> Result<(), ErrorCode> {
-        match self
+        let group = self
             .groups
             .get_mut(&request.group_id)
-            .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?
-        {
+            .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
+        match group {
             Group::Classic(group) => group.sync(cx, token, &request),
             Group::Share(_) => Err(ErrorCode::UNKNOWN_MEMBER_ID),
             Group::Consumer(group) => {
@@ -333,11 +337,11 @@ impl GroupShard {
 
     fn heartbeat(&mut self, cx: &mut Context<'_>, request: &HeartbeatRequest) -> Result<HeartbeatResponse, ErrorCode> {
         let identity = Identity::new(&request.member_id, &request.group_instance_id);
-        match self
+        let group = self
             .groups
             .get_mut(&request.group_id)
-            .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?
-        {
+            .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
+        match group {
             Group::Classic(group) => group.heartbeat(cx, identity, request.generation_id)?,
             Group::Consumer(group) => Arc::make_mut(group).classic_heartbeat(cx, identity, request.generation_id)?,
             Group::Share(_) => return Err(ErrorCode::UNKNOWN_MEMBER_ID),
@@ -356,6 +360,7 @@ impl GroupShard {
             Some(Group::Consumer(group)) => group.draft().classic_leave(self, cx, &leaving)?,
             Some(Group::Share(_)) | None => vec![ErrorCode::UNKNOWN_MEMBER_ID; leaving.len()],
         };
+
         let members = request
             .members
             .into_iter()

@@ -57,22 +57,18 @@ impl GroupShard {
                 (group.preferred_assignor().map(|assignor| assignor.name().to_string()), consumer_members(image, group))
             }
         };
+
         let mut offsets = Vec::new();
         let mut pending_offsets = Vec::new();
         for (partition, entry) in self.offsets.of_group(group_id) {
-            offsets.extend(
-                entry
-                    .committed
-                    .iter()
-                    .map(|stored| (partition.clone(), stored.value.offset)),
-            );
-            pending_offsets.extend(
-                entry
-                    .pending
-                    .values()
-                    .map(|stored| (partition.clone(), stored.value.offset)),
-            );
+            if let Some(stored) = &entry.committed {
+                offsets.push((partition.clone(), stored.value.offset));
+            }
+            for stored in entry.pending.values() {
+                pending_offsets.push((partition.clone(), stored.value.offset));
+            }
         }
+
         GroupSnapshot {
             group_id: group_id.to_string(),
             group_type: group.type_name(),

@@ -35,17 +35,18 @@ pub(crate) fn validate(request: &GroupRequest, settings: &GroupSettings) -> Resu
         | Operation::Delete { .. }
         | Operation::List(_) => return Ok(()),
     };
-    match &request.operation {
-        _ if group_id.is_empty() => Err((ErrorCode::INVALID_GROUP_ID, None)),
-        Operation::Join(join)
-            if !settings
-                .classic_session_timeouts_ms
-                .contains(&join.session_timeout_ms) =>
-        {
-            Err((ErrorCode::INVALID_SESSION_TIMEOUT, None))
-        }
-        _ => Ok(()),
+
+    if group_id.is_empty() {
+        return Err((ErrorCode::INVALID_GROUP_ID, None));
     }
+    if let Operation::Join(join) = &request.operation
+        && !settings
+            .classic_session_timeouts_ms
+            .contains(&join.session_timeout_ms)
+    {
+        return Err((ErrorCode::INVALID_SESSION_TIMEOUT, None));
+    }
+    Ok(())
 }
 
 fn heartbeat_problem(request: &ConsumerGroupHeartbeatRequest, api_version: i16) -> Option<&'static str> {
@@ -54,6 +55,7 @@ fn heartbeat_problem(request: &ConsumerGroupHeartbeatRequest, api_version: i16) 
     let joins = epoch == JOIN_EPOCH;
     // From version 1 the client generates its member id (KIP-1082).
     let needs_member_id = api_version >= 1 || epoch > JOIN_EPOCH || epoch == LEAVE_EPOCH;
+
     let checks = [
         (needs_member_id && is_blank(&request.member_id), "MemberId can't be empty."),
         (is_blank(&request.group_id), "GroupId can't be empty."),
@@ -71,15 +73,19 @@ fn heartbeat_problem(request: &ConsumerGroupHeartbeatRequest, api_version: i16) 
         (epoch == STATIC_LEAVE_EPOCH && request.instance_id.is_none(), "InstanceId can't be null."),
         (epoch < STATIC_LEAVE_EPOCH, "MemberEpoch is invalid."),
     ];
-    checks
-        .into_iter()
-        .find_map(|(fails, problem)| fails.then_some(problem))
+    first_problem(&checks)
+}
+
+/// The message of the first check that fails. A check is whether it fails, and its message.
+fn first_problem(checks: &[(bool, &'static str)]) -> Option<&'static str> {
+    checks.iter().find(|(fails, _)| *fails).map(|(_, problem)| *problem)
 }
 
 fn validate_share_heartbeat(request: &ShareGroupHeartbeatRequest) -> Result<(), ApiError> {
     if !(1..=SHARE_MEMBER_ID_LENGTH_MAX).contains(&request.member_id.encode_utf16().count()) {
         return Err((ErrorCode::INVALID_REQUEST, None));
     }
+
     let is_blank = |text: &String| text.trim().is_empty();
     let has_no_topics = request.subscribed_topic_names.as_ref().is_none_or(Vec::is_empty);
     let checks = [
@@ -89,8 +95,10 @@ fn validate_share_heartbeat(request: &ShareGroupHeartbeatRequest) -> Result<(), 
         (request.member_epoch == JOIN_EPOCH && has_no_topics, "SubscribedTopicNames must be set in first request."),
         (request.member_epoch < LEAVE_EPOCH, "MemberEpoch is invalid."),
     ];
-    let failed = checks.into_iter().find(|(fails, _)| *fails);
-    failed.map_or(Ok(()), |(_, problem)| Err((ErrorCode::INVALID_REQUEST, Some(problem.to_string()))))
+    match first_problem(&checks) {
+        Some(problem) => Err((ErrorCode::INVALID_REQUEST, Some(problem.to_string()))),
+        None => Ok(()),
+    }
 }
 
 fn validate_assignor(name: Option<&str>, settings: &GroupSettings) -> Result<(), ApiError> {

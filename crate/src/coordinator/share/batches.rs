@@ -23,11 +23,13 @@ pub(super) fn merge(left: &[StateBatch], right: &[StateBatch], start_offset: i64
     let mut merged: Vec<StateBatch> = Vec::new();
     let mut next_offset = Some(start_offset);
     while let Some(from) = next_offset {
+        // The first batch of each side that reaches `from`.
         let heads = sides.each_mut().map(|side| {
             while side.next_if(|batch| batch.last_offset < from).is_some() {}
             side.peek().copied()
         });
         let Some(range) = next_range(heads, from) else { break };
+
         next_offset = range.last_offset.checked_add(1);
         match merged.last_mut() {
             Some(last) if range.first_offset == from && priority(last) == priority(&range) => {
@@ -36,6 +38,7 @@ pub(super) fn merge(left: &[StateBatch], right: &[StateBatch], start_offset: i64
             _ => merged.push(range),
         }
     }
+
     debug_assert!(merged.first().is_none_or(|first| first.first_offset >= start_offset), "nothing precedes the start");
     debug_assert!(merged.is_sorted_by(|one, next| one.last_offset < next.first_offset), "ranges are disjoint");
     merged

@@ -47,6 +47,7 @@ impl ShareShard {
         self.watched_topics
             .extend(self.partitions.keys().map(|key| key.topic_id));
         self.delete_state_of_deleted_topics(cx);
+
         let oldest_snapshot = self.partitions.values().map(|stored| stored.snapshot_offset).min();
         // A record is redundant only once the snapshot that replaces it is committed.
         cx.after_commit(Task::DeleteRecordsBefore(oldest_snapshot.unwrap_or(self.last_tombstone_offset)));
@@ -54,13 +55,14 @@ impl ShareShard {
 
     fn snapshot_cold_partitions(&mut self, cx: &mut Context<'_>) {
         // Only a cold snapshot has two different timestamps. If all have, the shard is idle.
-        if self
+        let is_idle = self
             .partitions
             .values()
-            .all(|stored| stored.current.create_timestamp != stored.current.write_timestamp)
-        {
+            .all(|stored| stored.current.create_timestamp != stored.current.write_timestamp);
+        if is_idle {
             return;
         }
+
         let now_ms = cx.now.wall_ms;
         let cold_until_ms = now_ms.saturating_sub_unsigned(cx.config.get(COLD_INTERVAL).as_ms());
         self.append_for_each(cx, &|_, stored| {
@@ -75,15 +77,14 @@ impl ShareShard {
         self.watched_topics.retain(exists);
         if !deleted.is_empty() {
             self.append_for_each(cx, &|key, _| {
-                deleted
-                    .binary_search(&key.topic_id)
-                    .ok()
-                    .map(|_| ShareValue::Tombstone)
+                let is_deleted = deleted.binary_search(&key.topic_id).is_ok();
+                is_deleted.then_some(ShareValue::Tombstone)
             });
         }
     }
 
-    /// Each record is a batch of its own, so that their total size is not limited.
+    /// Appends the value that `value_of` returns for each partition. Each record is a batch of its own, so that their
+    /// total size is not limited.
     fn append_for_each(
         &mut self,
         cx: &mut Context<'_>,

@@ -43,7 +43,7 @@ pub(crate) enum StateOperation {
         state_epoch: i32,
         start_offset: i64,
     },
-    /// Also fences earlier leaders.
+    /// Reads the state, and fences earlier leaders.
     Read {
         leader_epoch: i32,
     },
@@ -61,7 +61,7 @@ pub(crate) struct ShareState {
     pub start_offset: i64,
     /// How many records from the start offset on are acknowledged or archived (KIP-1226).
     pub delivery_complete_count: i32,
-    /// In ascending order, without overlaps.
+    /// The delivery states of ranges of offsets, in ascending order and without overlaps.
     pub batches: Vec<StateBatch>,
 }
 
@@ -82,9 +82,12 @@ impl Default for ShareState {
 impl ShareState {
     /// The partition's latest offset minus this number is the lag. `None` until the group has a start offset.
     pub fn completed_offsets(&self) -> Option<i64> {
-        (self.start_offset != NO_START_OFFSET && self.delivery_complete_count != NO_COUNT).then(|| {
+        if self.start_offset == NO_START_OFFSET || self.delivery_complete_count == NO_COUNT {
+            return None;
+        }
+        Some(
             self.start_offset
-                .saturating_add(i64::from(self.delivery_complete_count))
-        })
+                .saturating_add(i64::from(self.delivery_complete_count)),
+        )
     }
 }

@@ -17,7 +17,7 @@ pub(crate) struct ShareShard {
     /// The topics that this broker's metadata has had. Any other may be new rather than deleted.
     pub(super) watched_topics: BTreeSet<Uuid>,
     pub(super) last_tombstone_offset: i64,
-    /// 0 while loading.
+    /// How many updates may follow a snapshot. It is 0 while the shard loads.
     updates_per_snapshot: i32,
 }
 
@@ -84,6 +84,7 @@ impl Shard for ShareShard {
         if let Err(error) = check(cx, &key, stored, &operation) {
             return cx.respond(token, Err(error));
         }
+
         let state = stored.map(|stored| stored.read(&operation)).unwrap_or_default();
         let store = |update| Some(stored?.update_or_snapshot(update, self.updates_per_snapshot, cx.now.wall_ms));
         let value = match operation {
@@ -98,7 +99,12 @@ impl Shard for ShareShard {
             StateOperation::Delete => stored.map(|_| ShareValue::Tombstone),
             StateOperation::ReadSummary => None,
         };
-        match value.map_or(Ok(()), |value| cx.append(self, vec![ShareRecord { key, value }])) {
+
+        let appended = match value {
+            Some(value) => cx.append(self, vec![ShareRecord { key, value }]),
+            None => Ok(()),
+        };
+        match appended {
             Ok(()) => cx.respond(token, Ok(state)),
             Err(error) => cx.fail(token, error),
         }
@@ -139,7 +145,8 @@ fn check(
     Err((error, Some(error.message().to_owned())))
 }
 
-/// `None` for a late duplicate of a first initialization. Kafka applies it, which discards the group's progress.
+/// The snapshot that initializes a partition, or `None` for a late duplicate of a first initialization. Kafka applies
+/// such a duplicate, which discards the group's progress.
 fn initial_snapshot(
     stored: Option<&StoredState>,
     state_epoch: i32,
@@ -149,7 +156,11 @@ fn initial_snapshot(
     let old = stored.map(|stored| &stored.current);
     let is_duplicate = start_offset == NO_START_OFFSET
         && old.is_some_and(|old| old.state_epoch == state_epoch && old.start_offset != NO_START_OFFSET);
-    (!is_duplicate).then(|| ShareSnapshotValue {
+    if is_duplicate {
+        return None;
+    }
+
+    Some(ShareSnapshotValue {
         snapshot_epoch: old.map_or(0, |old| old.snapshot_epoch.wrapping_add(1)),
         state_epoch,
         start_offset,
@@ -167,6 +178,7 @@ fn apply_update(state: &mut ShareSnapshotValue, update: &ShareUpdateValue) {
     if update.leader_epoch != NO_EPOCH {
         state.leader_epoch = update.leader_epoch;
     }
+
     state.delivery_complete_count = update.delivery_complete_count;
     state.state_batches = merge(&state.state_batches, &update.state_batches, state.start_offset);
 }
@@ -205,9 +217,11 @@ impl StoredState {
             "the stored epochs fence earlier ones"
         );
         debug_assert!(update.leader_epoch >= self.current.leader_epoch, "no update lowers the leader epoch");
+
         if self.update_count < updates_max {
             return ShareValue::Update(ShareUpdateValue { snapshot_epoch: self.current.snapshot_epoch, ..update });
         }
+
         let mut snapshot = ShareSnapshotValue { create_timestamp: now_ms, ..self.next_snapshot(now_ms) };
         apply_update(&mut snapshot, &update);
         ShareValue::Snapshot(snapshot)

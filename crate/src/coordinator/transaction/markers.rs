@@ -45,6 +45,7 @@ impl TransactionShard {
         cx.shared.completions += 1;
         let completion = Completion { transactional_id: id.to_owned(), number: cx.shared.completions };
         self.completions.insert(completion.clone());
+
         // A marker makes the outcome visible, so the decision must first be safe from a coordinator failover.
         if cx.config.rules.holds(Rule::PrepareBeforeMarkers) {
             cx.after_commit(Task::SendMarkers(completion, partitions));
@@ -55,9 +56,12 @@ impl TransactionShard {
 
     /// Sends markers to `partitions`, or completes the transaction if no partition needs one.
     pub(super) fn send_markers(&mut self, cx: &mut Cx<'_>, completion: Completion, partitions: Vec<TopicPartition>) {
-        let current = self.transactions.get(&completion.transactional_id);
-        let Some(metadata) = current.filter(|_| self.completions.contains(&completion)) else { return };
+        if !self.completions.contains(&completion) {
+            return;
+        }
+        let Some(metadata) = self.transactions.get(&completion.transactional_id) else { return };
         debug_assert!(metadata.state.is_prepared(), "markers follow the decision");
+
         if !metadata.partitions.is_empty() {
             let marker = Marker {
                 producer: metadata.producer,
@@ -70,10 +74,11 @@ impl TransactionShard {
                 completion,
             };
             cx.shared.markers.push_back(marker);
-        } else if self
-            .store(cx, &completion.transactional_id, metadata.complete(cx.now.wall_ms))
-            .is_ok()
-        {
+            return;
+        }
+
+        let completed = metadata.complete(cx.now.wall_ms);
+        if self.store(cx, &completion.transactional_id, completed).is_ok() {
             self.completions.remove(&completion);
         } else {
             cx.schedule(Task::SendMarkers(completion, partitions), RETRY_BACKOFF);
@@ -86,8 +91,11 @@ impl TransactionShard {
         completion: Completion,
         results: Vec<(ErrorCode, TopicPartition)>,
     ) {
-        let current = self.transactions.get_mut(&completion.transactional_id);
-        let Some(metadata) = current.filter(|_| self.completions.contains(&completion)) else { return };
+        if !self.completions.contains(&completion) {
+            return;
+        }
+        let Some(metadata) = self.transactions.get_mut(&completion.transactional_id) else { return };
+
         let mut failed = Vec::new();
         for (error, partition) in results {
             match error {
@@ -102,6 +110,7 @@ impl TransactionShard {
                 _ => failed.push(partition),
             }
         }
+
         if metadata.partitions.is_empty() {
             self.send_markers(cx, completion, failed);
         } else if !failed.is_empty() {

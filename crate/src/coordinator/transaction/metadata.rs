@@ -7,13 +7,13 @@ use crate::ordered::BTreeSet;
 use crate::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID, NO_TIMESTAMP};
 use crate::wire::ErrorCode;
 
-/// From this transaction.version on, every commit and abort increments the producer epoch (KIP-890).
+/// The first transaction.version in which every commit and abort increments the producer epoch (KIP-890).
 pub(crate) const EPOCH_BUMP_VERSION: i16 = 2;
 
 /// The last epoch that a client may use. The one after it is reserved for fencing.
 const CLIENT_EPOCH_MAX: i16 = i16::MAX - 1;
 
-/// The discriminants are those of the transaction log.
+/// The state of a transactional id. The discriminants are those of the transaction log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum State {
     Empty = 0,
@@ -65,7 +65,7 @@ pub(super) struct TransactionMetadata {
     pub last_producer_epoch: i16,
     pub timeout_ms: i32,
     pub state: State,
-    /// Once prepared, only the partitions that still need their marker.
+    /// The partitions of the transaction. Once it is prepared, only those that still need their marker.
     pub partitions: BTreeSet<TopicPartition>,
     pub start_ms: i64,
     pub last_update_ms: i64,
@@ -94,7 +94,8 @@ impl TransactionMetadata {
         TransactionMetadata { state, previous_producer_id: self.producer.id, last_update_ms: now_ms, ..self.clone() }
     }
 
-    /// Kafka's `TransactionState.validPreviousStates`. The epoch never decreases, except that a new id starts at 0.
+    /// Whether the transition from `previous` is valid (Kafka's `TransactionState.validPreviousStates`). The epoch
+    /// never decreases, except that a new id starts at 0.
     pub fn may_follow(&self, previous: Option<&Self>) -> bool {
         let Some(previous) = previous else { return self.state == State::Empty };
         let is_valid = match self.state {
@@ -104,6 +105,7 @@ impl TransactionMetadata {
             State::CompleteCommit => previous.state == State::PrepareCommit && self.partitions.is_empty(),
             State::CompleteAbort => previous.state == State::PrepareAbort && self.partitions.is_empty(),
         };
+
         let old = previous.producer;
         let new = self.producer;
         is_valid && (new.epoch == 0 || (new.id == old.id && new.epoch >= old.epoch))
@@ -149,6 +151,7 @@ impl TransactionMetadata {
         } else if expected_epoch != Some(self.last_producer_epoch) {
             return Err(ErrorCode::PRODUCER_FENCED);
         }
+
         Ok(next)
     }
 
@@ -165,12 +168,13 @@ impl TransactionMetadata {
         }
     }
 
-    /// `None` if the open transaction already has all of the partitions.
+    /// Handles AddPartitionsToTxn. Returns `None` if the open transaction already has all of the partitions.
     pub fn add_partitions(&self, partitions: &[TopicPartition], client_version: i16, now_ms: i64) -> Option<Self> {
         let is_open = self.state == State::Ongoing;
         if is_open && partitions.iter().all(|partition| self.partitions.contains(partition)) {
             return None;
         }
+
         let start_ms = if is_open { self.start_ms } else { now_ms };
         let mut next = TransactionMetadata { start_ms, client_version, ..self.with_state(State::Ongoing, now_ms) };
         next.partitions.extend(partitions.iter().cloned());
@@ -195,8 +199,10 @@ impl TransactionMetadata {
         if producer.id != self.producer.id && !is_rotated {
             return Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
         }
+
         let is_current = producer.epoch == self.producer.epoch;
-        let is_retry = is_rotated || producer.epoch.checked_add(i16::from(bumps_epoch)) == Some(self.producer.epoch);
+        let epoch_after_end = if bumps_epoch { producer.epoch.checked_add(1) } else { Some(producer.epoch) };
+        let is_retry = is_rotated || epoch_after_end == Some(self.producer.epoch);
         let prepare = |new_id| self.prepare(commit, client_version, now_ms, new_id).map(Some);
         match (self.state, commit) {
             (State::Ongoing, _) if is_current => prepare(new_id),
@@ -237,6 +243,7 @@ impl TransactionMetadata {
         if self.state != State::Ongoing {
             next.start_ms = now_ms;
         }
+
         if client_version >= EPOCH_BUMP_VERSION {
             next.producer.epoch = self.producer.epoch.saturating_add(1);
             next.last_producer_epoch = self.producer.epoch;

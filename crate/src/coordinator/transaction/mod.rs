@@ -26,6 +26,10 @@ pub(crate) fn by_topic<'a, T>(
 ) -> Vec<T> {
     let partitions: Vec<_> = partitions.into_iter().collect();
     let runs = partitions.chunk_by(|a, b| a.topic == b.topic);
-    runs.filter_map(|run| Some(build(run.first()?.topic.clone(), run.iter().map(|one| one.partition).collect())))
-        .collect()
+    runs.filter_map(|run| {
+        let topic = run.first()?.topic.clone();
+        let indexes = run.iter().map(|entry| entry.partition).collect();
+        Some(build(topic, indexes))
+    })
+    .collect()
 }

@@ -15,7 +15,7 @@ enum Allocation {
     Requested,
 }
 
-/// A restart discards the rest of a block, so ids jump to the next one.
+/// A broker's blocks of producer ids. A restart discards the rest of a block, so ids jump to the next one.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ProducerIds {
     block: Range<i64>,
@@ -33,6 +33,7 @@ impl ProducerIds {
             self.block_size = block.end - block.start;
             self.block = block;
         }
+
         let id = self.block.next();
         let is_nearly_used = (self.block.end - self.block.start) * 100 <= self.block_size * (100 - PREFETCH_PERCENT);
         if is_nearly_used && self.next_block.is_none() && self.allocation == Allocation::Idle {
@@ -50,7 +51,7 @@ impl ProducerIds {
         is_needed
     }
 
-    /// `None` if the request failed.
+    /// Takes the result of an allocation. `block` is `None` if the request failed.
     pub fn on_allocated(&mut self, block: Option<Range<i64>>) {
         self.allocation = Allocation::Idle;
         self.next_block = block;

@@ -15,7 +15,7 @@ const RECORD_TYPE: i16 = 0;
 
 pub(crate) struct TransactionRecord {
     pub(super) transactional_id: String,
-    /// `None` deletes the id.
+    /// The id's new state. `None` deletes the id.
     pub(super) metadata: Option<TransactionMetadata>,
     /// Whether the value has tagged fields, as it does from transaction.version 1.
     pub(super) is_flexible: bool,
@@ -36,10 +36,11 @@ impl CoordinatorRecord for TransactionRecord {
         if read_prefix(key)? != RECORD_TYPE {
             return Ok(None);
         }
+
         Ok(Some(TransactionRecord {
             transactional_id: decode_key::<TransactionLogKey>(key)?.transactional_id,
             metadata: value.map(decode_versioned).transpose()?.and_then(from_value),
-            is_flexible: value.map(read_prefix).transpose()? > Some(0),
+            is_flexible: value.map(read_prefix).transpose()?.is_some_and(|version| version > 0),
         }))
     }
 }
@@ -65,7 +66,7 @@ fn to_value(metadata: &TransactionMetadata, is_flexible: bool) -> TransactionLog
     }
 }
 
-/// `None` for a state such as Dead, which Kafka keeps in memory only.
+/// Converts a record's value. Returns `None` for a state such as Dead, which Kafka keeps in memory only.
 fn from_value(value: TransactionLogValue) -> Option<TransactionMetadata> {
     let partitions = value.transaction_partitions.iter().flatten().flat_map(|entry| {
         entry

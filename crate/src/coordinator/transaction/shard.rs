@@ -25,7 +25,7 @@ pub(crate) struct TransactionRequest {
 
 #[derive(Debug, Clone)]
 pub(crate) enum Operation {
-    /// `expected` is the identity of a producer that increments its own epoch.
+    /// InitProducerId. `expected` is the identity of a producer that increments its own epoch.
     Init {
         timeout_ms: i32,
         expected: Option<Producer>,
@@ -50,9 +50,9 @@ pub(crate) enum Operation {
 
 #[derive(Debug, Clone)]
 pub(crate) enum TransactionResponse {
-    /// For `Init` and `End`: the identity of the next transaction.
+    /// The identity of the next transaction, in response to `Init` and `End`.
     Producer(Producer),
-    /// For `AddPartitions` and `Verify`: the requested partitions that are not part of the transaction.
+    /// The requested partitions that are not part of the transaction, in response to `AddPartitions` and `Verify`.
     Missing(BTreeSet<TopicPartition>),
     Described(TransactionSnapshot),
 }
@@ -69,8 +69,9 @@ pub(crate) enum Task {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Shared {
     pub producer_ids: ProducerIds,
-    /// For the broker to deliver.
+    /// The markers that the broker has yet to deliver.
     pub markers: VecDeque<Marker>,
+    /// The number of the latest [`Completion`].
     pub(super) completions: u64,
 }
 
@@ -128,10 +129,11 @@ impl TransactionShard {
             .get(id)
             .ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
         // With fencing switched off, a producer of any epoch counts as the current one.
-        let unfenced = current
-            .ok()
-            .filter(|_| !cx.config.rules.holds(Rule::ProducerFencing))
-            .map(|one| one.producer);
+        let unfenced = match current {
+            Ok(metadata) if !cx.config.rules.holds(Rule::ProducerFencing) => Some(metadata.producer),
+            _ => None,
+        };
+
         let (response, next) = match operation {
             Operation::Init { timeout_ms, expected } => {
                 return self
@@ -141,10 +143,8 @@ impl TransactionShard {
             Operation::AddPartitions { producer, partitions, client_version } => {
                 let current = current?;
                 current.check_writer(unfenced.unwrap_or(producer))?;
-                (
-                    TransactionResponse::Missing(BTreeSet::new()),
-                    current.add_partitions(&partitions, client_version, now_ms),
-                )
+                let next = current.add_partitions(&partitions, client_version, now_ms);
+                (TransactionResponse::Missing(BTreeSet::new()), next)
             }
             Operation::Verify { producer, partitions } => {
                 let current = current?;
@@ -166,6 +166,7 @@ impl TransactionShard {
                 (TransactionResponse::Described(TransactionSnapshot::new(id, current)), None)
             }
         };
+
         if let Some(next) = next {
             self.store(cx, id, next)?;
         }
@@ -193,6 +194,7 @@ impl TransactionShard {
                 current.init(expected_epoch, timeout_ms, now_ms, &mut || cx.shared.producer_ids.generate())?
             }
         };
+
         let producer = next.producer;
         self.store(cx, id, next)?;
         cx.note(Note::ProducerIdAssigned { producer_id: producer.id, producer_epoch: producer.epoch });
@@ -217,6 +219,7 @@ impl TransactionShard {
             producer_epoch: next.producer.epoch,
             state: next.state.name().to_owned(),
         };
+
         self.append(cx, id, Some(next))?;
         cx.note(note);
         self.schedule_next_step(cx, id);
@@ -236,6 +239,7 @@ impl TransactionShard {
             cx.cancel(Task::Expire(id.to_owned()));
             return self.begin_completion(cx, id, metadata.partitions.iter().cloned().collect());
         }
+
         // Kafka scans all ids at fixed intervals. One timer at the first scan after the deadline has the same effect.
         let (deadline_ms, interval) = deadline_and_scan_interval(cx, metadata);
         let remaining_ms = deadline_ms.saturating_sub(cx.now.wall_ms).max(1).unsigned_abs();
@@ -246,17 +250,19 @@ impl TransactionShard {
 
     fn expire(&mut self, cx: &mut Cx<'_>, id: &str) {
         let Some(metadata) = self.transactions.get(id) else { return };
-        let is_due = deadline_and_scan_interval(cx, metadata).0 <= cx.now.wall_ms;
-        let is_done = is_due
-            && match metadata.state {
-                State::Ongoing => {
-                    let timeout_ms = metadata.timeout_ms;
-                    cx.note(Note::TransactionTimedOut { transactional_id: id.to_owned(), timeout_ms });
-                    self.fence(cx, id).is_ok()
-                }
-                _ => self.append(cx, id, None).is_ok(),
-            };
-        if !is_done {
+        let (deadline_ms, _) = deadline_and_scan_interval(cx, metadata);
+        if cx.now.wall_ms < deadline_ms {
+            return self.schedule_next_step(cx, id);
+        }
+
+        let appended = if metadata.state == State::Ongoing {
+            let timeout_ms = metadata.timeout_ms;
+            cx.note(Note::TransactionTimedOut { transactional_id: id.to_owned(), timeout_ms });
+            self.fence(cx, id)
+        } else {
+            self.append(cx, id, None)
+        };
+        if appended.is_err() {
             self.schedule_next_step(cx, id);
         }
     }

@@ -13,9 +13,9 @@ use crate::wire::ErrorCode;
 use crate::wire::messages::group_records::ClassicProtocol;
 use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse, JoinGroupResponseMember};
 
-/// From this version a dynamic member first obtains its id, then joins with it (KIP-394).
+/// The first version of JoinGroup in which a dynamic member obtains its id, and then joins with it (KIP-394).
 pub const MEMBER_ID_REQUIRED_VERSION: i16 = 4;
-/// From this version a returning static leader is told to keep the assignment (KIP-814).
+/// The first version of JoinGroup that can tell a returning static leader to keep the assignment (KIP-814).
 const SKIP_ASSIGNMENT_VERSION: i16 = 9;
 /// Kafka's limit on a new member's first join, which keeps clients that retry from piling up members.
 const NEW_MEMBER_JOIN_TIMEOUT: Duration = Duration::from_ms(300_000);
@@ -34,7 +34,7 @@ pub fn join_error(member_id: &str, error: ErrorCode) -> GroupResponse {
     GroupResponse::Join(JoinGroupResponse { error_code: error.0, member_id, ..Default::default() })
 }
 
-/// The prefix and a version 4 UUID in its hexadecimal form.
+/// Generates a member id: the prefix, then a version 4 UUID in its hexadecimal form.
 fn generate_member_id(prefix: &str, rng: &mut Rng) -> String {
     let [a, b, c, d, e] = [32, 16, 12, 14, 48].map(|bits| rng.below(1 << bits));
     format!("{prefix}-{a:08x}-{b:04x}-4{c:03x}-{:04x}-{e:012x}", d | 0x8000)
@@ -65,20 +65,7 @@ impl ClassicGroup {
         } else if !self.supports(&request.protocol_type, &member.protocols) {
             cx.respond_now(token, join_error(member_id, ErrorCode::INCONSISTENT_GROUP_PROTOCOL));
         } else if member_id.is_empty() {
-            let new_id = generate_member_id(member.instance_id.as_ref().unwrap_or(&client.id), cx.rng);
-            match member
-                .instance_id
-                .as_ref()
-                .map(|instance_id| self.static_members.get(instance_id).cloned())
-            {
-                Some(Some(old_id)) => self.replace_static_member(cx, token, client, &old_id, &new_id, member),
-                None if client.api_version >= MEMBER_ID_REQUIRED_VERSION => {
-                    cx.schedule(Deadline::Session.of(&self.id, &new_id), millis(member.session_timeout_ms));
-                    cx.respond_now(token, join_error(&new_id, ErrorCode::MEMBER_ID_REQUIRED));
-                    self.pending_members.insert(new_id);
-                }
-                _ => self.add_member(cx, token, &request.protocol_type, &new_id, member),
-            }
+            self.join_without_id(cx, token, client, request, member);
         } else if member.instance_id.is_none() && self.pending_members.remove(member_id) {
             self.add_member(cx, token, &request.protocol_type, member_id, member);
         } else {
@@ -86,7 +73,34 @@ impl ClassicGroup {
         }
     }
 
-    /// During the join phase only those who have rejoined count, so that an oversized group shrinks.
+    /// Handles the join of a member that has no id yet: a new member, or a restarted static one.
+    fn join_without_id(
+        &mut self,
+        cx: &mut Context<'_>,
+        token: RequestToken,
+        client: &Client,
+        request: &JoinGroupRequest,
+        member: ClassicMember,
+    ) {
+        let instance_id = member.instance_id.as_ref();
+        let new_id = generate_member_id(instance_id.unwrap_or(&client.id), cx.rng);
+        let predecessor = instance_id
+            .and_then(|instance_id| self.static_members.get(instance_id))
+            .cloned();
+
+        if let Some(old_id) = predecessor {
+            self.replace_static_member(cx, token, client, &old_id, &new_id, member);
+        } else if instance_id.is_none() && client.api_version >= MEMBER_ID_REQUIRED_VERSION {
+            cx.schedule(Deadline::Session.of(&self.id, &new_id), millis(member.session_timeout_ms));
+            cx.respond_now(token, join_error(&new_id, ErrorCode::MEMBER_ID_REQUIRED));
+            self.pending_members.insert(new_id);
+        } else {
+            self.add_member(cx, token, &request.protocol_type, &new_id, member);
+        }
+    }
+
+    /// Whether the size limit admits the member. During the join phase only the members that have rejoined count, so
+    /// that an oversized group shrinks.
     fn has_room_for(&self, member_id: &str, size_max: usize) -> bool {
         match self.state {
             GroupState::PreparingRebalance => {
@@ -135,6 +149,7 @@ impl ClassicGroup {
         if let Some(delay) = &mut self.initial_delay {
             delay.member_arrived = true;
         }
+
         self.note_joined(cx, member_id, &member.client_id);
         self.insert_member(member_id.to_string(), member);
         self.new_members.insert(member_id.to_string());
@@ -155,6 +170,7 @@ impl ClassicGroup {
             Ok(member) => member.protocols == update.protocols,
             Err(error) => return cx.respond_now(token, join_error(member_id, error)),
         };
+
         // The leader of a stable group rejoins to trigger a rebalance, for example when a topic has grown.
         let is_retry = match self.state {
             GroupState::CompletingRebalance => is_unchanged,
@@ -164,6 +180,7 @@ impl ClassicGroup {
         if is_retry {
             return cx.respond_now(token, GroupResponse::Join(self.join_response(member_id)));
         }
+
         self.update_member(member_id, update);
         self.await_generation(cx, token, member_id);
     }
@@ -192,17 +209,20 @@ impl ClassicGroup {
             self.insert_member(new_id.to_string(), member);
         }
         self.update_member(new_id, update);
+
         let keeps_generation = self.state == GroupState::Stable && self.select_protocol() == self.protocol_name;
         if keeps_generation && let Err(error) = cx.append_without_replay(&[self.to_record()]) {
             *self = before;
             return cx.respond_now(token, join_error("", error));
         }
+
         self.release_member(cx, old_id, RemovalReason::Replaced);
         self.note_joined(cx, new_id, &client.id);
         self.renew_session(cx, new_id);
         if !keeps_generation {
             return self.await_generation(cx, token, new_id);
         }
+
         self.note_assignment(cx, new_id);
         let mut response = self.join_response(new_id);
         if client.api_version >= SKIP_ASSIGNMENT_VERSION {
@@ -233,12 +253,14 @@ impl ClassicGroup {
             GroupState::CompletingRebalance => self.abort_sync(cx, ErrorCode::REBALANCE_IN_PROGRESS),
             _ => {}
         }
+
         let timeout_ms = self.rebalance_timeout_ms();
         if self.state == GroupState::Empty {
             self.delay_first_generation(cx, cx.shared.settings.initial_rebalance_delay_ms, timeout_ms);
         } else {
             cx.schedule(self.phase_timer(), millis(timeout_ms));
         }
+
         self.unsynced_members.clear();
         self.transition(cx, GroupState::PreparingRebalance);
     }
@@ -251,11 +273,8 @@ impl ClassicGroup {
     pub(super) fn on_join_timeout(&mut self, cx: &mut Context<'_>) {
         match self.initial_delay.take() {
             Some(InitialDelay { remaining_ms: budget_ms @ 1.., member_arrived: true }) => {
-                self.delay_first_generation(
-                    cx,
-                    cx.shared.settings.initial_rebalance_delay_ms.min(budget_ms),
-                    budget_ms,
-                );
+                let delay_ms = cx.shared.settings.initial_rebalance_delay_ms.min(budget_ms);
+                self.delay_first_generation(cx, delay_ms, budget_ms);
             }
             _ => self.complete_join(cx),
         }
@@ -270,28 +289,29 @@ impl ClassicGroup {
 
     /// Starts the next generation. Static members that did not rejoin stay in it until their sessions expire.
     fn complete_join(&mut self, cx: &mut Context<'_>) {
-        let dynamic = self
-            .members
-            .iter()
-            .filter(|(_, member)| member.instance_id.is_none())
-            .map(|(id, _)| id);
-        for member_id in dynamic
-            .filter(|id| !self.held_requests.contains_key(*id))
-            .cloned()
-            .collect::<Vec<_>>()
-        {
+        let mut absent = Vec::new();
+        for (member_id, member) in &self.members {
+            if member.instance_id.is_none() && !self.held_requests.contains_key(member_id) {
+                absent.push(member_id.clone());
+            }
+        }
+        for member_id in absent {
             self.remove_member(cx, &member_id, RemovalReason::RebalanceTimeout);
         }
+
+        // Only static members remain, and none has rejoined to lead the group, so the phase is extended.
         if self.held_requests.is_empty() && !self.members.is_empty() {
             return cx.schedule(self.phase_timer(), millis(self.rebalance_timeout_ms().max(JOIN_EXTENSION_MIN_MS)));
         }
-        if !self
+
+        let has_leader_rejoined = self
             .leader
             .as_ref()
-            .is_some_and(|leader| self.held_requests.contains_key(leader))
-        {
+            .is_some_and(|leader| self.held_requests.contains_key(leader));
+        if !has_leader_rejoined {
             self.leader = self.held_requests.keys().next().cloned();
         }
+
         self.generation = self.generation.saturating_add(1);
         self.protocol_name = self.select_protocol();
         self.subscribed_topics = self.read_subscriptions();
@@ -302,6 +322,7 @@ impl ClassicGroup {
             let _ = cx.append_without_replay(&[self.to_record()]);
             return;
         }
+
         self.transition(cx, GroupState::CompletingRebalance);
         for (member_id, token) in std::mem::take(&mut self.held_requests) {
             cx.respond_now(token, GroupResponse::Join(self.join_response(&member_id)));
@@ -309,6 +330,7 @@ impl ClassicGroup {
         for member_id in self.members.keys() {
             self.renew_session(cx, member_id);
         }
+
         self.new_members.clear();
         self.unsynced_members = self.members.keys().cloned().collect();
         cx.schedule(self.phase_timer(), millis(self.rebalance_timeout_ms()));

@@ -31,7 +31,7 @@ impl ClassicGroup {
         if self.state == GroupState::PreparingRebalance { Err(ErrorCode::REBALANCE_IN_PROGRESS) } else { Ok(()) }
     }
 
-    /// Returns the result for each member.
+    /// Handles LeaveGroup, and returns the result for each member.
     pub fn leave(&mut self, cx: &mut Context<'_>, leaving: &[Identity<'_>]) -> Vec<ErrorCode> {
         let errors: Vec<ErrorCode> = leaving
             .iter()
@@ -76,15 +76,16 @@ impl ClassicGroup {
     }
 
     pub(super) fn check_member(&self, identity: Identity<'_>) -> Result<&ClassicMember, ErrorCode> {
-        if let Some(instance_id) = identity.instance_id
-            && self
+        if let Some(instance_id) = identity.instance_id {
+            let owner = self
                 .static_members
                 .get(instance_id)
-                .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?
-                != identity.member_id
-        {
-            return Err(ErrorCode::FENCED_INSTANCE_ID);
+                .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
+            if owner != identity.member_id {
+                return Err(ErrorCode::FENCED_INSTANCE_ID);
+            }
         }
+
         self.members
             .get(identity.member_id)
             .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)
@@ -105,6 +106,7 @@ impl ClassicGroup {
 
     pub(super) fn remove_member(&mut self, cx: &mut Context<'_>, member_id: &str, reason: RemovalReason) {
         let Some(member) = self.members.remove(member_id) else { return };
+
         if let Some(instance_id) = &member.instance_id {
             self.static_members.remove(instance_id);
         }
@@ -122,6 +124,7 @@ impl ClassicGroup {
                 _ => self.fail_request(cx, token, "", ErrorCode::UNKNOWN_MEMBER_ID),
             }
         }
+
         self.unsynced_members.remove(member_id);
         self.new_members.remove(member_id);
         cx.cancel(Deadline::Session.of(&self.id, member_id));

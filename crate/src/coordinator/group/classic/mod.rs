@@ -54,7 +54,7 @@ pub struct ClassicMember {
     pub client_host: String,
     pub rebalance_timeout_ms: i32,
     pub session_timeout_ms: i32,
-    /// In the member's order of preference.
+    /// The protocols that the member supports, in its order of preference.
     pub protocols: Vec<ClassicProtocol>,
     pub assignment: Bytes,
 }
@@ -119,6 +119,7 @@ impl ClassicGroup {
             };
             group.insert_member(stored.member_id, member);
         }
+
         group
     }
 
@@ -134,6 +135,7 @@ impl ClassicGroup {
             assignment: member.assignment.clone(),
             ..Default::default()
         });
+
         let value = GroupMetadataValue {
             protocol_type: self.protocol_type.clone(),
             generation: self.generation,
@@ -151,7 +153,11 @@ impl ClassicGroup {
     }
 
     fn read_subscriptions(&self) -> Option<BTreeSet<String>> {
-        let mut topics = self.is_of_consumers().then(BTreeSet::new)?;
+        if !self.is_of_consumers() {
+            return None;
+        }
+
+        let mut topics = BTreeSet::new();
         for member in self.members.values() {
             let subscription = member.subscription(&self.protocol_name);
             topics.extend(embedded::subscribed_topics(&subscription)?);

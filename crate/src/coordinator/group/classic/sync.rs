@@ -18,20 +18,25 @@ impl ClassicGroup {
     ) -> Result<(), ErrorCode> {
         let member_id = &request.member_id;
         self.check_generation(Identity::new(member_id, &request.group_instance_id), request.generation_id)?;
-        if request
+
+        let has_other_type = request
             .protocol_type
             .as_ref()
-            .is_some_and(|given| *given != self.protocol_type)
-            || matches!((&request.protocol_name, &self.protocol_name), (Some(given), Some(name)) if given != name)
-        {
+            .is_some_and(|given| *given != self.protocol_type);
+        let has_other_name =
+            matches!((&request.protocol_name, &self.protocol_name), (Some(given), Some(name)) if given != name);
+        if has_other_type || has_other_name {
             return Err(ErrorCode::INCONSISTENT_GROUP_PROTOCOL);
         }
+
         if self.state == GroupState::PreparingRebalance {
             return Err(ErrorCode::REBALANCE_IN_PROGRESS);
         }
+
         if self.unsynced_members.remove(member_id) && self.unsynced_members.is_empty() {
             cx.cancel(self.phase_timer());
         }
+
         if self.state == GroupState::Stable {
             self.send_assignment(cx, token, member_id);
         } else {
@@ -50,10 +55,12 @@ impl ClassicGroup {
                 member.assignment = Bytes::copy_from_slice(&given.assignment);
             }
         }
+
         if let Err(error) = cx.append_without_replay(&[self.to_record()]) {
             self.abort_sync(cx, error);
             return self.rebalance(cx);
         }
+
         for member_id in self.members.keys() {
             self.note_assignment(cx, member_id);
         }
@@ -85,7 +92,7 @@ impl ClassicGroup {
         }
     }
 
-    /// The runtime holds the response until the generation's record is committed.
+    /// Responds to a member's SyncGroup. The runtime holds the response until the generation's record is committed.
     fn send_assignment(&self, cx: &mut Context<'_>, token: RequestToken, member_id: &str) {
         let response = SyncGroupResponse {
             protocol_type: Some(self.protocol_type.clone()),

@@ -77,6 +77,7 @@ struct Plan {
     unassigned: Assignment,
 }
 
+/// The range of all partitions of a topic, for a lookup in an [`Assignment`].
 fn all_of(topic_id: Uuid) -> std::ops::RangeInclusive<PartitionId> {
     (topic_id, 0)..=(topic_id, i32::MAX)
 }
@@ -92,6 +93,7 @@ impl Plan {
                 topic.subscribers.push(index);
             }
         }
+
         let topics: Vec<Topic> = topics.into_values().collect();
         let unassigned = topics
             .iter()
@@ -100,7 +102,8 @@ impl Plan {
         Plan { topics, assignments: vec![Assignment::new(); members.len()], unassigned }
     }
 
-    /// Static members come first, so that their ranges survive a change of member id.
+    /// Gives each subscriber of a topic a contiguous range of its partitions. Static members come first, so that their
+    /// ranges survive a change of member id.
     fn assign_ranges(&mut self, members: &[MemberSpec<'_>]) {
         for topic in &mut self.topics {
             topic
@@ -110,7 +113,7 @@ impl Plan {
             let total = partitions.len();
             let count = topic.subscribers.len();
             for (rank, &member) in topic.subscribers.iter().enumerate() {
-                let quota = total / count + usize::from(rank < total % count);
+                let quota = if rank < total % count { total / count + 1 } else { total / count };
                 self.assignments[member].extend(partitions.by_ref().take(quota));
             }
         }
@@ -118,50 +121,53 @@ impl Plan {
 
     fn keep_previous(&mut self, members: &[MemberSpec<'_>]) {
         for (member, assignment) in members.iter().zip(&mut self.assignments) {
-            let subscribed = member
-                .previous
-                .iter()
-                .filter(|(topic_id, _)| member.topics.contains_key(topic_id));
-            assignment.extend(
-                subscribed
-                    .copied()
-                    .filter(|partition| self.unassigned.remove(partition)),
-            );
+            for partition @ (topic_id, _) in member.previous {
+                if member.topics.contains_key(topic_id) && self.unassigned.remove(partition) {
+                    assignment.insert(*partition);
+                }
+            }
         }
     }
 
-    /// For equal subscriptions: sizes differ by at most one. A member keeps an extra partition that it already has;
-    /// the remaining extra partitions go to the last members.
+    /// Balances a group with equal subscriptions, so that sizes differ by at most one. A member keeps an extra
+    /// partition that it already has; the remaining extra partitions go to the last members.
     fn fill_quotas(&mut self) {
         let count = self.assignments.len();
         let total = self.unassigned.len() + self.assignments.iter().map(Assignment::len).sum::<usize>();
         let Some(minimum) = total.checked_div(count) else { return };
+
         let mut extras = total % count;
         let mut free: Vec<PartitionId> = self.unassigned.iter().copied().collect();
         let mut quotas = Vec::with_capacity(count);
         for (index, assignment) in self.assignments.iter_mut().enumerate() {
-            let extra = usize::from(extras > 0 && (assignment.len() > minimum || count - index <= extras));
-            extras -= extra;
-            let quota = minimum + extra;
+            let mut quota = minimum;
+            if extras > 0 && (assignment.len() > minimum || count - index <= extras) {
+                extras -= 1;
+                quota += 1;
+            }
+
             free.extend(assignment.iter().skip(quota));
             *assignment = assignment.iter().take(quota).copied().collect();
             quotas.push(quota);
         }
+
         let mut free = free.into_iter();
         for (assignment, quota) in self.assignments.iter_mut().zip(quotas) {
             assignment.extend(free.by_ref().take(quota - assignment.len()));
         }
     }
 
-    /// For different subscriptions: topics with the most partitions per subscriber are placed first.
+    /// Balances a group with different subscriptions. Topics with the most partitions per subscriber are placed first.
     fn balance(&mut self) {
         let mut topics = std::mem::take(&mut self.topics);
+        // Cross-multiplication compares the partitions per subscriber without a division.
         let weight = |a: &Topic, b: &Topic| i64::from(a.partition_count) * b.subscribers.len() as i64;
         topics.shared_sort_by(|a, b| {
             weight(b, a)
                 .cmp(&weight(a, b))
                 .then(a.subscribers.len().cmp(&b.subscribers.len()))
         });
+
         for topic in &topics {
             let mut loads = self.loads(topic);
             for &partition in self.unassigned.range(all_of(topic.id)) {
@@ -170,6 +176,7 @@ impl Plan {
                 loads.insert((load + 1, initial, member));
             }
         }
+
         for _ in 0..BALANCING_PASSES_MAX {
             if topics.iter().map(|topic| self.balance_topic(topic)).sum::<usize>() == 0 {
                 break;
@@ -192,7 +199,7 @@ impl Plan {
         moved
     }
 
-    /// The subscribers of a topic, ordered by the size of their assignments and, as those change, by their initial size.
+    /// The subscribers of a topic as (current size of the assignment, initial size, member index), least loaded first.
     fn loads(&self, topic: &Topic) -> BTreeSet<(usize, usize, usize)> {
         let load = |member: usize| self.assignments[member].len();
         topic
@@ -214,10 +221,13 @@ mod tests {
         let mut previous = vec![Assignment::new(); 8];
         for _ in 0..200 {
             let mut subscribe = || {
-                (1..6)
-                    .filter(|_| rng.below(2) == 0)
-                    .map(|n| (Uuid([n; 16]), 3 * i32::from(n)))
-                    .collect()
+                let mut topics = BTreeMap::new();
+                for n in 1..6 {
+                    if rng.below(2) == 0 {
+                        topics.insert(Uuid([n; 16]), 3 * i32::from(n));
+                    }
+                }
+                topics
             };
             let topics: Vec<BTreeMap<Uuid, i32>> = previous.iter().map(|_| subscribe()).collect();
             let assign = |previous: &[Assignment]| {

@@ -19,7 +19,7 @@ use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse};
 use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
 use crate::wire::prefixed::decode_versioned;
 
-/// The classic APIs carry no error message.
+/// Drops an error's message, because the classic APIs carry none.
 fn code((error, _): ApiError) -> ErrorCode {
     error
 }
@@ -71,16 +71,19 @@ impl Draft {
         if is_new && identity.instance_id.is_none() && client.api_version >= MEMBER_ID_REQUIRED_VERSION {
             return Ok(join_error(&member_id, ErrorCode::MEMBER_ID_REQUIRED));
         }
+
         let replaces_consumer = self
             .static_member(identity.instance_id)
             .is_some_and(|(_, old)| old.classic().is_none());
         if is_new || identity.instance_id.is_none() {
             self.add_member(&member_id, identity.instance_id);
         }
+
         let mut member = Member::clone(self.check_member(identity).map_err(code)?);
         let subscription = decode_versioned(&protocol.metadata).map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR)?;
         let reported = owned_partitions(cx.image, &subscription);
         member.set_classic_metadata(classic, subscription);
+
         let changed = self
             .update_member(cx.image, shard.metadata_version, &member_id, member)
             .map_err(code)?;
@@ -97,6 +100,7 @@ impl Draft {
             cx.cancel(Deadline::Rebalance.of(&self.id, &member_id));
             cx.schedule(Deadline::Sync.of(&self.id, &member_id), millis(request.rebalance_timeout_ms));
         }
+
         Ok(GroupResponse::Join(JoinGroupResponse {
             generation_id: self.check_member(identity).map_err(code)?.current.epoch,
             protocol_type: Some(request.protocol_type.clone()),
@@ -122,6 +126,7 @@ impl Draft {
             let removed = found.map(|member_id| self.remove_member(member_id, RemovalReason::Left));
             errors.push(removed.err().map_or(ErrorCode::NONE, code));
         }
+
         self.commit_removals(shard, cx)?;
         Ok(errors)
     }
@@ -137,24 +142,26 @@ impl ModernGroup {
         let member = self.check_generation(identity, request.generation_id)?;
         let protocol = member
             .classic()
-            .and_then(|classic| classic.supported_protocols.first())
-            .filter(|protocol| {
-                request
-                    .protocol_name
-                    .as_ref()
-                    .is_none_or(|name| *name == protocol.name)
-            })
-            .filter(|_| {
-                request
-                    .protocol_type
-                    .as_ref()
-                    .is_none_or(|given| given == CONSUMER_PROTOCOL_TYPE)
-            })
-            .ok_or(ErrorCode::INCONSISTENT_GROUP_PROTOCOL)?;
+            .and_then(|classic| classic.supported_protocols.first());
+        let protocol = protocol.ok_or(ErrorCode::INCONSISTENT_GROUP_PROTOCOL)?;
+
+        let has_other_name = request
+            .protocol_name
+            .as_ref()
+            .is_some_and(|name| *name != protocol.name);
+        let has_other_type = request
+            .protocol_type
+            .as_ref()
+            .is_some_and(|given| given != CONSUMER_PROTOCOL_TYPE);
+        if has_other_name || has_other_type {
+            return Err(ErrorCode::INCONSISTENT_GROUP_PROTOCOL);
+        }
+
         // A member that must revoke partitions learns which from this response.
         if member.current.epoch < self.assignment_epoch && member.current.state != MemberState::UnrevokedPartitions {
             return Err(self.require_rejoin(cx, identity.member_id, &member));
         }
+
         cx.cancel(Deadline::Sync.of(&self.id, identity.member_id));
         self.renew_session(cx, identity.member_id);
         Ok(SyncGroupResponse {
@@ -173,6 +180,7 @@ impl ModernGroup {
     ) -> Result<(), ErrorCode> {
         let member = self.check_generation(identity, generation)?;
         self.renew_session(cx, identity.member_id);
+
         let can_advance = match member.current.state {
             MemberState::Stable => false,
             MemberState::UnrevokedPartitions => true,
@@ -199,7 +207,9 @@ impl ModernGroup {
 
     fn check_generation(&self, identity: Identity<'_>, generation: i32) -> Result<Arc<Member>, ErrorCode> {
         let member = self.check_member(identity).map_err(code)?;
-        member.classic().ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
+        if member.classic().is_none() {
+            return Err(ErrorCode::UNKNOWN_MEMBER_ID);
+        }
         if member.current.epoch == generation { Ok(Arc::clone(member)) } else { Err(ErrorCode::ILLEGAL_GENERATION) }
     }
 
@@ -215,10 +225,9 @@ impl ModernGroup {
             .filter_map(|member| Some(member.classic()?.supported_protocols.as_slice()));
         let is_supported = protocol_type == CONSUMER_PROTOCOL_TYPE
             && !embedded::common_protocols(others.chain([protocols])).is_empty();
-        protocols
-            .first()
-            .filter(|_| is_supported)
-            .cloned()
-            .ok_or(ErrorCode::INCONSISTENT_GROUP_PROTOCOL)
+        match protocols.first() {
+            Some(preferred) if is_supported => Ok(preferred.clone()),
+            _ => Err(ErrorCode::INCONSISTENT_GROUP_PROTOCOL),
+        }
     }
 }

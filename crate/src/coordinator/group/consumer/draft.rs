@@ -54,6 +54,7 @@ impl Draft {
         } else if self.members.contains_key(member_id) {
             return;
         }
+
         self.edit().member_mut(member_id).metadata.instance_id = instance_id.map(str::to_string);
         self.joined = Some(member_id.to_string());
     }
@@ -87,6 +88,7 @@ impl Draft {
         if self.assignment_timestamp_ms != 0 && (0..i64::from(interval_ms)).contains(&age_ms) {
             return;
         }
+
         let specs = self.members.values().map(|member| MemberSpec {
             instance_id: member.metadata.instance_id.as_deref(),
             topics: self.topics_of(member, cx.image),
@@ -102,6 +104,7 @@ impl Draft {
             }
             Protocol::Share => share::assign(&specs, self.is_homogeneous(), &self.partitions.initialized),
         };
+
         let group = self.edit();
         for (member, target) in group.members.values_mut().zip(targets) {
             if member.target != target {
@@ -121,14 +124,16 @@ impl Draft {
         reported: Option<&Assignment>,
     ) {
         let Some(member) = self.members.get(member_id) else { return };
-        let stays = member.current.is_reconciled(self.assignment_epoch) || member.current.awaits_revocation(reported);
-        if stays && !subscription_changed {
+        let keeps_epoch =
+            member.current.is_reconciled(self.assignment_epoch) || member.current.awaits_revocation(reported);
+        if keeps_epoch && !subscription_changed {
             return;
         }
+
         let topics = self.topics_of(member, image);
         let is_subscribed = |(topic_id, _): &PartitionId| topics.contains_key(topic_id);
         let mut next = member.current.clone();
-        if stays {
+        if keeps_epoch {
             next.retain(is_subscribed, reported);
         } else {
             next.revoking.clear();
@@ -138,6 +143,7 @@ impl Draft {
                 next.advance(self.assignment_epoch, target, &self.unreleased_partitions(member));
             }
         }
+
         if next != member.current {
             debug_assert!(
                 next.epoch == member.current.epoch || next.revoking.is_empty(),
@@ -181,17 +187,20 @@ impl Draft {
                 .is_none_or(|old| old.epoch <= self.epoch && old.assignment_epoch <= self.assignment_epoch),
             "a group's epochs never decrease"
         );
+
         records.extend(self.records_since(old.as_deref(), cx.image));
         cx.append_without_replay(&records)?;
+
         let replaced = shard
             .groups
             .insert(self.id.clone(), Group::modern(Arc::clone(&self.group)));
         if let Some(Group::Classic(mut classic)) = replaced {
             classic.deactivate(cx);
-            self.members
-                .keys()
-                .for_each(|member_id| self.renew_session(cx, member_id));
+            for member_id in self.members.keys() {
+                self.renew_session(cx, member_id);
+            }
         }
+
         self.publish_membership(cx);
         for (member_id, before, member) in self.changed_members(old.as_deref()) {
             if before.is_none_or(|before| before.current != member.current) {
@@ -204,6 +213,7 @@ impl Draft {
                 });
             }
         }
+
         if old.is_none_or(|old| (old.state(), old.epoch) != (self.state(), self.epoch)) {
             note_state(cx, &self.id, self.state(), self.epoch);
         }

@@ -65,6 +65,7 @@ impl Draft {
                 .flat_map(|topic| topic.partitions.iter().map(|&index| (topic.topic_id, index)))
                 .collect()
         });
+
         self.check_capacity(member_id, cx.shared.settings.consumer_size_max)?;
         if request.member_epoch == JOIN_EPOCH {
             self.check_instance_released(identity)?;
@@ -124,7 +125,8 @@ impl Draft {
     }
 }
 
-/// A member sends all fields when it joins and after an error, and then needs its assignment again.
+/// Whether a heartbeat has all fields. A member sends them when it joins and after an error, and then needs its
+/// assignment again.
 fn is_full(request: &Request) -> bool {
     request.rebalance_timeout_ms != -1
         && (request.subscribed_topic_names.is_some() || request.subscribed_topic_regex.is_some())
@@ -140,6 +142,7 @@ fn check_epoch(current: &CurrentAssignment, epoch: i32, reported: Option<&Assign
                 .iter()
                 .all(|partition| current.assigned.contains_key(partition))
         });
+
     if epoch == JOIN_EPOCH || epoch == current.epoch || missed_response {
         return Ok(());
     }
@@ -152,17 +155,18 @@ fn check_epoch(current: &CurrentAssignment, epoch: i32, reported: Option<&Assign
     Err((ErrorCode::FENCED_MEMBER_EPOCH, Some(message)))
 }
 
-/// A field that the request leaves out keeps its value.
+/// The member after a heartbeat. A field that the request leaves out keeps its value.
 fn updated_member(before: &Member, client: &Client, request: &Request) -> Member {
     let mut member = before.updated(client, &request.rack_id, &request.subscribed_topic_names);
+
     let metadata = &mut member.metadata;
-    for (field, given) in [
-        (&mut metadata.server_assignor, &request.server_assignor),
-        (&mut metadata.subscribed_topic_regex, &request.subscribed_topic_regex),
-    ] {
-        if given.is_some() {
-            field.clone_from(given);
-        }
+    if request.server_assignor.is_some() {
+        metadata.server_assignor.clone_from(&request.server_assignor);
+    }
+    if request.subscribed_topic_regex.is_some() {
+        metadata
+            .subscribed_topic_regex
+            .clone_from(&request.subscribed_topic_regex);
     }
     if request.rebalance_timeout_ms != -1 {
         metadata.rebalance_timeout_ms = request.rebalance_timeout_ms;

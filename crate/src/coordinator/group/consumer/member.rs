@@ -13,7 +13,7 @@ use crate::wire::messages::group_records::{ClassicMemberMetadata, ConsumerGroupM
 /// Partitions, each with the epoch in which the member received it (KIP-1251).
 pub type AssignmentEpochs = BTreeMap<PartitionId, i32>;
 
-/// Each field is stored in a record of its own.
+/// A member of a consumer or share group. Each field is stored in a record of its own.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Member {
     pub metadata: ConsumerGroupMemberMetadataValue,
@@ -31,7 +31,7 @@ pub struct CurrentAssignment {
     pub revoking: AssignmentEpochs,
 }
 
-/// The numbers are those in the record.
+/// The progress of a member's reconciliation. The numbers are those in the record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberState {
     Stable = 0,
@@ -53,7 +53,7 @@ impl Default for Member {
 }
 
 impl Member {
-    /// Present if the member uses the classic protocol.
+    /// The member's classic metadata, if it uses the classic protocol.
     pub fn classic(&self) -> Option<&ClassicMemberMetadata> {
         self.metadata.classic_member_metadata.as_ref()
     }
@@ -118,7 +118,8 @@ impl CurrentAssignment {
         self.assigned.get(partition).or(self.revoking.get(partition)).copied()
     }
 
-    /// `reported` is what the member says it owns. A heartbeat leaves that out if it has not changed.
+    /// Whether the member has yet to confirm a revocation. `reported` is what the member says it owns; a heartbeat
+    /// leaves that out if it has not changed.
     pub fn awaits_revocation(&self, reported: Option<&Assignment>) -> bool {
         self.revoking
             .keys()
@@ -134,6 +135,7 @@ impl CurrentAssignment {
         if !revoked.is_empty() {
             self.previous_epoch = self.epoch;
         }
+
         self.revoking.extend(revoked);
         if self.awaits_revocation(reported) {
             self.state = MemberState::UnrevokedPartitions;

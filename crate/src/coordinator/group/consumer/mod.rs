@@ -71,7 +71,7 @@ pub struct ModernGroup {
     has_unresolved_regex: bool,
     /// Classic members that were told to rejoin.
     rejoining: BTreeSet<String>,
-    /// Empty in a consumer group.
+    /// The partitions of a share group that have state in the share coordinator. A consumer group has none.
     pub partitions: StatePartitions,
 }
 
@@ -94,17 +94,14 @@ impl ModernGroup {
     }
 
     pub fn state(&self) -> GroupState {
+        let is_reconciled = |member: &Arc<Member>| member.current.is_reconciled(self.assignment_epoch);
         if self.members.is_empty() {
             GroupState::Empty
         } else if self.protocol == Protocol::Share {
             GroupState::Stable
         } else if self.epoch > self.assignment_epoch {
             GroupState::Assigning
-        } else if self
-            .members
-            .values()
-            .all(|member| member.current.is_reconciled(self.assignment_epoch))
-        {
+        } else if self.members.values().all(is_reconciled) {
             GroupState::Stable
         } else {
             GroupState::Reconciling
@@ -126,10 +123,14 @@ impl ModernGroup {
             .filter(|assignor| votes(assignor) > 0)
     }
 
-    /// Starts the timers of a group that was loaded. As in Kafka, classic members too start with the group's session timeout.
+    /// Starts the timers of a group that was loaded. As in Kafka, classic members too start with the group's session
+    /// timeout.
     pub fn activate(&mut self, cx: &mut Context<'_>) {
         self.track_regexes();
-        self.partitions.updated_at_ms = self.partitions.updated_at_ms.and(Some(cx.now.wall_ms));
+        if let Some(updated_at_ms) = &mut self.partitions.updated_at_ms {
+            *updated_at_ms = cx.now.wall_ms;
+        }
+
         for (member_id, member) in &self.members {
             cx.schedule(Deadline::Session.of(&self.id, member_id), millis(self.session_timeout_ms(cx)));
             self.update_revocation_timer(cx, member_id, member);
@@ -180,34 +181,36 @@ impl ModernGroup {
         }
     }
 
-    /// Creates the member if it does not exist.
+    /// Returns the member for editing, and creates it if it does not exist.
     pub fn member_mut(&mut self, member_id: &str) -> &mut Member {
         Arc::make_mut(self.members.entry(member_id.to_string()).or_default())
     }
 
     fn static_member(&self, instance_id: Option<&str>) -> Option<(&String, &Arc<Member>)> {
-        instance_id?;
+        let instance_id = instance_id?;
         self.members
             .iter()
-            .find(|(_, member)| member.metadata.instance_id.as_deref() == instance_id)
+            .find(|(_, member)| member.metadata.instance_id.as_deref() == Some(instance_id))
     }
 
     pub fn check_member(&self, Identity { member_id, instance_id }: Identity<'_>) -> Result<&Arc<Member>, ApiError> {
         let unknown = |message| (ErrorCode::UNKNOWN_MEMBER_ID, Some(message));
         let member = self.members.get(member_id);
+
         let Some(instance) = instance_id else {
             return member.ok_or_else(|| unknown(format!("Member {member_id} is not a member of group {}.", self.id)));
         };
-        member
-            .filter(|member| member.metadata.instance_id.as_deref() == instance_id)
-            .ok_or_else(|| {
-                let Some((owner, _)) = self.static_member(instance_id) else {
-                    return unknown(format!("Instance id {instance} is unknown."));
-                };
-                let message =
-                    format!("Static member {member_id} with instance id {instance} was fenced by member {owner}.");
-                (ErrorCode::FENCED_INSTANCE_ID, Some(message))
-            })
+        if let Some(member) = member
+            && member.metadata.instance_id.as_deref() == instance_id
+        {
+            return Ok(member);
+        }
+
+        let Some((owner, _)) = self.static_member(instance_id) else {
+            return Err(unknown(format!("Instance id {instance} is unknown.")));
+        };
+        let message = format!("Static member {member_id} with instance id {instance} was fenced by member {owner}.");
+        Err((ErrorCode::FENCED_INSTANCE_ID, Some(message)))
     }
 
     pub fn check_capacity(&self, member_id: &str, size_max: usize) -> Result<(), ApiError> {
@@ -248,7 +251,7 @@ pub fn by_topic<'a>(partitions: impl Iterator<Item = &'a PartitionId>) -> impl I
     topics.into_iter()
 }
 
-/// Sorted by name. Partitions of deleted topics are left out.
+/// The partitions with their topic names, sorted by name. Partitions of deleted topics are left out.
 pub fn with_names<'a>(image: &MetadataImage, partitions: impl Iterator<Item = &'a PartitionId>) -> Vec<TopicPartition> {
     let name =
         |&(id, partition): &PartitionId| Some(TopicPartition { topic: image.topic_by_id(id)?.name.clone(), partition });

@@ -13,7 +13,7 @@ use crate::wire::messages::group_records::{
 };
 
 impl ModernGroup {
-    /// After compaction a member's records can come in any order, and a tombstone can lack its value.
+    /// Applies a record. After compaction a member's records can come in any order, and a tombstone can lack its value.
     pub fn replay(&mut self, record: ModernRecord) {
         match record {
             ModernRecord::GroupEpoch(Some(value)) => {
@@ -80,11 +80,13 @@ impl ModernGroup {
                 currents.push(ModernRecord::Current(id.clone(), Some(encode_current(&member.current))));
             }
         }
+
         for (regex, value) in &self.regexes {
             if old.and_then(|old| old.regexes.get(regex)) != Some(value) {
                 records.push(ModernRecord::Regex(regex.clone(), Some(value.clone())));
             }
         }
+
         if old.is_none_or(|old| old.epoch != self.epoch) {
             records.push(ModernRecord::GroupEpoch(Some(ConsumerGroupMetadataValue {
                 epoch: self.epoch,
@@ -99,9 +101,13 @@ impl ModernGroup {
                 ..Default::default()
             })));
         }
-        let partitions = old
-            .map_or(self.partitions.updated_at_ms.is_some(), |old| old.partitions != self.partitions)
-            .then(|| ModernRecord::StatePartitions(self.partitions.to_record(image)));
+
+        let have_partitions_changed = match old {
+            Some(old) => old.partitions != self.partitions,
+            None => self.partitions.updated_at_ms.is_some(),
+        };
+        let partitions =
+            have_partitions_changed.then(|| ModernRecord::StatePartitions(self.partitions.to_record(image)));
         self.with_group_id(records.into_iter().chain(targets).chain(currents).chain(partitions))
     }
 
@@ -153,6 +159,7 @@ fn encode_current(current: &CurrentAssignment) -> ConsumerGroupCurrentMemberAssi
         });
         topics.collect()
     };
+
     ConsumerGroupCurrentMemberAssignmentValue {
         member_epoch: current.epoch,
         previous_member_epoch: current.previous_epoch,
@@ -177,6 +184,7 @@ fn decode_current(value: &ConsumerGroupCurrentMemberAssignmentValue) -> CurrentA
         });
         partitions.collect()
     };
+
     CurrentAssignment {
         epoch: value.member_epoch,
         previous_epoch: value.previous_member_epoch,

@@ -63,7 +63,8 @@ impl ModernGroup {
         self.has_unresolved_regex = self.regexes.len() < used.len();
     }
 
-    /// Kafka's hash, so that a group does not rebalance when it moves between Kafka and this coordinator.
+    /// Hashes the subscribed topics as Kafka does, so that a group does not rebalance when it moves between Kafka and
+    /// this coordinator.
     pub fn hash_topics(&self, image: &MetadataImage) -> i64 {
         let topics = self
             .subscribed_topics()
@@ -93,62 +94,62 @@ impl Draft {
             .regex()
             .filter(|regex| regex_changed && !self.regexes.contains_key(*regex));
         let must_bump = names_changed || (regex_changed && unresolved.is_none());
+
         if let Some(regex) = unresolved {
             compile(regex)?;
         }
+
         if before.metadata != updated.metadata {
             *self.edit().member_mut(member_id) = updated;
             self.edit().track_regexes();
         }
+
         if must_bump || self.topics_checked != Some(metadata_version) {
             self.edit().topics_checked = Some(metadata_version);
             if must_bump || self.hash_topics(image) != self.metadata_hash {
                 self.edit().bump_epoch(image);
             }
         }
+
         Ok(names_changed || regex_changed)
+    }
+
+    fn is_regex_resolution_due(&self, cx: &Context<'_>, loaded_at_offset: i64) -> bool {
+        // All of a group's expressions are resolved together, so any of them has the time and version of the last run.
+        let Some(last) = self.regexes.values().next() else { return self.has_unresolved_regex };
+        let age_ms = cx.now.wall_ms.saturating_sub(last.timestamp);
+        if (0..=REGEX_REFRESH_INTERVAL_MIN_MS).contains(&age_ms) {
+            return false;
+        }
+
+        let is_stale = last.version < cx.image.last_topic_offset().max(loaded_at_offset)
+            || age_ms > cx.shared.settings.regex_refresh_interval_ms;
+        self.has_unresolved_regex || is_stale
     }
 
     /// Matches the members' regular expressions against the cluster's topics, if one is unresolved or stale.
     pub(super) fn resolve_regexes(&mut self, cx: &Context<'_>, loaded_at_offset: i64) {
-        // All of a group's expressions are resolved together, so any of them has the time and version of the last run.
-        let is_due = self
-            .regexes
-            .values()
-            .next()
-            .map_or(self.has_unresolved_regex, |last| {
-                let age_ms = cx.now.wall_ms.saturating_sub(last.timestamp);
-                let is_stale = last.version < cx.image.last_topic_offset().max(loaded_at_offset)
-                    || age_ms > cx.shared.settings.regex_refresh_interval_ms;
-                !(0..=REGEX_REFRESH_INTERVAL_MIN_MS).contains(&age_ms) && (self.has_unresolved_regex || is_stale)
-            });
-        if !is_due {
+        if !self.is_regex_resolution_due(cx, loaded_at_offset) {
             return;
         }
+
         let group = self.edit();
         group.has_unresolved_regex = false;
         let mut has_changed = false;
-        for regex in group
-            .members
-            .values()
-            .filter_map(|member| member.regex())
-            .collect::<BTreeSet<_>>()
-        {
+        let regexes: BTreeSet<&str> = group.members.values().filter_map(|member| member.regex()).collect();
+        for regex in regexes {
             let value = group.regexes.entry(regex.to_string()).or_default();
             value.version = cx.image.end_offset - 1;
             value.timestamp = cx.now.wall_ms;
             // An expression that only Kafka's engine accepts keeps the topics that Kafka stored.
             if let Ok(compiled) = compile(regex) {
-                let topics = cx
-                    .image
-                    .topic_ids
-                    .keys()
-                    .filter(|name| compiled.is_match(name))
-                    .cloned()
-                    .collect();
-                has_changed |= std::mem::replace(&mut value.topics, topics) != value.topics;
+                let matching = cx.image.topic_ids.keys().filter(|name| compiled.is_match(name));
+                let topics: Vec<String> = matching.cloned().collect();
+                has_changed |= topics != value.topics;
+                value.topics = topics;
             }
         }
+
         if has_changed || group.hash_topics(cx.image) != group.metadata_hash {
             group.bump_epoch(cx.image);
         }
@@ -173,10 +174,12 @@ fn hash_topic(topic: &TopicImage, image: &MetadataImage) -> u64 {
             .chain(length(text))
             .collect::<Vec<u8>>()
     };
+
     let mut bytes = vec![FORMAT_VERSION];
     bytes.extend(topic.id.0.chunks(8).flat_map(|half| half.iter().rev()));
     bytes.extend(string(&topic.name));
     bytes.extend((topic.partitions.len() as i32).to_le_bytes());
+
     for (index, partition) in &topic.partitions {
         bytes.extend(index.to_le_bytes());
         let mut racks: Vec<&str> = partition
@@ -190,5 +193,6 @@ fn hash_topic(topic: &TopicImage, image: &MetadataImage) -> u64 {
             bytes.extend(string(rack));
         }
     }
+
     xxh3_64(&bytes)
 }

@@ -46,6 +46,7 @@ impl GroupShard {
         request: OffsetCommitRequest,
     ) -> Result<OffsetCommitResponse, ErrorCode> {
         self.check_committer(cx, commit, &request)?;
+
         let mut records = Vec::new();
         let mut notes = Vec::new();
         let mut response = OffsetCommitResponse::default();
@@ -56,6 +57,7 @@ impl GroupShard {
                 .or_insert_with(|| name.clone());
             // Kafka 4.3 stores no topic id with a transactional offset.
             let stored_id = if commit.producer().is_some() { Uuid::ZERO } else { topic_id };
+
             let mut partitions = Vec::with_capacity(requested.len());
             for partition in requested {
                 let partition_index = partition.partition_index;
@@ -70,8 +72,8 @@ impl GroupShard {
                         offset: value.offset,
                         producer_id: commit.producer().map(|producer| producer.id),
                     });
-                    records
-                        .push(GroupRecord::Offset(record_key(&request.group_id, &name, partition_index), Some(value)));
+                    let key = record_key(&request.group_id, &name, partition_index);
+                    records.push(GroupRecord::Offset(key, Some(value)));
                 }
                 partitions.push(result);
             }
@@ -79,12 +81,15 @@ impl GroupShard {
                 .topics
                 .push(OffsetCommitResponseTopic { name, topic_id, partitions, ..Default::default() });
         }
+
         cx.append_as(self, commit.producer(), records)?;
-        notes.into_iter().for_each(|note| cx.note(note));
+        for note in notes {
+            cx.note(note);
+        }
         Ok(response)
     }
 
-    /// The offsets are pending until the transaction's marker is appended to this partition.
+    /// Handles TxnOffsetCommit. The offsets are pending until the transaction's marker is appended to this partition.
     pub fn commit_transactional_offsets(
         &mut self,
         cx: &mut Context<'_>,
@@ -103,25 +108,9 @@ impl GroupShard {
                 .collect(),
             ..Default::default()
         };
-        let topics = self
-            .commit_offsets(cx, commit, request)?
-            .topics
-            .into_iter()
-            .map(|topic| {
-                let partitions = topic
-                    .partitions
-                    .iter()
-                    .map(|partition| TxnOffsetCommitResponsePartition {
-                        partition_index: partition.partition_index,
-                        error_code: partition.error_code,
-                        ..Default::default()
-                    });
-                TxnOffsetCommitResponseTopic {
-                    name: topic.name,
-                    partitions: partitions.collect(),
-                    ..Default::default()
-                }
-            });
+
+        let response = self.commit_offsets(cx, commit, request)?;
+        let topics = response.topics.into_iter().map(transactional_topic);
         Ok(TxnOffsetCommitResponse { topics: topics.collect(), ..Default::default() })
     }
 
@@ -154,7 +143,7 @@ fn is_too_large(cx: &Context<'_>, partition: &OffsetCommitRequestPartition) -> b
     metadata.encode_utf16().count() > cx.shared.settings.offset_metadata_length_max
 }
 
-/// A plain commit also counts as a heartbeat.
+/// Checks that a member of a classic group may commit. A plain commit also counts as a heartbeat.
 fn check_classic_member(
     cx: &mut Context<'_>,
     group: &ClassicGroup,
@@ -172,7 +161,8 @@ fn check_classic_member(
     Ok(())
 }
 
-/// An older epoch is accepted for partitions that the member has owned since then (KIP-1251).
+/// Checks that a member of a consumer group may commit. An older epoch is accepted for partitions that the member has
+/// owned since then (KIP-1251).
 fn check_consumer_member(
     cx: &Context<'_>,
     group: &ModernGroup,
@@ -188,6 +178,7 @@ fn check_consumer_member(
         (Commit::Plain { .. }, None) => return Err(ErrorCode::UNSUPPORTED_VERSION),
         _ => ErrorCode::ILLEGAL_GENERATION,
     };
+
     let epoch = request.generation_id_or_member_epoch;
     let current = &member.current;
     let has_owned = |topic: &OffsetCommitRequestTopic| {
@@ -198,6 +189,7 @@ fn check_consumer_member(
         let mut partitions = accepted.map(|partition| (topic.topic_id, partition.partition_index));
         partitions.all(|partition| current.epoch_of(&partition).is_some_and(|since| since <= epoch))
     };
+
     let is_valid = epoch == current.epoch || (epoch < current.epoch && request.topics.iter().all(has_owned));
     if is_valid { Ok(()) } else { Err(stale) }
 }
@@ -219,6 +211,20 @@ fn record_value(
     }
 }
 
+/// Converts a topic of an OffsetCommit response to one of a TxnOffsetCommit response.
+fn transactional_topic(topic: OffsetCommitResponseTopic) -> TxnOffsetCommitResponseTopic {
+    let partitions = topic
+        .partitions
+        .iter()
+        .map(|partition| TxnOffsetCommitResponsePartition {
+            partition_index: partition.partition_index,
+            error_code: partition.error_code,
+            ..Default::default()
+        });
+    TxnOffsetCommitResponseTopic { name: topic.name, partitions: partitions.collect(), ..Default::default() }
+}
+
+/// Converts a topic of a TxnOffsetCommit request to one of an OffsetCommit request.
 fn plain_topic(cx: &Context<'_>, topic: TxnOffsetCommitRequestTopic) -> OffsetCommitRequestTopic {
     let partitions = topic
         .partitions

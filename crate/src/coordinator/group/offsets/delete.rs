@@ -22,7 +22,7 @@ impl Group {
         !matches!(self, Group::Share(_))
     }
 
-    /// `None` if the group may be subscribed to any topic.
+    /// The topics that the group subscribes to, or `None` if it may be subscribed to any topic.
     fn subscribed_topics(&self) -> Option<BTreeSet<String>> {
         match self {
             _ if self.is_empty() => Some(BTreeSet::new()),
@@ -48,6 +48,7 @@ impl GroupShard {
         if !group.is_empty() && matches!(group, Group::Classic(classic) if !classic.is_of_consumers()) {
             return Err(ErrorCode::NON_EMPTY_GROUP);
         }
+
         let subscribed = group.subscribed_topics();
         let mut deleted = BTreeSet::new();
         let mut response = OffsetDeleteResponse::default();
@@ -56,13 +57,12 @@ impl GroupShard {
             let error = if subscribed.as_ref().is_none_or(|topics| topics.contains(&topic.name)) {
                 ErrorCode::GROUP_SUBSCRIBED_TO_TOPIC
             } else {
-                deleted.extend(
-                    indexes
-                        .clone()
-                        .map(|partition| TopicPartition { topic: topic.name.clone(), partition }),
-                );
+                for partition in indexes.clone() {
+                    deleted.insert(TopicPartition { topic: topic.name.clone(), partition });
+                }
                 ErrorCode::NONE
             };
+
             let result = |partition_index| OffsetDeleteResponsePartition {
                 partition_index,
                 error_code: error.0,
@@ -73,6 +73,7 @@ impl GroupShard {
                 .topics
                 .push(OffsetDeleteResponseTopic { name: topic.name, partitions, ..Default::default() });
         }
+
         self.delete_offsets_if(cx, &request.group_id, |partition, _| deleted.contains(partition))?;
         Ok(response)
     }
@@ -82,6 +83,7 @@ impl GroupShard {
         if !group.is_empty() {
             return Err(ErrorCode::NON_EMPTY_GROUP);
         }
+
         let tombstones = group.tombstones();
         let generation = group.generation();
         self.delete_offsets_if(cx, group_id, |_, _| true)?;
@@ -108,6 +110,7 @@ impl GroupShard {
             Group::Classic(classic) if !is_empty && classic.state != GroupState::Stable => return Ok(()),
             _ => NO_TIME,
         };
+
         let now_ms = cx.now.wall_ms;
         let retention_ms = cx.shared.settings.offsets_retention_ms;
         self.delete_offsets_if(cx, group_id, |partition, offsets| {
@@ -119,6 +122,7 @@ impl GroupShard {
             };
             now_ms >= expires_ms && offsets.pending.is_empty() && !subscribed.contains(&partition.topic)
         })?;
+
         if is_empty && !self.offsets.groups.contains_key(group_id) {
             self.delete_group(cx, group_id)?;
         }
@@ -137,12 +141,12 @@ impl GroupShard {
                 let mut stored = offsets.committed.iter().chain(offsets.pending.values());
                 partition.topic == name && stored.all(|stored| stored.is_for(topic_id))
             };
+
             let group_ids: Vec<String> = self.offsets.groups.keys().cloned().collect();
-            if group_ids
+            let appended = group_ids
                 .iter()
-                .try_for_each(|group_id| self.delete_offsets_if(cx, group_id, is_obsolete))
-                .is_ok()
-            {
+                .try_for_each(|group_id| self.delete_offsets_if(cx, group_id, is_obsolete));
+            if appended.is_ok() {
                 self.offsets.watched_topics.remove(&topic_id);
             }
         }
@@ -159,6 +163,7 @@ impl GroupShard {
             .of_group(group_id)
             .filter(|(partition, offsets)| condition(partition, offsets));
         let partitions: Vec<TopicPartition> = matching.map(|(partition, _)| partition.clone()).collect();
+
         for batch in partitions.chunks(TOMBSTONE_BATCH_BYTES_MAX.div_ceil(group_id.len() + TOMBSTONE_BYTES_MAX)) {
             let keys = batch
                 .iter()

@@ -1,4 +1,4 @@
-//! OffsetFetch.
+//! OffsetFetch: reads a group's committed offsets, for the requested partitions or for all.
 
 use super::PartitionOffsets;
 use crate::coordinator::group::GroupShard;
@@ -14,7 +14,8 @@ use crate::wire::{ErrorCode, Uuid};
 const NO_OFFSET: i64 = -1;
 
 impl GroupShard {
-    /// With `require_stable`, a partition with an open transaction gets UNSTABLE_OFFSET_COMMIT (KIP-447).
+    /// Returns a group's committed offsets. With `require_stable`, a partition with an open transaction gets
+    /// UNSTABLE_OFFSET_COMMIT (KIP-447).
     pub fn fetch_offsets(
         &self,
         request: OffsetFetchRequestGroup,
@@ -23,27 +24,27 @@ impl GroupShard {
         self.check_fetcher(&request)?;
         let group_id = request.group_id;
         let requested = request.topics.unwrap_or_else(|| self.committed_topics(&group_id));
-        let topics =
-            requested
-                .into_iter()
-                .map(|OffsetFetchRequestTopics { name, topic_id, partition_indexes, .. }| {
-                    let mut key = TopicPartition { topic: name, partition: 0 };
-                    let partitions = partition_indexes.into_iter().map(|index| {
-                        key.partition = index;
-                        partition_response(topic_id, index, self.offsets.get(&group_id, &key), require_stable)
-                    });
-                    let partitions = partitions.collect();
-                    OffsetFetchResponseTopics { name: key.topic, topic_id, partitions, ..Default::default() }
-                });
-        Ok(OffsetFetchResponseGroup { topics: topics.collect(), group_id, ..Default::default() })
+
+        let mut topics = Vec::with_capacity(requested.len());
+        for OffsetFetchRequestTopics { name, topic_id, partition_indexes, .. } in requested {
+            let mut key = TopicPartition { topic: name, partition: 0 };
+            let mut partitions = Vec::with_capacity(partition_indexes.len());
+            for index in partition_indexes {
+                key.partition = index;
+                partitions.push(partition_response(topic_id, index, self.offsets.get(&group_id, &key), require_stable));
+            }
+            topics.push(OffsetFetchResponseTopics { name: key.topic, topic_id, partitions, ..Default::default() });
+        }
+        Ok(OffsetFetchResponseGroup { topics, group_id, ..Default::default() })
     }
 
-    /// Only members of consumer groups identify themselves.
+    /// Checks the member id and epoch of a fetch. Members identify themselves only in consumer groups.
     fn check_fetcher(&self, request: &OffsetFetchRequestGroup) -> Result<(), ErrorCode> {
         let Some(Group::Consumer(group)) = self.groups.get(&request.group_id) else { return Ok(()) };
         if request.member_id.is_none() && request.member_epoch < 0 {
             return Ok(());
         }
+
         match request.member_id.as_ref().and_then(|id| group.members.get(id)) {
             None => Err(ErrorCode::UNKNOWN_MEMBER_ID),
             Some(member) if member.current.epoch == request.member_epoch => Ok(()),
@@ -54,13 +55,12 @@ impl GroupShard {
 
     fn committed_topics(&self, group_id: &str) -> Vec<OffsetFetchRequestTopics> {
         let mut topics: BTreeMap<&String, Vec<i32>> = BTreeMap::new();
-        for (key, _) in self
-            .offsets
-            .of_group(group_id)
-            .filter(|(_, offsets)| offsets.committed.is_some())
-        {
-            topics.entry(&key.topic).or_default().push(key.partition);
+        for (key, offsets) in self.offsets.of_group(group_id) {
+            if offsets.committed.is_some() {
+                topics.entry(&key.topic).or_default().push(key.partition);
+            }
         }
+
         let topics = topics
             .into_iter()
             .map(|(name, partition_indexes)| OffsetFetchRequestTopics {

@@ -15,7 +15,7 @@ use crate::wire::messages::group_records::{OffsetCommitKey, OffsetCommitValue};
 
 #[derive(Debug, Clone, Default)]
 pub struct OffsetStore {
-    /// By group id. No map and no entry in it is empty.
+    /// The offsets of each group, by group id. No inner map is empty, and each entry has an offset.
     groups: BTreeMap<String, BTreeMap<TopicPartition, PartitionOffsets>>,
     /// The groups and partitions in each producer's open transaction.
     transactions: BTreeMap<i64, BTreeSet<(String, TopicPartition)>>,
@@ -27,7 +27,7 @@ pub struct OffsetStore {
 #[derive(Debug, Clone, Default)]
 pub struct PartitionOffsets {
     pub committed: Option<StoredOffset>,
-    /// By producer id.
+    /// The offsets of open transactions, by producer id.
     pub pending: BTreeMap<i64, StoredOffset>,
 }
 
@@ -39,7 +39,8 @@ pub struct StoredOffset {
 }
 
 impl StoredOffset {
-    /// False if the offset is for another topic of the same name. Not every record and request has a topic id.
+    /// Whether the offset is for this topic, and not another of the same name. Not every record and request has a
+    /// topic id.
     fn is_for(&self, topic_id: Uuid) -> bool {
         self.value.topic_id.is_zero() || topic_id.is_zero() || self.value.topic_id == topic_id
     }
@@ -54,16 +55,18 @@ impl OffsetStore {
         self.groups.get(group_id)?.get(partition)
     }
 
-    /// A tombstone also removes the pending offsets of its partition.
+    /// Applies an offset record. A tombstone also removes the pending offsets of its partition.
     pub fn replay(&mut self, position: RecordPosition, key: OffsetCommitKey, value: Option<OffsetCommitValue>) {
         let partition = TopicPartition { topic: key.topic, partition: key.partition };
         let Some(value) = value else { return self.remove(&key.group, &partition) };
+
         if let Some(producer_id) = position.transaction {
             self.transactions
                 .entry(producer_id)
                 .or_default()
                 .insert((key.group.clone(), partition.clone()));
         }
+
         let offsets = self
             .groups
             .entry(key.group)
@@ -77,7 +80,8 @@ impl OffsetStore {
         };
     }
 
-    /// The later record wins, not the later marker, because that is the record that compaction keeps.
+    /// Commits or discards a producer's pending offsets. The later record wins, not the later marker, because that is
+    /// the record that compaction keeps.
     pub fn end_transaction(&mut self, producer_id: i64, committed: bool) {
         for (group_id, partition) in self.transactions.remove(&producer_id).unwrap_or_default() {
             let offsets = self
@@ -85,9 +89,18 @@ impl OffsetStore {
                 .get_mut(&group_id)
                 .and_then(|group| group.get_mut(&partition));
             let Some(offsets) = offsets else { continue };
-            let pending = offsets.pending.remove(&producer_id).filter(|_| committed);
-            let candidates = offsets.committed.take().into_iter().chain(pending);
-            offsets.committed = candidates.max_by_key(|stored| stored.record_offset);
+
+            let pending = offsets.pending.remove(&producer_id);
+            if committed
+                && let Some(pending) = pending
+                && offsets
+                    .committed
+                    .as_ref()
+                    .is_none_or(|stored| stored.record_offset <= pending.record_offset)
+            {
+                offsets.committed = Some(pending);
+            }
+
             if offsets.committed.is_none() && offsets.pending.is_empty() {
                 self.remove(&group_id, &partition);
             }

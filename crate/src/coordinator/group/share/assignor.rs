@@ -15,6 +15,7 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
         .copied()
         .filter(|id| members.iter().any(|member| subscribes(member, id)))
         .collect();
+
     let mut targets = vec![Assignment::new(); members.len()];
     for partitions in assignable.chunk_by(|one, next| is_homogeneous || one.0 == next.0) {
         let subscribers = members
@@ -23,9 +24,11 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
             .filter(|(member, _)| subscribes(member, &partitions[0]));
         let (previous, mut targets): (Vec<_>, Vec<_>) =
             subscribers.map(|(member, target)| (member.previous, target)).unzip();
+
         let mut plan = Plan::new(previous.len(), partitions.len());
         plan.keep_previous(&previous, partitions);
         plan.fill();
+
         for (partition, assignees) in partitions.iter().zip(plan.assignees) {
             debug_assert!(!assignees.is_empty(), "every subscribed partition has a member");
             for member in assignees {
@@ -33,15 +36,16 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
             }
         }
     }
+
     targets
 }
 
 /// An assignment under construction. Members and partitions are indexes, and there is at least one of each.
 struct Plan {
     members_per_partition: usize,
-    /// For each member, how many more partitions it takes.
+    /// How many more partitions each member takes.
     quotas: Vec<usize>,
-    /// For each partition, its members.
+    /// The members of each partition.
     assignees: Vec<Vec<usize>>,
 }
 
@@ -79,7 +83,10 @@ impl Plan {
             .collect();
         for partition in 0..self.assignees.len() {
             for _ in 0..unfilled.len() {
-                let Some(member) = unfilled.pop_front_if(|_| self.needs_member(partition)) else { break };
+                if !self.needs_member(partition) {
+                    break;
+                }
+                let Some(member) = unfilled.pop_front() else { break };
                 self.try_assign(member, partition);
                 if self.quotas[member] > 0 {
                     unfilled.push_back(member);

@@ -19,6 +19,7 @@ pub(crate) struct StateRequest {
     pub cause: EventId,
 }
 
+/// Identifies one partition of a call.
 #[derive(Clone, Copy)]
 pub(crate) struct PartId {
     pub shard: i32,
@@ -41,7 +42,7 @@ pub(super) struct Part {
     pub id: PartitionId,
     pub operation: StateOperation,
     pub result: StateResult,
-    /// Only for a summary with a start offset.
+    /// The partition's lag. Only a summary with a start offset has one.
     pub lag: Option<Result<i64, ErrorCode>>,
 }
 
@@ -66,11 +67,13 @@ impl GroupShard {
         if call.parts.is_empty() {
             return self.finish_state_call(cx, call);
         }
+
         let id = cx.shared.next_call_id;
         cx.shared.next_call_id += 1;
         if call.waiter.is_some() {
             cx.schedule(Task::ExpireStateCall(id), cx.config.get(broker_key!("offsets.commit.timeout.ms" as Duration)));
         }
+
         cx.after_commit(Task::SendStateCall(id));
         self.state_calls.push_back((id, call));
     }
@@ -110,7 +113,8 @@ impl GroupShard {
         }
     }
 
-    /// A result for an earlier load of the shard is ignored.
+    /// Stores the result of one partition, and finishes the call after the last. A result for an earlier load of the
+    /// shard is ignored.
     pub fn on_state_result(
         &mut self,
         cx: &mut Context<'_>,
@@ -122,6 +126,7 @@ impl GroupShard {
         let Some(part) = call.parts.get_mut(id.index) else { return };
         part.result = result;
         part.lag = lag;
+
         call.remaining -= 1;
         if call.remaining == 0
             && let Some(call) = self.take_state_call(id.call)

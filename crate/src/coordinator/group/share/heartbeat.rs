@@ -28,6 +28,7 @@ impl GroupShard {
             _ if self.groups.contains_key(group_id) => self.share_group(group_id)?,
             _ => return Err((ErrorCode::GROUP_ID_NOT_FOUND, Some(format!("Share group {group_id} not found.")))),
         };
+
         group.check_capacity(member_id, cx.shared.settings.share_size_max)?;
         if request.member_epoch == JOIN_EPOCH {
             group.add_member(member_id, None);
@@ -60,7 +61,8 @@ impl GroupShard {
         })
     }
 
-    /// The heartbeat does not wait for the initialization. A later one assigns the partitions.
+    /// Commits the draft, and starts to initialize the subscribed partitions that have no state. The heartbeat does not
+    /// wait for that: a later one assigns the partitions.
     fn commit_and_initialize(&mut self, cx: &mut Context<'_>, group: &mut Draft) -> Result<(), ErrorCode> {
         let age_ms = group
             .partitions
@@ -73,11 +75,13 @@ impl GroupShard {
         missing.retain(|id| {
             !group.partitions.initialized.contains(id) && (retries || !group.partitions.initializing.contains(id))
         });
+
         let operation = StateOperation::Initialize { state_epoch: group.epoch, start_offset: NO_START_OFFSET };
         let parts: Vec<Part> = missing
             .into_iter()
             .map(|id| Part::new(id, operation.clone()))
             .collect();
+
         group.mark_initializing(cx, &parts);
         group.commit(self, cx)?;
         if !parts.is_empty() {
@@ -118,6 +122,7 @@ impl Draft {
         let Some(member) = self.members.get(member_id) else { return };
         let topics = self.topics_of(member, image);
         let mut next = member.current.clone();
+
         next.assigned
             .retain(|id, _| member.target.contains(id) && topics.contains_key(&id.0));
         let target = member.target.iter().copied().filter(|id| topics.contains_key(&id.0));
@@ -125,6 +130,7 @@ impl Draft {
         if next.epoch == member.current.epoch {
             next.previous_epoch = member.current.previous_epoch;
         }
+
         debug_assert!(next.is_reconciled(self.assignment_epoch), "a share group's member never waits for a partition");
         self.edit().member_mut(member_id).current = next;
     }
@@ -135,6 +141,7 @@ fn check_epoch(current: &CurrentAssignment, epoch: i32) -> Result<(), ApiError> 
     if [JOIN_EPOCH, current.epoch, current.previous_epoch].contains(&epoch) {
         return Ok(());
     }
+
     let (relation, detail) = if epoch > current.epoch {
         ("greater", String::new())
     } else {

@@ -30,7 +30,7 @@ impl GroupShard {
         }
     }
 
-    /// A group of another type is never converted, even if it is empty.
+    /// Drafts the share group, or a new one. A group of another type is never converted, even if it is empty.
     fn share_group_or_new(&self, group_id: &str) -> Result<Draft, ApiError> {
         if self.groups.contains_key(group_id) {
             return self.share_group(group_id);

@@ -21,7 +21,7 @@ use crate::wire::{ErrorCode, Uuid};
 const UNKNOWN: ErrorCode = ErrorCode::UNKNOWN_TOPIC_OR_PARTITION;
 
 impl GroupShard {
-    /// An unknown group, topic or partition is no error: it has no start offset.
+    /// Starts to read a group's start offsets. An unknown group, topic or partition is no error: it has no start offset.
     pub fn describe_share_offsets(
         &mut self,
         cx: &mut Context<'_>,
@@ -35,6 +35,7 @@ impl GroupShard {
                 .collect(),
             None => self.initialized_topics(cx.image, &request.group_id),
         };
+
         let mut topics = Vec::new();
         let mut unknown = Vec::new();
         let mut parts = Vec::new();
@@ -47,21 +48,20 @@ impl GroupShard {
             let described =
                 DescribedTopic { topic_name, partitions: indexes.iter().map(unset).collect(), ..Default::default() };
             match cx.image.topic(&described.topic_name) {
-                // What Kafka's persister rejects.
+                // Kafka's persister rejects an empty group id, an empty list of partitions and a negative index.
                 Some(_) if request.group_id.is_empty() || indexes.iter().min().is_none_or(|index| *index < 0) => {
                     return Err(ErrorCode::UNKNOWN_SERVER_ERROR);
                 }
                 Some(topic) => {
-                    parts.extend(
-                        indexes
-                            .iter()
-                            .map(|&index| Part::new((topic.id, index), StateOperation::ReadSummary)),
-                    );
+                    for &index in &indexes {
+                        parts.push(Part::new((topic.id, index), StateOperation::ReadSummary));
+                    }
                     topics.push(DescribedTopic { topic_id: topic.id, ..described });
                 }
                 None => unknown.push(described),
             }
         }
+
         topics.append(&mut unknown);
         let waiter = Some((token, GroupResponse::DescribeShareOffsets(topics)));
         self.start_state_call(cx, StateCall::new(request.group_id, parts, waiter));
@@ -76,7 +76,7 @@ impl GroupShard {
             .collect()
     }
 
-    /// Creates the group if it does not exist.
+    /// Starts to set a group's start offsets. Creates the group if it does not exist.
     pub fn alter_share_offsets(
         &mut self,
         cx: &mut Context<'_>,
@@ -84,45 +84,46 @@ impl GroupShard {
         request: AlterShareGroupOffsetsRequest,
     ) -> Result<(), ApiError> {
         let mut group = self.share_group_or_new(&request.group_id).and_then(require_empty)?;
-        if request
-            .topics
-            .iter()
-            .flat_map(|topic| &topic.partitions)
-            .any(|one| one.start_offset == NO_START_OFFSET)
-        {
-            // Within one epoch the share coordinator would ignore it as a duplicate.
+        let mut requested = request.topics.iter().flat_map(|topic| &topic.partitions);
+        if requested.any(|partition| partition.start_offset == NO_START_OFFSET) {
+            // Within one epoch the share coordinator would ignore the reset as a duplicate.
             group.edit().bump_epoch(cx.image);
         }
+
         let mut topics = Vec::new();
         let mut known = Vec::new();
         let mut parts = Vec::new();
         for topic in request.topics {
             let topic_id = cx.image.topic(&topic.topic_name).map_or(Uuid::ZERO, |topic| topic.id);
-            let partitions = topic.partitions.iter().map(|one| {
-                let mut altered = AlteredPartition { partition_index: one.partition_index, ..Default::default() };
-                if cx.image.partition(topic_id, one.partition_index).is_some() {
+            let mut partitions = Vec::with_capacity(topic.partitions.len());
+            for requested in &topic.partitions {
+                let partition_index = requested.partition_index;
+                let mut altered = AlteredPartition { partition_index, ..Default::default() };
+                if cx.image.partition(topic_id, partition_index).is_some() {
                     let operation =
-                        StateOperation::Initialize { state_epoch: group.epoch, start_offset: one.start_offset };
-                    parts.push(Part::new((topic_id, one.partition_index), operation));
+                        StateOperation::Initialize { state_epoch: group.epoch, start_offset: requested.start_offset };
+                    parts.push(Part::new((topic_id, partition_index), operation));
                 } else {
                     (altered.error_code, altered.error_message) = code_and_message(UNKNOWN);
                 }
-                altered
-            });
-            let altered = AlteredTopic {
-                partitions: partitions.collect(),
-                topic_name: topic.topic_name,
-                topic_id,
-                ..Default::default()
-            };
-            if topic_id == Uuid::ZERO { topics.push(altered) } else { known.push(altered) }
+                partitions.push(altered);
+            }
+
+            let altered = AlteredTopic { partitions, topic_name: topic.topic_name, topic_id, ..Default::default() };
+            if topic_id == Uuid::ZERO {
+                topics.push(altered);
+            } else {
+                known.push(altered);
+            }
         }
+
         if !known.is_empty() {
             // Kafka writes the record even if no partition is valid.
             group.edit_partitions(cx);
             group.mark_initializing(cx, &parts);
             group.commit(self, cx).map_err(|error| (error, None))?;
         }
+
         topics.append(&mut known);
         let waiter = Some((token, GroupResponse::AlterShareOffsets(topics)));
         self.start_state_call(cx, StateCall::new(request.group_id, parts, waiter));
@@ -141,6 +142,7 @@ impl GroupShard {
             cx.respond(token, GroupResponse::DeleteShareOffsets(Vec::new()));
             return Ok(());
         }
+
         let mut seen = BTreeSet::new();
         request.topics.retain(|topic| seen.insert(topic.topic_name.clone()));
         let partitions = group.edit_partitions(cx);
@@ -164,6 +166,7 @@ impl GroupShard {
                 }
             }
         }
+
         group.commit(self, cx).map_err(|error| (error, None))?;
         topics.append(&mut rejected);
         let waiter = Some((token, GroupResponse::DeleteShareOffsets(topics)));
@@ -186,6 +189,7 @@ impl GroupShard {
         let parts = topics
             .flat_map(|topic| group.edit_partitions(cx).mark_deleting(topic))
             .collect();
+
         group.commit(self, cx)?;
         self.start_state_call(cx, StateCall::new(group.id.clone(), parts, Some((token, GroupResponse::Delete))));
         Ok(())
@@ -199,24 +203,23 @@ impl GroupShard {
         parts: &[Part],
         response: &mut GroupResponse,
     ) -> Result<(), ErrorCode> {
-        parts
-            .iter()
-            .filter(|part| part.result.is_ok())
-            .for_each(|part| note_change(cx, group_id, part));
+        for part in parts.iter().filter(|part| part.result.is_ok()) {
+            note_change(cx, group_id, part);
+        }
+
         match response {
             GroupResponse::DescribeShareOffsets(topics) => {
-                topics
-                    .iter_mut()
-                    .flat_map(|topic| &mut topic.partitions)
-                    .zip(parts)
-                    .for_each(describe_partition);
+                let partitions = topics.iter_mut().flat_map(|topic| &mut topic.partitions);
+                for (described, part) in partitions.zip(parts) {
+                    describe_partition(described, part);
+                }
                 Ok(())
             }
             GroupResponse::AlterShareOffsets(topics) => {
                 let sent = topics
                     .iter_mut()
                     .flat_map(|topic| &mut topic.partitions)
-                    .filter(|one| one.error_code == 0);
+                    .filter(|partition| partition.error_code == ErrorCode::NONE.0);
                 for (altered, part) in sent.zip(parts) {
                     if let Err((error, message)) = &part.result {
                         altered.error_code = error.0;
@@ -227,13 +230,12 @@ impl GroupShard {
             }
             GroupResponse::DeleteShareOffsets(topics) => {
                 let mut group = self.share_group(group_id).map_err(|(error, _)| error)?;
-                for (topic, parts) in topics
-                    .iter_mut()
-                    .zip(parts.chunk_by(|one, next| one.id.0 == next.id.0))
-                {
-                    match parts.iter().find_map(Part::error) {
-                        Some(error) => (topic.error_code, topic.error_message) = code_and_message(error),
-                        None => _ = group.edit_partitions(cx).deleting.remove(&topic.topic_id),
+                let parts_by_topic = parts.chunk_by(|part, next| part.id.0 == next.id.0);
+                for (topic, parts) in topics.iter_mut().zip(parts_by_topic) {
+                    if let Some(error) = parts.iter().find_map(Part::error) {
+                        (topic.error_code, topic.error_message) = code_and_message(error);
+                    } else {
+                        group.edit_partitions(cx).deleting.remove(&topic.topic_id);
                     }
                 }
                 group.commit(self, cx)
@@ -243,8 +245,11 @@ impl GroupShard {
     }
 
     fn finish_group_deletion(&mut self, cx: &mut Context<'_>, group_id: &str, parts: &[Part]) -> Result<(), ErrorCode> {
-        parts.iter().find_map(Part::error).map_or(Ok(()), Err)?;
+        if let Some(error) = parts.iter().find_map(Part::error) {
+            return Err(error);
+        }
         let group = self.share_group(group_id).map_err(|(error, _)| error)?;
+
         // State that was created meanwhile would outlive the group, and its epoch would fence a new group of this name.
         let mut created = group
             .partitions
@@ -266,8 +271,9 @@ fn code_and_message(error: ErrorCode) -> (i16, Option<String>) {
     (error.0, Some(error.message().to_owned()))
 }
 
-/// As in Kafka, a failure of the share coordinator is reported as a missing start offset.
-fn describe_partition((described, part): (&mut DescribedPartition, &Part)) {
+/// Copies a part's result into the response. As in Kafka, a failure of the share coordinator is reported as a missing
+/// start offset.
+fn describe_partition(described: &mut DescribedPartition, part: &Part) {
     match (&part.result, part.lag.transpose()) {
         (Ok(state), Ok(lag)) => {
             described.start_offset = state.start_offset;

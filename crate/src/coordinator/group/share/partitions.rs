@@ -74,9 +74,15 @@ impl StatePartitions {
     /// Returns the deletions to send. An interrupted deletion is repeated for the whole topic.
     pub(super) fn mark_deleting(&mut self, topic: &TopicImage) -> Vec<Part> {
         let is_repeated = !self.deleting.insert(topic.id);
-        let ids =
-            partition_ids(topic).filter(|id| self.initializing.remove(id) | self.initialized.remove(id) | is_repeated);
-        ids.map(|id| Part::new(id, StateOperation::Delete)).collect()
+        let mut deletions = Vec::new();
+        for id in partition_ids(topic) {
+            let was_initializing = self.initializing.remove(&id);
+            let was_initialized = self.initialized.remove(&id);
+            if was_initializing || was_initialized || is_repeated {
+                deletions.push(Part::new(id, StateOperation::Delete));
+            }
+        }
+        deletions
     }
 }
 
@@ -107,7 +113,8 @@ impl Draft {
         }
     }
 
-    /// The next heartbeat initializes a failed partition again. One whose deletion has begun meanwhile stays deleted.
+    /// Applies the results of an initialization. The next heartbeat initializes a failed partition again. A partition
+    /// whose deletion has begun meanwhile stays deleted.
     pub(super) fn mark_initialized(&mut self, cx: &Context<'_>, parts: &[Part]) {
         for part in parts {
             let partitions = self.edit_partitions(cx);
@@ -119,7 +126,7 @@ impl Draft {
 }
 
 impl GroupShard {
-    /// The share coordinator deletes their state by itself.
+    /// Removes deleted topics from the groups' records. The share coordinator deletes their state by itself.
     pub fn remove_deleted_topics_from_share_groups(&mut self, cx: &mut Context<'_>) {
         let image = cx.image;
         let exists = |topic_id: &Uuid| image.topic_by_id(*topic_id).is_some();
@@ -127,6 +134,7 @@ impl GroupShard {
             Group::Share(group) if !group.partitions.topic_ids().iter().all(exists) => Some(group.draft()),
             _ => None,
         });
+
         for mut group in affected.collect::<Vec<_>>() {
             let StatePartitions { initializing, initialized, deleting, .. } = group.edit_partitions(cx);
             for partitions in [initializing, initialized] {

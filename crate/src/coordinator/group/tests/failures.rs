@@ -28,7 +28,7 @@ fn coordinator() -> Coordinator {
 }
 
 impl Coordinator {
-    /// `None` if the request is held.
+    /// Sends a request and returns its outcome, or `None` if the request is held.
     fn call(&mut self, operation: Operation) -> Option<Outcome> {
         let token = self.now.0;
         self.send(token, "test", 9, operation);
@@ -97,6 +97,7 @@ fn a_commit_that_a_failover_loses_was_never_acknowledged() {
     let follower = coordinator.log.clone();
     coordinator.replicates = false;
     assert!(coordinator.call(commit("g", 0, 5)).is_none());
+
     coordinator.load(follower);
     assert!(matches!(coordinator.responses.pop_first(), Some((_, Err(ErrorCode::NOT_COORDINATOR)))));
     assert_eq!(coordinator.groups()[0].offsets[0].1, 3);
@@ -200,6 +201,7 @@ fn a_compacted_log_with_streams_records_loads_the_same_groups() {
         assert_eq!(coordinator.heartbeat(member_id, epoch).error_code, 0);
         coordinator.wait(1000);
     }
+
     // The key of StreamsGroupMetadata for the group "s".
     let mut latest = vec![(vec![0, 17, 0, 1, b's'], Some(vec![0; 15]))];
     for batch in Batches::new(Bytes::from(coordinator.log.bytes.clone())).map(Result::unwrap) {
@@ -208,21 +210,21 @@ fn a_compacted_log_with_streams_records_loads_the_same_groups() {
             latest.push((record.key.unwrap().to_vec(), record.value.map(<[u8]>::to_vec)));
         }
     }
+
     let mut batch = BatchBuilder::new();
     let mut compacted = Log::default();
     for (key, value) in &latest {
         batch.append(0, Some(key), value.as_deref(), std::iter::empty());
     }
     compacted.append(&batch.build(ProducerIdentity::NONE));
+
     let before = coordinator.groups();
     coordinator.load(compacted);
     assert_eq!(coordinator.groups(), before);
-    assert_eq!(
-        before[0]
-            .members
-            .iter()
-            .map(|member| member.assignment.len())
-            .collect::<Vec<_>>(),
-        [1, 1]
-    );
+    let assignment_sizes: Vec<usize> = before[0]
+        .members
+        .iter()
+        .map(|member| member.assignment.len())
+        .collect();
+    assert_eq!(assignment_sizes, [1, 1]);
 }

@@ -72,13 +72,16 @@ impl Coordinator {
         let at = At { event: EventId::default(), now };
         let env = Environment { at, config: &self.config, image: &self.image, append_limits: &|_| self.append_limit };
         call(&mut self.runtime, env);
+
         loop {
             if self.replicates {
                 self.runtime.on_high_watermark(env, 0, self.log.end_offset);
             }
             match self.runtime.poll_output() {
                 Some((_, Output::Append { batch, .. })) => self.log.append(&batch),
-                Some((_, Output::Response { token, result })) => drop(self.responses.insert(token.0, result)),
+                Some((_, Output::Response { token, result })) => {
+                    self.responses.insert(token.0, result);
+                }
                 Some((_, Output::Note(note))) => self.notes.push(note),
                 Some((_, Output::DeleteRecords { .. })) => unreachable!("the topic is compacted"),
                 None => return,

@@ -58,16 +58,17 @@ fn random_clients_get_kafkas_responses_at_the_same_steps() {
     let path = std::env::var_os("GROUP_SCENARIOS")
         .unwrap_or(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/groups/scenarios.jsonl.gz").into());
     let lines = BufReader::new(flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())).lines();
-    let results: Vec<_> = lines
-        .map(|line| replay(serde_json::from_str(&line.unwrap()).unwrap()))
-        .collect();
-    let failures = results
-        .iter()
-        .enumerate()
-        .filter_map(|(seed, result)| Some((seed, result.as_ref().err()?)));
-    let failures: Vec<String> = failures
-        .map(|(seed, error)| format!("scenario {seed}, {error}"))
-        .collect();
+
+    let mut results = Vec::new();
+    let mut failures = Vec::new();
+    for (seed, line) in lines.enumerate() {
+        let result = replay(serde_json::from_str(&line.unwrap()).unwrap());
+        if let Err(error) = &result {
+            failures.push(format!("scenario {seed}, {error}"));
+        }
+        results.push(result);
+    }
+
     assert!(
         !results.is_empty() && failures.is_empty(),
         "{} scenarios differ:\n{}",
@@ -83,6 +84,7 @@ fn replay(scenario: Scenario) -> Result<(), String> {
         member_ids: BTreeMap::new(),
         random_id: Regex::new(r"(client[\d.]+)-[0-9a-f-]{36}|[\w-]{22}").unwrap(),
     };
+
     for (index, step) in (0..).zip(&scenario.steps) {
         replay.run(index, step);
         replay.append_kafkas_records(step);
@@ -98,6 +100,7 @@ struct Replay {
     kafka_log: Log,
     /// Our member id for each of Kafka's, in hexadecimal.
     member_ids: BTreeMap<String, String>,
+    /// Matches a generated member id: a client id with a hexadecimal UUID, or a UUID in base 64.
     random_id: Regex,
 }
 
@@ -139,6 +142,7 @@ impl Replay {
             if let Some(record) = GroupRecord::decode(&key, value.as_ref()).unwrap() {
                 assert_eq!(record.encode().unwrap(), (key.clone(), value.clone()), "{record:?}");
             }
+
             let mut batch = BatchBuilder::new().transactional(producer_id >= 0);
             batch.append(0, Some(&key), value.as_deref(), std::iter::empty());
             let producer = ProducerIdentity { producer_id, producer_epoch: 0, base_sequence: NO_SEQUENCE };
@@ -183,6 +187,7 @@ impl Replay {
             let ours = responses
                 .remove(&recorded.token)
                 .ok_or_else(|| format!("no response, Kafka: {kafkas:?}"))?;
+
             let mut kafkas = outcome_json(&kafkas);
             let mut ours = outcome_json(&ours);
             if key == ApiKey::JOIN_GROUP {
@@ -193,12 +198,14 @@ impl Replay {
                 // Kafka's service, not its shard, moves the error of an unknown group to the members.
                 ours = ours["members"][0].take();
             }
+
             let kafkas = self.normalize("", &kafkas);
             let ours = self.normalize("", &ours);
             if kafkas != ours {
                 return Err(format!("{}\n  Kafka: {kafkas}\n  ours:  {ours}", key.name()));
             }
         }
+
         // Kafka never responds to the held SyncGroup of a member that it removes.
         responses.retain(|_, outcome| !matches!(outcome, Err(ErrorCode::UNKNOWN_MEMBER_ID)));
         if responses.is_empty() { Ok(()) } else { Err(format!("Kafka did not respond yet: {responses:?}")) }
