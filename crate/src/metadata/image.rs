@@ -16,7 +16,7 @@ use super::acls::AclIds;
 use super::features::ELIGIBLE_LEADER_REPLICAS_VERSION;
 use super::registration::{BrokerRegistration, PartitionRegistration, directory};
 
-/// `ConfigResource.Type`.
+/// The types of config resources (`ConfigResource.Type`).
 pub const TOPIC_RESOURCE: i8 = 2;
 pub const BROKER_RESOURCE: i8 = 4;
 pub const BROKER_LOGGER_RESOURCE: i8 = 8;
@@ -43,7 +43,7 @@ pub enum Change {
         topic_id: Uuid,
         name: String,
     },
-    /// Resource type and name.
+    /// The configs of the resource with this type and name.
     Config(i8, String),
 }
 
@@ -56,14 +56,14 @@ pub struct MetadataImage {
     pub brokers: BTreeMap<i32, BrokerRegistration>,
     /// The controllers' registrations (KIP-919).
     pub controllers: BTreeMap<i32, RegisterControllerRecord>,
-    /// Shared between snapshots of a simulation; a topic is copied on write.
+    /// The topics by id. Snapshots of a simulation share them, and a topic is copied on write.
     pub topics: BTreeMap<Uuid, Arc<TopicImage>>,
     pub topic_ids: BTreeMap<String, Uuid>,
     /// Topic names with `.` or `_`, keyed by the name with `.` replaced by `_` (Kafka's `topicsWithCollisionChars`).
     collidable: BTreeMap<String, BTreeSet<String>>,
     /// How many replicas are assigned to each broker.
     replica_counts: BTreeMap<i32, i32>,
-    /// By resource type and name; the empty broker name is the cluster-wide default.
+    /// The dynamic configs, by resource type and name. The empty broker name is the cluster-wide default.
     pub configs: BTreeMap<(i8, String), BTreeMap<String, String>>,
     /// Quota values by entity and key, as `f64` bits.
     pub client_quotas: BTreeMap<QuotaEntityKey, BTreeMap<String, u64>>,
@@ -206,10 +206,8 @@ impl MetadataImage {
                 if let Some(topic) = self.topics.get_mut(&record.topic_id) {
                     let registration = PartitionRegistration::of(record);
                     count_replicas(&mut self.replica_counts, &registration, 1);
-                    if let Some(old) = Arc::make_mut(topic)
-                        .partitions
-                        .insert(record.partition_id, registration)
-                    {
+                    let partitions = &mut Arc::make_mut(topic).partitions;
+                    if let Some(old) = partitions.insert(record.partition_id, registration) {
                         count_replicas(&mut self.replica_counts, &old, -1);
                     }
                 }
@@ -287,6 +285,7 @@ impl MetadataImage {
             log_dirs: record.log_dirs.clone(),
             cordoned_log_dirs: record.cordoned_log_dirs.clone(),
         };
+
         self.brokers.insert(record.broker_id, registration);
         Change::Broker(record.broker_id)
     }
@@ -347,11 +346,13 @@ impl MetadataImage {
             .map(|part| (part.entity_type.clone(), part.entity_name.clone()));
         let entity: QuotaEntityKey = parts.collect();
         let quotas = self.client_quotas.entry(entity.clone()).or_default();
+
         if record.remove {
             quotas.remove(&record.key);
         } else {
             quotas.insert(record.key.clone(), record.value.to_bits());
         }
+
         if quotas.is_empty() {
             self.client_quotas.remove(&entity);
         }
@@ -360,14 +361,17 @@ impl MetadataImage {
 
     fn remove_topic(&mut self, topic_id: Uuid) -> Change {
         let topic = self.topics.remove(&topic_id);
+        // Deleted topics are dropped from `creations` in bulk. The newest entry stays for `last_topic_offset`.
         if self.creations.len() > 2 * self.topics.len() {
             let newest = self.creations.last().map(|(_, id)| *id);
             self.creations
                 .retain(|(_, id)| Some(*id) == newest || self.topics.contains_key(id));
         }
+
         for partition in topic.iter().flat_map(|topic| topic.partitions.values()) {
             count_replicas(&mut self.replica_counts, partition, -1);
         }
+
         let name = topic.map(|topic| topic.name.clone()).unwrap_or_default();
         self.topic_ids.remove(&name);
         if let Some(unified) = unified_name(&name)
@@ -387,11 +391,8 @@ impl MetadataImage {
     /// Clears the ELR of one topic, or of all topics if the name is empty.
     fn clear_elr(&mut self, topic_name: &str) -> Change {
         let mut cleared = Vec::new();
-        for topic in self
-            .topics
-            .values_mut()
-            .filter(|topic| topic_name.is_empty() || topic.name == topic_name)
-        {
+        let is_selected = |topic: &TopicImage| topic_name.is_empty() || topic.name == topic_name;
+        for topic in self.topics.values_mut().filter(|topic| is_selected(topic)) {
             let id = topic.id;
             for (index, partition) in &mut Arc::make_mut(topic).partitions {
                 if !partition.elr.is_empty() || !partition.last_known_elr.is_empty() {
@@ -412,6 +413,7 @@ fn count_replicas(counts: &mut BTreeMap<i32, i32>, partition: &PartitionRegistra
     }
 }
 
+/// The key of a name in `collidable`, or `None` if the name has neither `.` nor `_`.
 fn unified_name(name: &str) -> Option<String> {
     name.contains(['.', '_']).then(|| name.replace('.', "_"))
 }

@@ -18,8 +18,14 @@ macro_rules! metadata_records {
                 match self {
                     // Kafka writes a registration change in the lowest version that can represent it.
                     MetadataRecord::BrokerRegistrationChange(record) if record.cordoned_log_dirs.is_none() => {
-                        let shuts_down = i16::from(record.in_controlled_shutdown != 0);
-                        encode_record(record, if record.log_dirs.is_empty() { shuts_down } else { 2 })
+                        let version = if !record.log_dirs.is_empty() {
+                            2
+                        } else if record.in_controlled_shutdown != 0 {
+                            1
+                        } else {
+                            0
+                        };
+                        encode_record(record, version)
                     }
                     $($(#[$attribute])* MetadataRecord::$variant(record) => encode_record(record, $version),)*
                 }

@@ -30,7 +30,7 @@ pub struct BrokerRegistration {
     /// The offset of its RegisterBroker record; the broker is caught up once it has replayed that.
     pub registered_at: i64,
     pub incarnation_id: Uuid,
-    /// By listener name.
+    /// The broker's addresses, by listener name.
     pub listeners: BTreeMap<String, Address>,
     pub rack: Option<String>,
     pub fenced: bool,
@@ -58,7 +58,7 @@ impl BrokerRegistration {
         !self.log_dirs.is_empty() && self.log_dirs.iter().all(is_cordoned)
     }
 
-    /// `DirectoryId.isOnline`.
+    /// Whether a directory counts as online on this broker (`DirectoryId.isOnline`).
     pub fn has_online_dir(&self, directory: Uuid) -> bool {
         match directory {
             directory::MIGRATING | directory::UNASSIGNED => true,
@@ -105,7 +105,7 @@ pub struct PartitionRegistration {
     pub adding_replicas: Vec<i32>,
     pub removing_replicas: Vec<i32>,
     pub isr: Vec<i32>,
-    /// [`NO_LEADER`] while there is none.
+    /// The leader's broker id, or [`NO_LEADER`].
     pub leader: i32,
     pub leader_epoch: i32,
     pub partition_epoch: i32,
@@ -137,16 +137,15 @@ impl PartitionRegistration {
 
     /// The directory of a replica; `None` if the broker is not a replica.
     pub fn directory(&self, replica: i32) -> Option<Uuid> {
-        self.directories
-            .get(self.replicas.iter().position(|other| *other == replica)?)
-            .copied()
+        let index = self.replicas.iter().position(|other| *other == replica)?;
+        self.directories.get(index).copied()
     }
 
     pub fn has_preferred_leader(&self) -> bool {
         self.replicas.first().copied().unwrap_or(NO_LEADER) == self.leader
     }
 
-    /// `PartitionRegistration.merge`.
+    /// Applies a change record (`PartitionRegistration.merge`).
     pub(crate) fn change(&mut self, record: &PartitionChangeRecord) {
         let lists = [
             (&record.isr, &mut self.isr),
@@ -164,9 +163,11 @@ impl PartitionRegistration {
         if let Some(directories) = &record.directories {
             self.directories.clone_from(directories);
         }
+
         if record.leader_recovery_state >= 0 {
             self.recovery = RecoveryState::of(record.leader_recovery_state);
         }
+
         // Setting the leader bumps the leader epoch, even if it is the same broker.
         if record.leader != LEADER_UNCHANGED {
             self.leader = record.leader;

@@ -12,16 +12,16 @@ use crate::wire::messages::metadata_records::{ClientQuotaRecord, QuotaEntityData
 
 use super::image::{MetadataImage, TopicImage};
 use super::record::MetadataRecord;
-use super::registration::{PartitionRegistration, RecoveryState};
+use super::registration::PartitionRegistration;
 
-/// Written first, because it determines which records may follow.
+/// The feature that is written first, because it determines which records may follow.
 const METADATA_VERSION: &str = "metadata.version";
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SnapshotBuilder {
     image: MetadataImage,
     brokers: BTreeMap<i32, RegisterBrokerRecord>,
-    /// By mechanism and user.
+    /// The SCRAM credentials, by mechanism and user.
     credentials: BTreeMap<(i8, String), UserScramCredentialRecord>,
     /// Delegation tokens and ACLs by id. Only Apache Kafka uses them.
     unused: BTreeMap<(UnusedKind, String), MetadataRecord>,
@@ -86,6 +86,7 @@ impl SnapshotBuilder {
             -1 => broker.fenced = false,
             _ => {}
         }
+
         broker.in_controlled_shutdown |= record.in_controlled_shutdown == 1;
         if !record.log_dirs.is_empty() {
             broker.log_dirs = record.log_dirs.clone();
@@ -102,11 +103,14 @@ impl SnapshotBuilder {
         };
         let (first, others): (Vec<_>, Vec<_>) = image.features.iter().partition(|(name, _)| *name == METADATA_VERSION);
         let mut records: Vec<MetadataRecord> = first.into_iter().chain(others).map(feature).collect();
+
         records.extend(brokers.into_values().map(MetadataRecord::from));
         records.extend(image.controllers.into_values().map(MetadataRecord::from));
+
         for topic in image.topics.values() {
             add_topic(topic, &mut records);
         }
+
         for ((resource_type, resource_name), configs) in &image.configs {
             records.extend(configs.iter().map(|(name, value)| {
                 let resource_name = resource_name.clone();
@@ -115,6 +119,7 @@ impl SnapshotBuilder {
                 ConfigRecord { resource_type: *resource_type, resource_name, name, value, ..Default::default() }.into()
             }));
         }
+
         for (entity, quotas) in &image.client_quotas {
             let part = |(entity_type, entity_name): (&String, &Option<String>)| QuotaEntityData {
                 entity_type: entity_type.clone(),
@@ -127,10 +132,12 @@ impl SnapshotBuilder {
                 ClientQuotaRecord { entity, key, value: f64::from_bits(*bits), ..Default::default() }.into()
             }));
         }
+
         if image.next_producer_id > 0 {
             let next_producer_id = image.next_producer_id;
             records.push(ProducerIdsRecord { broker_id: -1, next_producer_id, ..Default::default() }.into());
         }
+
         records.extend(credentials.into_values().map(MetadataRecord::from));
         records.extend(unused.into_values());
         records
@@ -162,7 +169,7 @@ fn add_topic(topic: &TopicImage, records: &mut Vec<MetadataRecord>) {
             removing_replicas,
             isr,
             leader,
-            leader_recovery_state: i8::from(recovery == RecoveryState::Recovering),
+            leader_recovery_state: recovery as i8,
             leader_epoch,
             partition_epoch,
             directories,
@@ -196,6 +203,7 @@ mod tests {
         let batches = Batches::new(bytes.into())
             .map(Result::unwrap)
             .filter(|batch| !batch.is_control_batch());
+
         let mut records = Vec::new();
         for batch in batches {
             for record in batch.records().unwrap().map(Result::unwrap) {
@@ -212,12 +220,14 @@ mod tests {
         for (offset, record) in recorded("metadata.log.gz").iter().filter(|(offset, _)| *offset < 208) {
             compaction.add(*offset, record);
         }
+
         let ours = compaction.into_records();
         let kafkas: Vec<MetadataRecord> = recorded("00000000000000000208-0000000004.checkpoint.gz")
             .into_iter()
             .map(|(_, record)| record)
             .collect();
         assert_eq!(ours.first(), kafkas.first(), "metadata.version");
+
         // Kafka's order of features is that of a hash map.
         let sorted = |mut records: Vec<MetadataRecord>| {
             for record in &mut records {

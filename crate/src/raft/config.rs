@@ -95,7 +95,7 @@ impl QuorumConfig {
         self.voters.keys().copied().filter(|id| *id != self.node_id)
     }
 
-    /// `QuorumState.randomElectionTimeoutMs`
+    /// Draws an election timeout (`QuorumState.randomElectionTimeoutMs`).
     pub(super) fn election_timeout(&self, rng: &mut Rng) -> Duration {
         Duration::from_ms(self.election_timeout_ms + rng.below(self.election_timeout_ms))
     }

@@ -28,6 +28,7 @@ impl Quorum {
                         not a replica of the topic partition.";
             return error_response(body, ErrorCode::NOT_LEADER_OR_FOLLOWER, text);
         };
+
         let state = |replica: &Replica| {
             let mut state = ReplicaState {
                 replica_id: replica.key.id,
@@ -46,6 +47,7 @@ impl Quorum {
             }
             state
         };
+
         let partition = PartitionData {
             leader_id: self.config.node_id,
             leader_epoch: self.election.epoch,
@@ -63,6 +65,7 @@ impl Quorum {
             };
             Node { node_id: *id, listeners: vec![listener], ..Default::default() }
         });
+
         DescribeQuorumResponse {
             topics: vec![TopicData {
                 topic_name: METADATA_TOPIC.to_string(),

@@ -17,15 +17,21 @@ use super::voter_records::VoterRecords;
 /// The reason why the node must not start on this directory, if any.
 pub(crate) fn startup_error(disk: &mut dyn Disk, config: &ServerConfig) -> Result<Option<String>, QuorumError> {
     let Metadata { acls, voters } = Metadata::read(disk)?;
-    let other_voters = voters.voter_ids().filter(|ids| !ids.iter().eq(config.voters.keys()));
-    Ok(acls.refusal().or_else(|| {
-        let ids: Vec<String> = other_voters?.iter().map(i32::to_string).collect();
-        Some(format!(
-            "the metadata log belongs to a dynamic quorum whose voters are {}. steplog supports only static quorums: \
-             list exactly these nodes in controller.quorum.voters",
-            ids.join(", ")
-        ))
-    }))
+    if let Some(refusal) = acls.refusal() {
+        return Ok(Some(refusal));
+    }
+
+    let Some(voter_ids) = voters.voter_ids() else { return Ok(None) };
+    if voter_ids.iter().eq(config.voters.keys()) {
+        return Ok(None);
+    }
+
+    let ids: Vec<String> = voter_ids.iter().map(i32::to_string).collect();
+    Ok(Some(format!(
+        "the metadata log belongs to a dynamic quorum whose voters are {}. steplog supports only static quorums: \
+         list exactly these nodes in controller.quorum.voters",
+        ids.join(", ")
+    )))
 }
 
 struct Metadata {
@@ -42,11 +48,12 @@ impl Metadata {
         if let Some(snapshot) = names.iter().rev().find_map(|name| Snapshot::from_file_name(name)) {
             from = snapshot.end_offset;
             let file = read_file(disk, &snapshot.path())?;
-            decode_snapshot(file.clone(), from)?
-                .iter()
-                .for_each(|record| metadata.acls.replay(record));
+            for record in decode_snapshot(file.clone(), from)? {
+                metadata.acls.replay(&record);
+            }
             metadata.voters.replay_snapshot(file);
         }
+
         let base_offsets: Vec<i64> = names.iter().filter_map(|name| offset_of(name, LOG_SUFFIX)).collect();
         let first = base_offsets
             .partition_point(|base_offset| *base_offset <= from)
@@ -60,7 +67,8 @@ impl Metadata {
         Ok(metadata)
     }
 
-    /// Stops at the first corrupt batch, where recovery will truncate the segment.
+    /// Replays a segment's batches from offset `from`. Stops at the first corrupt batch, where recovery will truncate
+    /// the segment.
     fn replay_segment(&mut self, disk: &dyn Disk, file: FileId, from: i64) -> Result<(), QuorumError> {
         let mut position = 0;
         let mut window = READ_BYTES;
@@ -75,6 +83,8 @@ impl Metadata {
                     self.replay(&batch)?;
                 }
             }
+
+            // No whole batch was read. Either the segment has ended, or its next batch is larger than the window.
             if position == start {
                 if window == BATCH_BYTES_MAX {
                     return Ok(());
@@ -87,7 +97,9 @@ impl Metadata {
     fn replay(&mut self, batch: &Batch<Bytes>) -> Result<(), QuorumError> {
         let mut records = Vec::new();
         decode_batch(batch, &mut records)?;
-        records.iter().for_each(|(_, record)| self.acls.replay(record));
+        for (_, record) in &records {
+            self.acls.replay(record);
+        }
         self.voters.replay(batch);
         Ok(())
     }

@@ -36,13 +36,14 @@ struct StoredState {
 }
 
 impl ElectionState {
-    /// Returns epoch 0 with no leader if the file does not exist.
+    /// Reads `quorum-state`. Returns epoch 0 with no leader if the file does not exist.
     pub fn read(disk: &mut dyn Disk) -> Result<ElectionState, QuorumError> {
         let bytes = match read_file(disk, QUORUM_STATE) {
             Ok(bytes) => bytes,
             Err(DiskError::NotFound { .. }) => return Ok(ElectionState::default()),
             Err(error) => return Err(error.into()),
         };
+
         let stored: StoredState =
             serde_json::from_slice(&bytes).map_err(|_| QuorumError::State { path: QUORUM_STATE })?;
         let known = |id: i32| (id >= 0).then_some(id);

@@ -56,11 +56,13 @@ impl Quorum {
         let Some(requested) = metadata_partition!(body.topics, name, partition) else {
             return reject(ErrorCode::INVALID_REQUEST);
         };
+
         let snapshot = Snapshot { end_offset: requested.snapshot_id.end_offset, epoch: requested.snapshot_id.epoch };
         let found = match self.check_leader(requested.current_leader_epoch) {
             Ok(()) => self.read_chunk(disk, snapshot, requested.position, body.max_bytes)?,
             Err(error) => Err(error),
         };
+
         let mut partition = PartitionSnapshot {
             snapshot_id: wire_id(Snapshot { end_offset: 0, epoch: 0 }),
             current_leader: SnapshotLeader {
@@ -82,6 +84,7 @@ impl Quorum {
             }
             Err(error) => partition.error_code = error.0,
         }
+
         let topic =
             TopicSnapshots { name: METADATA_TOPIC.to_string(), partitions: vec![partition], ..Default::default() };
         let node_endpoints = self.leader_nodes();
@@ -153,6 +156,7 @@ impl Quorum {
         {
             return Ok(skip_backoff);
         }
+
         let Role::Follower(following) = &mut self.role else { return Ok(true) };
         let Some(mut download) = following.download.take() else { return Ok(true) };
         let Some(chunk) = metadata_partition!(body.topics, name, index) else { return Ok(false) };
@@ -162,19 +166,19 @@ impl Quorum {
         if is_deleted || !is_next || records.is_empty() {
             return Ok(false);
         }
+
         following.record_successful_fetch(&self.config, now.mono);
         download.bytes.extend_from_slice(&records);
         if (download.bytes.len() as i64) < chunk.size {
             following.download = Some(download);
             return Ok(true);
         }
+
         let SnapshotDownload { snapshot, bytes } = download;
-        let Some(records) = self
+        let restarted = self
             .log
-            .restart_at_snapshot(disk, snapshot, bytes.into(), now.wall_ms)?
-        else {
-            return Ok(false);
-        };
+            .restart_at_snapshot(disk, snapshot, bytes.into(), now.wall_ms)?;
+        let Some(records) = restarted else { return Ok(false) };
         self.load_snapshot(snapshot.end_offset, records);
         Ok(true)
     }

@@ -45,7 +45,7 @@ impl FollowerState {
     }
 
     pub fn next_timeout(&self, config: &QuorumConfig) -> Option<Instant> {
-        earliest(&[self.update_due, Some(self.fetch_due)]).filter(|_| config.is_voter())
+        if config.is_voter() { earliest(&[self.update_due, Some(self.fetch_due)]) } else { None }
     }
 
     pub fn record_successful_fetch(&mut self, config: &QuorumConfig, now: Instant) {
@@ -91,6 +91,7 @@ impl Quorum {
             }
             Role::Follower(_) | Role::Unattached { .. } => self.next_fetch(now).into_iter().collect(),
         };
+
         for (voter, request) in requests {
             self.requests.send(voter, request);
         }
@@ -106,11 +107,13 @@ impl Quorum {
             following.update_due = None;
             following.wants_update = true;
         }
+
         // The leader counts a voter's fetch offset towards the high watermark, so everything below it must be flushed.
         let is_flushed = !self.config.is_voter() || self.log.flushed_offset() >= self.log.end_offset();
         if self.requests.is_waiting() || !is_flushed {
             return None;
         }
+
         let Some(leader) = leader.filter(|leader| self.requests.is_ready(*leader, now)) else {
             let others: Vec<i32> = self
                 .config
@@ -120,6 +123,7 @@ impl Quorum {
             let any = self.rng.below(others.len() as u64) as usize;
             return others.get(any).map(|voter| (*voter, self.fetch_request()));
         };
+
         if let Role::Follower(following) = &mut self.role
             && std::mem::take(&mut following.wants_update)
         {
@@ -138,7 +142,7 @@ impl Quorum {
             fetch_offset: self.log.end_offset(),
             last_fetched_epoch: self.log.last_epoch(),
             replica_directory_id: self.config.directory_id,
-            high_watermark: self.high_watermark.map_or(-1, |_| self.committed),
+            high_watermark: if self.high_watermark.is_some() { self.committed } else { -1 },
             ..Default::default()
         };
         let topic = FetchTopic { topic_id: Uuid::METADATA_TOPIC, partitions: vec![partition], ..Default::default() };
@@ -153,8 +157,8 @@ impl Quorum {
     }
 
     fn update_voter_request(&self) -> QuorumRequest {
-        let own = self.config.voters.get(&self.config.node_id);
-        let listeners = own.map(|address| VoterListener {
+        let own_address = self.config.voters.get(&self.config.node_id);
+        let listeners = own_address.map(|address| VoterListener {
             name: self.config.listener_name.clone(),
             host: address.host.clone(),
             port: address.port,
@@ -198,6 +202,7 @@ impl Quorum {
         if let Some(skip_backoff) = self.handle_common_response(now.mono, status) {
             return Ok(skip_backoff);
         }
+
         let partition = body
             .responses
             .into_iter()
@@ -205,6 +210,7 @@ impl Quorum {
             .and_then(|topic| topic.partitions.into_iter().next());
         let (Some(partition), Role::Follower(following)) = (partition, &mut self.role) else { return Ok(false) };
         following.record_successful_fetch(&self.config, now.mono);
+
         let diverging = partition.diverging_epoch;
         if diverging.epoch >= 0 {
             let diverging = EpochEnd { epoch: diverging.epoch, end_offset: diverging.end_offset };
@@ -216,9 +222,11 @@ impl Quorum {
             self.log.truncate_to(disk, truncated, now.wall_ms)?;
             return Ok(true);
         }
+
         if partition.snapshot_id.end_offset >= 0 {
             return Ok(self.start_snapshot_download(&partition.snapshot_id));
         }
+
         let records = partition.records.unwrap_or_default().to_bytes()?;
         self.log
             .append_fetched(disk, records, self.election.epoch, now.wall_ms)?;

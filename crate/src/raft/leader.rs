@@ -76,9 +76,9 @@ impl LeaderState {
 
     /// Records the leader's own flushed offset.
     pub fn record_flush(&mut self, end_offset: i64, event: EventId) {
-        if let Some(own) = self.replicas.first_mut() {
-            own.end_offset = end_offset;
-            own.reached_in = event;
+        if let Some(leader) = self.replicas.first_mut() {
+            leader.end_offset = end_offset;
+            leader.reached_in = event;
         }
     }
 
@@ -94,18 +94,20 @@ impl LeaderState {
         let At { event, now } = at;
         let is_known = |replica: &Replica| replica.key == key || (replica.is_voter && replica.key.id == key.id);
         let known = self.replicas.iter().position(is_known);
-        let at = known.unwrap_or_else(|| {
+        let index = known.unwrap_or_else(|| {
             self.replicas
                 .retain(|replica| replica.is_voter || replica.is_live(now.wall_ms));
             self.replicas.push(Replica::new(key, false));
             self.replicas.len() - 1
         });
-        let Some(replica) = self.replicas.get_mut(at) else { return };
+        let Some(replica) = self.replicas.get_mut(index) else { return };
+
         if fetch_offset >= leader_end_offset {
             replica.last_caught_up_ms = replica.last_caught_up_ms.max(now.wall_ms);
         } else if replica.leader_end_offset > 0 && fetch_offset >= replica.leader_end_offset {
             replica.last_caught_up_ms = replica.last_caught_up_ms.max(replica.last_fetch_ms);
         }
+
         replica.leader_end_offset = leader_end_offset;
         replica.last_fetch_ms = replica.last_fetch_ms.max(now.wall_ms);
         replica.last_fetch = Some(now.mono);
@@ -136,9 +138,10 @@ impl LeaderState {
             .voters()
             .map(|replica| (replica.end_offset, replica.key.id))
             .collect();
-        ends.iter()
-            .nth((ends.len().max(1) - 1) / 2)
-            .map_or(-1, |(end, _)| *end)
+
+        // In ascending order, the voters from this position on are a majority.
+        let position = ends.len().saturating_sub(1) / 2;
+        ends.iter().nth(position).map_or(-1, |(end, _)| *end)
     }
 
     pub fn voters(&self) -> impl Iterator<Item = &Replica> {

@@ -16,6 +16,8 @@ use super::log::Divergence;
 use super::roles::Role;
 use super::{METADATA_TOPIC, Quorum, QuorumError};
 
+/// The first version of Fetch that has the replica id in `replica_state` (KIP-903).
+const FIRST_WITH_REPLICA_STATE: i16 = 15;
 /// The first version of Fetch whose response includes the leader's endpoint (KIP-853).
 const FIRST_WITH_LEADER_NODE: i16 = 17;
 
@@ -35,6 +37,13 @@ impl WaitingFetch {
     pub fn offset(&self) -> i64 {
         self.partition.fetch_offset
     }
+}
+
+pub(super) enum FetchOutcome {
+    /// The response frame. `None` closes the connection.
+    Respond(Option<Bytes>),
+    /// The fetch waits for records, or for the high watermark to advance.
+    Wait,
 }
 
 /// The error, the records or the divergence to return in a Fetch response.
@@ -65,20 +74,22 @@ impl Quorum {
         }
     }
 
-    /// Returns the response, or `None` if the fetch waits for records or for the high watermark to advance.
     pub(super) fn handle_fetch(
         &mut self,
         disk: &mut dyn Disk,
         at: At,
         token: u64,
         request: &RequestFrame,
-    ) -> Result<Option<Option<Bytes>>, QuorumError> {
-        let Some(body) = request.read::<FetchRequest>() else { return Ok(Some(None)) };
-        let reject =
-            |error: ErrorCode| Ok(Some(request.response(&FetchResponse { error_code: error.0, ..Default::default() })));
+    ) -> Result<FetchOutcome, QuorumError> {
+        let Some(body) = request.read::<FetchRequest>() else { return Ok(FetchOutcome::Respond(None)) };
+        let reject = |error: ErrorCode| {
+            let response = FetchResponse { error_code: error.0, ..Default::default() };
+            Ok(FetchOutcome::Respond(request.response(&response)))
+        };
         if !self.has_valid_cluster_id(body.cluster_id.as_ref()) {
             return reject(ErrorCode::INCONSISTENT_CLUSTER_ID);
         }
+
         let partition = match &body.topics[..] {
             [topic] if topic.topic_id == Uuid::METADATA_TOPIC => match &topic.partitions[..] {
                 [partition] if partition.partition == 0 => partition.clone(),
@@ -86,30 +97,39 @@ impl Quorum {
             },
             _ => return reject(ErrorCode::INVALID_REQUEST),
         };
+
         let is_valid = body.max_wait_ms >= 0
             && partition.fetch_offset >= 0
             && (0..=partition.current_leader_epoch).contains(&partition.last_fetched_epoch);
         if !is_valid {
-            return Ok(Some(self.fetch_response(request, FetchResult::empty(ErrorCode::INVALID_REQUEST))));
+            let invalid = FetchResult::empty(ErrorCode::INVALID_REQUEST);
+            return Ok(FetchOutcome::Respond(self.fetch_response(request, invalid)));
         }
+
         let replica = ReplicaKey {
-            id: if request.version() >= 15 { body.replica_state.replica_id } else { body.replica_id },
+            id: if request.version() >= FIRST_WITH_REPLICA_STATE {
+                body.replica_state.replica_id
+            } else {
+                body.replica_id
+            },
             directory_id: partition.replica_directory_id,
         };
         let due = at.now.mono + Duration::from_ms(body.max_wait_ms.unsigned_abs().into());
-        let known = partition.high_watermark;
+        let replica_high_watermark = partition.high_watermark;
         let fetch =
             WaitingFetch { token, request: request.clone(), replica, partition, bytes_max: body.max_bytes, due };
+
         let found = self.try_fetch(disk, at, &fetch)?;
         let can_respond = found.error != ErrorCode::NONE
             || found.records.size_in_bytes() > 0
             || found.divergence.is_some()
-            || known < self.high_watermark.unwrap_or(-1);
+            || replica_high_watermark < self.high_watermark.unwrap_or(-1);
         if can_respond || body.max_wait_ms == 0 {
-            return Ok(Some(self.fetch_response(request, found)));
+            return Ok(FetchOutcome::Respond(self.fetch_response(request, found)));
         }
+
         self.waiting.push(fetch);
-        Ok(None)
+        Ok(FetchOutcome::Wait)
     }
 
     /// Reads the records for a fetch and updates the replica's progress, which may advance the high watermark.
@@ -117,12 +137,14 @@ impl Quorum {
         if let Err(error) = self.check_leader(fetch.partition.current_leader_epoch) {
             return Ok(FetchResult::empty(error));
         }
+
         let offset = fetch.offset();
         let divergence = self.log.find_divergence(offset, fetch.partition.last_fetched_epoch);
         // The fetch offset of a diverging log must not count towards the high watermark.
         if divergence.is_some() {
             return Ok(FetchResult { divergence, ..Default::default() });
         }
+
         let records = self.log.read(disk, offset, fetch.bytes_max)?;
         let end_offset = self.log.end_offset();
         // A negative id is a client, not a replica.
@@ -138,12 +160,13 @@ impl Quorum {
 
     fn fetch_response(&self, request: &RequestFrame, found: FetchResult) -> Option<Bytes> {
         let leader_id = self.election.leader.unwrap_or(-1);
-        let high_watermark = self.high_watermark.filter(|_| found.error == ErrorCode::NONE);
+        let high_watermark = if found.error == ErrorCode::NONE { self.high_watermark } else { None };
         let mut diverging_epoch = EpochEndOffset::default();
         let mut snapshot_id = SnapshotId::default();
         match found.divergence {
             Some(Divergence::Epoch(end)) => {
-                (diverging_epoch.epoch, diverging_epoch.end_offset) = (end.epoch, end.end_offset)
+                diverging_epoch.epoch = end.epoch;
+                diverging_epoch.end_offset = end.end_offset;
             }
             Some(Divergence::Snapshot(snapshot)) => {
                 snapshot_id.epoch = snapshot.epoch;
@@ -151,6 +174,7 @@ impl Quorum {
             }
             None => {}
         }
+
         let partition = PartitionData {
             error_code: found.error.0,
             high_watermark: high_watermark.unwrap_or(-1),
@@ -161,6 +185,7 @@ impl Quorum {
             records: Some(found.records),
             ..Default::default()
         };
+
         let topic = FetchableTopicResponse {
             topic: METADATA_TOPIC.to_string(),
             topic_id: Uuid::METADATA_TOPIC,
@@ -231,6 +256,7 @@ impl Quorum {
         if reached <= leadership.epoch_start_offset || self.high_watermark.is_some_and(|known| reached <= known) {
             return Ok(());
         }
+
         let caught_up = leadership.voters().filter(|replica| replica.end_offset >= reached);
         let causes = caught_up.map(|replica| replica.reached_in).collect();
         self.high_watermark = Some(reached);
@@ -266,6 +292,7 @@ impl Quorum {
             return Err(ErrorCode::INCONSISTENT_CLUSTER_ID);
         }
         self.check_leader(request.current_leader_epoch)?;
+
         let versions = &request.k_raft_version_feature;
         let is_valid = request.voter_id >= 0
             && !request.voter_directory_id.is_zero()
@@ -276,12 +303,14 @@ impl Quorum {
         if !is_valid {
             return Err(ErrorCode::INVALID_REQUEST);
         }
+
         if self.high_watermark.is_none() {
             return Err(ErrorCode::REQUEST_TIMED_OUT);
         }
         if !self.config.voters.contains_key(&request.voter_id) {
             return Err(ErrorCode::VOTER_NOT_FOUND);
         }
+
         if let Role::Leader(leadership) = &mut self.role {
             leadership.record_voter_contact(&self.config, request.voter_id, now);
         }

@@ -35,7 +35,7 @@ enum RequestState {
     },
 }
 
-/// A voter without an entry is ready for a request.
+/// The requests in flight and the backoffs. A voter without an entry is ready for a request.
 #[derive(Debug, Clone, Default)]
 pub(super) struct RequestManager {
     requests: Vec<RequestState>,

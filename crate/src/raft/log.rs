@@ -36,7 +36,7 @@ struct Flushing {
 #[derive(Debug, Clone)]
 pub(super) struct MetadataLog {
     pub(super) log: Log,
-    /// Oldest first. The log starts at or before the end offset of the first one.
+    /// The snapshots, oldest first. The log starts at or before the end offset of the first one.
     pub(super) snapshots: Vec<Snapshot>,
     /// Bytes of batches after the snapshot that was the latest at startup.
     pub(super) written_bytes: u64,
@@ -69,6 +69,7 @@ impl MetadataLog {
             disk.remove(EPOCHS)?;
             opened = OpenedLog::read(disk, config, from, now_ms)?;
         }
+
         PartitionMetadata { topic_id: Uuid::METADATA_TOPIC.to_string() }.write(disk, DIRECTORY)?;
         let OpenedLog { log, records, written_bytes, .. } = opened;
         let start = log.log_start_offset();
@@ -76,6 +77,7 @@ impl MetadataLog {
             return Err(corrupt(start, "the log begins here, and no snapshot reaches so far"));
         }
         snapshots.retain(|snapshot| snapshot.end_offset >= start);
+
         let latest = snapshots.last().copied();
         let uncommitted = records.into();
         let mut log = MetadataLog { log, snapshots, written_bytes, uncommitted, flushing: None, next_token: 0 };
@@ -104,7 +106,7 @@ impl MetadataLog {
             .map_or(of_snapshot, |latest| latest.epoch)
     }
 
-    /// Everything before it is on stable storage.
+    /// The offset before which everything is on stable storage.
     pub fn flushed_offset(&self) -> i64 {
         self.log.recovery_point()
     }
@@ -159,11 +161,12 @@ impl MetadataLog {
         now_ms: i64,
     ) -> Result<(), QuorumError> {
         for batch in Batches::new(bytes).map_while(Result::ok) {
-            let of_epochs = self.last_epoch()..=epoch;
+            let valid_epochs = self.last_epoch()..=epoch;
             let follows = batch.base_offset() == self.end_offset() && batch.last_offset_delta() >= 0;
-            if !follows || !of_epochs.contains(&batch.partition_leader_epoch()) || !batch.is_crc_valid() {
+            if !follows || !valid_epochs.contains(&batch.partition_leader_epoch()) || !batch.is_crc_valid() {
                 break;
             }
+
             let mut records = Vec::new();
             decode_batch(&batch, &mut records)?;
             self.written_bytes += self.log.append_as_internal(disk, &batch, now_ms)?.size;
@@ -204,6 +207,7 @@ impl MetadataLog {
                 return Some(Divergence::Snapshot(latest));
             }
         }
+
         if offset == 0 {
             return None;
         }
@@ -243,6 +247,7 @@ impl MetadataLog {
         if self.flushing.is_some() || up_to <= self.flushed_offset() {
             return;
         }
+
         let mut waiting_for = Vec::new();
         for file in self.log.files_to_flush(up_to) {
             let token = FlushToken(FLUSH_TOKEN_BIT | self.next_token);
@@ -260,6 +265,7 @@ impl MetadataLog {
         if !flushing.waiting_for.is_empty() {
             return false;
         }
+
         self.log.mark_flushed(flushing.up_to);
         self.flushing = None;
         true
@@ -303,6 +309,7 @@ impl OpenedLog {
     fn read(disk: &mut dyn Disk, config: LogConfig, from: i64, now_ms: i64) -> Result<OpenedLog, QuorumError> {
         let options = OpenOptions { clean_shutdown: false, recovery_point: 0, log_start_offset: 0, now_ms };
         let (log, _) = Log::open(disk, DIRECTORY, config, options)?.run(disk)?;
+
         let mut epochs = Vec::<EpochEntry>::new();
         let mut records = Vec::new();
         let mut written_bytes = 0;
@@ -310,11 +317,8 @@ impl OpenedLog {
         let end = log.log_end_offset();
         while offset < end {
             let before = offset;
-            let bytes = log
-                .read(disk, offset, READ_BYTES, end, true)?
-                .records
-                .unwrap_or_default()
-                .to_bytes()?;
+            let read = log.read(disk, offset, READ_BYTES, end, true)?;
+            let bytes = read.records.unwrap_or_default().to_bytes()?;
             for batch in Batches::new(bytes) {
                 let batch = batch.map_err(|error| corrupt(offset, error))?;
                 let epoch = batch.partition_leader_epoch();
@@ -328,6 +332,7 @@ impl OpenedLog {
                     written_bytes += batch.size_in_bytes();
                 }
             }
+
             if offset <= before {
                 return Err(corrupt(before, "a batch cannot be read as a whole"));
             }
@@ -352,6 +357,7 @@ pub(super) fn decode_batch(batch: &Batch<Bytes>, into: &mut OffsetRecords) -> Re
     if batch.is_control_batch() {
         return Ok(());
     }
+
     for record in batch.records().map_err(|error| corrupt(offset, error))? {
         let record = record.map_err(|error| corrupt(offset, error))?;
         let value = record

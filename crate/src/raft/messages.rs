@@ -64,7 +64,7 @@ impl ResponseStatus {
 
 /// A response of the quorum's APIs.
 pub(super) trait QuorumResponse: Message {
-    /// `None` if there is a top-level error or the response is not about the metadata partition.
+    /// The common fields, or `None` if there is a top-level error or the response is not about the metadata partition.
     fn status(&self) -> Option<ResponseStatus>;
 }
 
@@ -75,6 +75,8 @@ pub(super) fn read_response<A: QuorumResponse>(frame: &Bytes) -> Option<(A, Resp
     Some((body, status))
 }
 
+/// Implements [`QuorumResponse`]. Each line names the response's fields for the topics, a topic's name and a
+/// partition's index, and then reads the leader id and epoch from the partition.
 macro_rules! impl_quorum_response {
     ($($response:ident($topics:ident, $name:ident, $index:ident) |$partition:ident| $leader:expr;)*) => {$(
         impl QuorumResponse for $response {

@@ -40,7 +40,7 @@ use crate::node::{EventId, FlushToken, Instant, Now, Outbox, Rng, SliceToken, ea
 use crate::wire::{ApiKey, RequestFrame};
 
 use self::election::ElectionState;
-use self::leading::WaitingFetch;
+use self::leading::{FetchOutcome, WaitingFetch};
 use self::links::RequestManager;
 use self::log::MetadataLog;
 use self::roles::Role;
@@ -155,6 +155,7 @@ pub struct Quorum {
     committed: i64,
     /// Whether [`QuorumEvent::Active`] was emitted in this epoch.
     is_active: bool,
+    /// The leader and epoch of the last [`QuorumEvent::Leader`].
     notified_leader: (Option<i32>, i32),
     requests: RequestManager,
     waiting: Vec<WaitingFetch>,
@@ -186,6 +187,7 @@ impl Quorum {
             events: VecDeque::new(),
             snapshots: snapshot_generator::SnapshotGenerator::new(now.mono),
         };
+
         if let Some(latest) = quorum.log.latest_snapshot() {
             let records = quorum.log.read_snapshot(disk, latest)?;
             quorum.load_snapshot(latest.end_offset, records);
@@ -242,19 +244,21 @@ impl Quorum {
         request: &RequestFrame,
     ) -> Result<(), QuorumError> {
         let at = out.at();
-        let answer = match request.api_key() {
-            ApiKey::FETCH => self.handle_fetch(disk, at, token, request)?,
-            ApiKey::VOTE => Some(request.serve(|body| self.handle_vote(at.now.mono, body))),
-            ApiKey::BEGIN_QUORUM_EPOCH => Some(request.serve(|body| self.handle_begin_epoch(at.now.mono, body))),
-            ApiKey::END_QUORUM_EPOCH => Some(request.serve(|body| self.handle_end_epoch(at.now.mono, body))),
-            ApiKey::UPDATE_RAFT_VOTER => Some(request.serve(|body| self.handle_update_voter(at.now.mono, body))),
-            ApiKey::FETCH_SNAPSHOT => Some(self.handle_fetch_snapshot(disk, at.now.mono, request)?),
-            ApiKey::DESCRIBE_QUORUM => {
-                Some(request.serve(|body| self.describe(body, request.version(), at.now.wall_ms)))
-            }
-            _ => Some(None),
+        let frame = match request.api_key() {
+            ApiKey::FETCH => match self.handle_fetch(disk, at, token, request)? {
+                FetchOutcome::Respond(frame) => frame,
+                FetchOutcome::Wait => return self.poll(disk, out),
+            },
+            ApiKey::VOTE => request.serve(|body| self.handle_vote(at.now.mono, body)),
+            ApiKey::BEGIN_QUORUM_EPOCH => request.serve(|body| self.handle_begin_epoch(at.now.mono, body)),
+            ApiKey::END_QUORUM_EPOCH => request.serve(|body| self.handle_end_epoch(at.now.mono, body)),
+            ApiKey::UPDATE_RAFT_VOTER => request.serve(|body| self.handle_update_voter(at.now.mono, body)),
+            ApiKey::FETCH_SNAPSHOT => self.handle_fetch_snapshot(disk, at.now.mono, request)?,
+            ApiKey::DESCRIBE_QUORUM => request.serve(|body| self.describe(body, request.version(), at.now.wall_ms)),
+            _ => None,
         };
-        self.answers.extend(answer.map(|frame| (token, frame)));
+
+        self.answers.push_back((token, frame));
         self.poll(disk, out)
     }
 
@@ -282,6 +286,7 @@ impl Quorum {
                 self.requests.unreachable(from, now.mono);
                 return self.poll(disk, out);
             };
+
             self.requests.reached(from);
             let skip_backoff = match api_key {
                 ApiKey::FETCH => self.handle_fetch_response(disk, now, &frame)?,
@@ -384,6 +389,7 @@ impl Quorum {
         self.expire_fetches(now.mono);
         self.requests.expire_backoffs(now.mono);
         while self.poll_role(disk, now)? {}
+
         self.send_due(now.mono);
         self.store_election(disk)?;
         // A voter's log counts towards the high watermark only once it is flushed.

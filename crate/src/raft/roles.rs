@@ -14,7 +14,7 @@ use super::{Quorum, QuorumError, QuorumEvent, corrupt};
 
 #[derive(Debug, Clone)]
 pub(super) enum Role {
-    /// Not following a leader; fetches from random voters to discover one. Only a voter has an election timeout.
+    /// Has no leader, and fetches from random voters to discover one. Only a voter has an election timeout.
     Unattached {
         election_due: Option<Instant>,
     },
@@ -49,6 +49,7 @@ impl Role {
         if stored.epoch < last_epoch {
             return (unattached, ElectionState { epoch: last_epoch, leader: None, voted: None });
         }
+
         let role = match (stored.leader, stored.voted) {
             (Some(leader), _) if leader == config.node_id => {
                 Role::Resigned { election_due, unacknowledged: config.other_voters().collect(), successors: Vec::new() }
@@ -105,6 +106,7 @@ impl Quorum {
         let was_leader = matches!(self.role, Role::Leader(_));
         self.role = role;
         self.requests.reset();
+
         if was_leader {
             self.fail_fetches();
         }
@@ -115,14 +117,14 @@ impl Quorum {
     }
 
     pub(super) fn notify_leader_change(&mut self) {
-        let leader = (self.leader(), self.election.epoch);
+        let leader = self.leader();
+        let epoch = self.election.epoch;
         // Do not report the intermediate states of an election that is already won, as a sole voter's is.
         let is_transient =
             matches!(&self.role, Role::Prospective(election) | Role::Candidate(election) if election.is_won());
-        if leader != self.notified_leader && !is_transient {
-            self.notified_leader = leader;
-            self.events
-                .push_back(QuorumEvent::Leader { leader: leader.0, epoch: leader.1 });
+        if (leader, epoch) != self.notified_leader && !is_transient {
+            self.notified_leader = (leader, epoch);
+            self.events.push_back(QuorumEvent::Leader { leader, epoch });
         }
     }
 
@@ -149,10 +151,10 @@ impl Quorum {
         self.change_role(Role::Follower(FollowerState::new(&self.config, now)));
     }
 
-    /// Keeps the vote if the epoch is unchanged: a node votes at most once per epoch.
+    /// Sets the epoch and its leader. Keeps the vote if the epoch is unchanged: a node votes at most once per epoch.
     fn enter_epoch(&mut self, epoch: i32, leader: Option<i32>) {
         debug_assert!(epoch >= self.election.epoch, "the epoch never decreases");
-        let voted = self.election.voted.filter(|_| epoch == self.election.epoch);
+        let voted = if epoch == self.election.epoch { self.election.voted } else { None };
         self.election = ElectionState { epoch, leader, voted };
     }
 
@@ -163,7 +165,7 @@ impl Quorum {
         self.count_votes(disk, now)
     }
 
-    /// On a majority, moves from prospective to candidate and from candidate to leader.
+    /// Moves from prospective to candidate, and from candidate to leader, once a majority has granted its vote.
     pub(super) fn count_votes(&mut self, disk: &mut dyn Disk, now: Now) -> Result<(), QuorumError> {
         loop {
             match &self.role {
@@ -190,6 +192,7 @@ impl Quorum {
         self.election.leader = Some(self.config.node_id);
         self.election.voted = None;
         self.high_watermark = None;
+
         let voter = |id: &i32| LeaderChangeVoter { voter_id: *id, ..Default::default() };
         let message = LeaderChangeMessage {
             leader_id: self.config.node_id,
@@ -198,6 +201,7 @@ impl Quorum {
             ..Default::default()
         };
         let value = encode(&message, 0).map_err(|error| corrupt(epoch_start_offset, error))?;
+
         // This record of the new epoch lets the high watermark advance without a write from the controller.
         self.log
             .append_control(disk, self.election.epoch, ControlRecordType::LeaderChange, &value, now.wall_ms)?;
@@ -215,7 +219,8 @@ impl Quorum {
 
     /// Emits [`QuorumEvent::Active`], once per epoch.
     pub(super) fn activate(&mut self) {
-        if !std::mem::replace(&mut self.is_active, true) {
+        if !self.is_active {
+            self.is_active = true;
             self.events
                 .push_back(QuorumEvent::Active { epoch: self.election.epoch });
         }

@@ -11,7 +11,7 @@ use crate::metadata::{MetadataRecord, SnapshotBuilder};
 use crate::node::{EffectKind, Instant, Now, Outbox, SliceToken};
 use crate::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
 use crate::wire::messages::control_records::{SnapshotFooterRecord, SnapshotHeaderRecord};
-use crate::wire::{decode, encode};
+use crate::wire::{WireError, decode, encode};
 
 use super::log::{MetadataLog, READ_BYTES, decode_batch};
 use super::snapshots::{Snapshot, decode_snapshot};
@@ -62,6 +62,7 @@ impl Quorum {
             _ if self.is_snapshot_due(now.mono) => self.begin_snapshot(disk)?,
             _ => return Ok(()),
         };
+
         let end_offset = pending.snapshot.end_offset;
         let bytes = self.log.read_between(disk, pending.next_offset, end_offset)?;
         let mut records = Vec::new();
@@ -75,11 +76,13 @@ impl Quorum {
         for (offset, record) in records {
             pending.metadata.add(offset, &record);
         }
+
         if pending.next_offset < end_offset {
             self.snapshots.pending = Some(pending);
             out.emit(EffectKind::Slice(SliceToken::GENERATE_SNAPSHOT));
             return Ok(());
         }
+
         let snapshot = pending.snapshot;
         disk.replace(&snapshot.path(), &encode_snapshot(pending, now.wall_ms)?)?;
         self.log.snapshots.push(snapshot);
@@ -90,9 +93,9 @@ impl Quorum {
         let config = &self.config.snapshots;
         let has_new_records = self.committed > self.log.latest_snapshot().map_or(0, |latest| latest.end_offset);
         let written = self.log.written_bytes.saturating_sub(self.snapshots.written_bytes);
-        let interval = config.interval;
-        has_new_records
-            && (written >= config.bytes_between || (interval.0 > 0 && now.since(self.snapshots.last) >= interval))
+        let is_due_by_size = written >= config.bytes_between;
+        let is_due_by_time = || config.interval.0 > 0 && now.since(self.snapshots.last) >= config.interval;
+        has_new_records && (is_due_by_size || is_due_by_time())
     }
 
     fn begin_snapshot(&mut self, disk: &mut dyn Disk) -> Result<PendingSnapshot, QuorumError> {
@@ -107,12 +110,9 @@ impl Quorum {
                 metadata.add(next_offset - 1, &record);
             }
         }
-        let epoch = self
-            .log
-            .log
-            .leader_epochs()
-            .epoch_for_offset(self.committed - 1)
-            .unwrap_or_default();
+
+        let epochs = self.log.log.leader_epochs();
+        let epoch = epochs.epoch_for_offset(self.committed - 1).unwrap_or_default();
         let snapshot = Snapshot { end_offset: self.committed, epoch };
         Ok(PendingSnapshot { snapshot, metadata, voters, next_offset, timestamp: 0 })
     }
@@ -138,12 +138,8 @@ impl Quorum {
 impl MetadataLog {
     /// Whole batches from `offset` on, and nothing at or after `end`.
     fn read_between(&self, disk: &dyn Disk, offset: i64, end: i64) -> Result<Bytes, QuorumError> {
-        Ok(self
-            .log
-            .read(disk, offset, READ_BYTES, end, true)?
-            .records
-            .unwrap_or_default()
-            .to_bytes()?)
+        let read = self.log.read(disk, offset, READ_BYTES, end, true)?;
+        Ok(read.records.unwrap_or_default().to_bytes()?)
     }
 
     fn size_with_snapshots(&self, disk: &mut dyn Disk) -> Result<u64, QuorumError> {
@@ -161,6 +157,7 @@ impl MetadataLog {
         let file = disk.open(&snapshot.path(), false)?;
         let begin = disk.read(file, 0, HEADER_BYTES_MAX);
         disk.close(file);
+
         let first = Batches::new(begin?).next().and_then(Result::ok);
         let record = first.as_ref().and_then(|batch| batch.records().ok()?.next()?.ok());
         let value = record
@@ -187,35 +184,50 @@ impl MetadataLog {
 fn encode_snapshot(pending: PendingSnapshot, now_ms: i64) -> Result<Vec<u8>, QuorumError> {
     let PendingSnapshot { snapshot, metadata, voters, timestamp, .. } = pending;
     let failed = |error| corrupt(snapshot.end_offset, error);
-    let mut file = Vec::new();
-    let mut next_offset = 0;
-    let mut add = |is_control: bool, records: &[(Option<[u8; 4]>, Bytes)]| {
-        let mut builder = BatchBuilder::at(next_offset, snapshot.epoch).control(is_control);
-        for (key, value) in records {
-            builder.append(now_ms, key.as_ref().map(<[u8; 4]>::as_slice), Some(value), std::iter::empty());
-        }
-        next_offset += records.len() as i64;
-        file.extend_from_slice(&builder.build(ProducerIdentity::NONE));
-    };
+    let mut file = SnapshotFile { bytes: Vec::new(), next_offset: 0, epoch: snapshot.epoch, now_ms };
+
     let header = SnapshotHeaderRecord { last_contained_log_timestamp: timestamp, ..Default::default() };
-    let header = [(ControlRecordType::SnapshotHeader, encode(&header, 0).map_err(failed)?)];
-    let first_batch = header
-        .into_iter()
-        .chain(voters.into_records())
-        .map(|(kind, value)| (Some(kind.key()), value));
-    add(true, &first_batch.collect::<Vec<_>>());
+    let mut first_batch = vec![(ControlRecordType::SnapshotHeader, encode(&header, 0).map_err(failed)?)];
+    first_batch.extend(voters.into_records());
+    file.append_control_batch(&first_batch);
+
     for records in metadata.into_records().chunks(RECORDS_PER_BATCH) {
-        let value = |record: &MetadataRecord| Ok((None, record.encode()?));
-        add(
-            false,
-            &records
-                .iter()
-                .map(value)
-                .collect::<Result<Vec<_>, _>>()
-                .map_err(failed)?,
-        );
+        file.append_batch(records).map_err(failed)?;
     }
+
     let footer = encode(&SnapshotFooterRecord::default(), 0).map_err(failed)?;
-    add(true, &[(Some(ControlRecordType::SnapshotFooter.key()), footer)]);
-    Ok(file)
+    file.append_control_batch(&[(ControlRecordType::SnapshotFooter, footer)]);
+    Ok(file.bytes)
+}
+
+/// A snapshot file under construction.
+struct SnapshotFile {
+    bytes: Vec<u8>,
+    next_offset: i64,
+    epoch: i32,
+    now_ms: i64,
+}
+
+impl SnapshotFile {
+    fn append_control_batch(&mut self, records: &[(ControlRecordType, Bytes)]) {
+        let mut builder = BatchBuilder::at(self.next_offset, self.epoch).control(true);
+        for (kind, value) in records {
+            builder.append(self.now_ms, Some(&kind.key()), Some(value), std::iter::empty());
+        }
+        self.finish_batch(builder);
+    }
+
+    fn append_batch(&mut self, records: &[MetadataRecord]) -> Result<(), WireError> {
+        let mut builder = BatchBuilder::at(self.next_offset, self.epoch);
+        for record in records {
+            builder.append(self.now_ms, None, Some(&record.encode()?), std::iter::empty());
+        }
+        self.finish_batch(builder);
+        Ok(())
+    }
+
+    fn finish_batch(&mut self, builder: BatchBuilder) {
+        self.next_offset += i64::from(builder.record_count());
+        self.bytes.extend_from_slice(&builder.build(ProducerIdentity::NONE));
+    }
 }

@@ -39,19 +39,23 @@ impl Snapshot {
     }
 }
 
+/// Whether an interrupted download or deletion has left the file with this name.
+fn is_leftover(name: &str) -> bool {
+    let id = name
+        .strip_suffix(".checkpoint.part")
+        .or(name.strip_suffix(".checkpoint.deleted"));
+    let Some((end_offset, epoch)) = id.and_then(|id| id.split_once('-')) else { return false };
+
+    // Kafka appends random digits to the epoch of a partial snapshot.
+    let is_number = |text: &str, digits| text.len() >= digits && text.bytes().all(|byte| byte.is_ascii_digit());
+    is_number(end_offset, 20) && is_number(epoch, 10)
+}
+
 /// Lists the snapshots, oldest first, and deletes files left by an interrupted download or deletion.
 pub(super) fn find_snapshots(disk: &mut dyn Disk) -> Result<Vec<Snapshot>, DiskError> {
     let mut snapshots = Vec::new();
     for name in disk.list(DIRECTORY)? {
-        // Kafka appends random digits to the epoch of a partial snapshot.
-        let id = name
-            .strip_suffix(".checkpoint.part")
-            .or(name.strip_suffix(".checkpoint.deleted"));
-        let is_number = |text: &str, digits| text.len() >= digits && text.bytes().all(|byte| byte.is_ascii_digit());
-        if id
-            .and_then(|id| id.split_once('-'))
-            .is_some_and(|(end, epoch)| is_number(end, 20) && is_number(epoch, 10))
-        {
+        if is_leftover(&name) {
             disk.remove(&format!("{DIRECTORY}/{name}"))?;
         }
         snapshots.extend(Snapshot::from_file_name(&name));
@@ -71,6 +75,7 @@ pub(super) fn decode_snapshot(bytes: Bytes, end_offset: i64) -> Result<Vec<Arc<M
         has_footer = is_footer(&batch);
         decode_batch(&batch, &mut records)?;
     }
+
     if has_footer {
         Ok(records.into_iter().map(|(_, record)| record).collect())
     } else {
@@ -92,15 +97,12 @@ pub(crate) fn read_bootstrap_records(disk: &mut dyn Disk) -> Result<Option<Vec<M
 }
 
 fn is_footer(batch: &Batch<Bytes>) -> bool {
-    let first = batch
-        .records()
-        .ok()
-        .filter(|_| batch.is_control_batch())
-        .and_then(|mut records| records.next());
-    let kind = first
-        .and_then(Result::ok)
-        .and_then(|record| ControlRecordType::of(&record));
-    kind == Some(ControlRecordType::SnapshotFooter)
+    if !batch.is_control_batch() {
+        return false;
+    }
+    let Ok(mut records) = batch.records() else { return false };
+    let Some(Ok(first)) = records.next() else { return false };
+    ControlRecordType::of(&first) == Some(ControlRecordType::SnapshotFooter)
 }
 
 impl MetadataLog {

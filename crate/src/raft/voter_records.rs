@@ -21,7 +21,7 @@ pub(super) struct VoterRecords {
 }
 
 impl VoterRecords {
-    /// From the snapshot at offset 0 that formatting leaves, if there is one.
+    /// Reads the records from the snapshot at offset 0 that formatting leaves, if there is one.
     pub fn at_format(disk: &mut dyn Disk) -> Result<VoterRecords, DiskError> {
         let mut records = VoterRecords::default();
         let path = Snapshot { end_offset: 0, epoch: 0 }.path();
@@ -32,14 +32,18 @@ impl VoterRecords {
     }
 
     pub fn replay_snapshot(&mut self, file: Bytes) {
-        Batches::new(file)
-            .map_while(Result::ok)
-            .for_each(|batch| self.replay(&batch));
+        for batch in Batches::new(file).map_while(Result::ok) {
+            self.replay(&batch);
+        }
     }
 
     pub fn replay(&mut self, batch: &Batch<Bytes>) {
-        let records = batch.records().ok().filter(|_| batch.is_control_batch());
-        for record in records.into_iter().flatten().map_while(Result::ok) {
+        if !batch.is_control_batch() {
+            return;
+        }
+        let Ok(records) = batch.records() else { return };
+
+        for record in records.map_while(Result::ok) {
             let value = record.value.map(Bytes::copy_from_slice);
             match ControlRecordType::of(&record) {
                 Some(ControlRecordType::KraftVersion) => self.version = value,
@@ -49,13 +53,13 @@ impl VoterRecords {
         }
     }
 
-    /// `None` in a static quorum.
+    /// The ids of the voters, or `None` in a static quorum.
     pub fn voter_ids(&self) -> Option<BTreeSet<i32>> {
         let record: VotersRecord = decode(self.voters.as_ref()?, 0, 0).ok()?;
         Some(record.voters.iter().map(|voter| voter.voter_id).collect())
     }
 
-    /// In the order in which they follow a snapshot's header.
+    /// The records, in the order in which they follow a snapshot's header.
     pub fn into_records(self) -> impl Iterator<Item = (ControlRecordType, Bytes)> {
         let records = [(ControlRecordType::KraftVersion, self.version), (ControlRecordType::KraftVoters, self.voters)];
         records.into_iter().filter_map(|(kind, value)| Some((kind, value?)))

@@ -21,12 +21,12 @@ pub(crate) enum VoterRole {
 pub(crate) struct VoterState {
     pub role: VoterRole,
     pub voted_for: Option<i32>,
-    /// Granted in this node's own election.
+    /// The votes that this node has been granted in its own election.
     pub votes: usize,
 }
 
 impl Quorum {
-    /// `None` for an observer.
+    /// This node's part in the election, or `None` if it is an observer.
     pub(crate) fn voter_state(&self) -> Option<VoterState> {
         let (role, election) = match &self.role {
             Role::Unattached { .. } => (VoterRole::Unattached, None),

@@ -31,17 +31,9 @@ impl Quorum {
 
     /// The leader's endpoint, if the leader is known.
     pub(super) fn leader_nodes(&self) -> Vec<LeaderNode> {
-        let leader = self
-            .election
-            .leader
-            .and_then(|id| Some((id, self.config.voters.get(&id)?)));
-        let node = |(node_id, address): (i32, &crate::node::Address)| LeaderNode {
-            node_id,
-            host: address.host.clone(),
-            port: address.port,
-            ..Default::default()
-        };
-        leader.map(node).into_iter().collect()
+        let Some(node_id) = self.election.leader else { return Vec::new() };
+        let Some(address) = self.config.voters.get(&node_id) else { return Vec::new() };
+        vec![LeaderNode { node_id, host: address.host.clone(), port: address.port, ..Default::default() }]
     }
 
     /// Validates a request from a candidate or leader (`KafkaRaftClient.validateVoterOnlyRequest`).
@@ -63,6 +55,7 @@ impl Quorum {
         let Some(vote) = metadata_partition!(request.topics, topic_name, partition_index) else {
             return reject(ErrorCode::INVALID_REQUEST);
         };
+
         let (error, vote_granted) = match self.decide_vote(now, request.voter_id, vote) {
             Ok(granted) => (ErrorCode::NONE, granted),
             Err(error) => (error, false),
@@ -74,6 +67,7 @@ impl Quorum {
             vote_granted,
             ..Default::default()
         };
+
         let topic =
             VotedTopic { topic_name: METADATA_TOPIC.to_string(), partitions: vec![partition], ..Default::default() };
         VoteResponse { topics: vec![topic], node_endpoints: self.leader_nodes(), ..Default::default() }
@@ -89,12 +83,14 @@ impl Quorum {
             return Err(ErrorCode::INVALID_REQUEST);
         }
         self.check_voter(vote.replica_id, epoch)?;
+
         if epoch > self.election.epoch {
             self.become_unattached(now, epoch);
         }
         if !self.is_valid_voter_key(voter_id, vote.voter_directory_id) {
             return Err(ErrorCode::INVALID_VOTER_KEY);
         }
+
         let candidate = ReplicaKey { id: vote.replica_id, directory_id: vote.replica_directory_id };
         // The election restriction (Raft, 5.4.1): it ensures that the winner has every committed record.
         let is_up_to_date = (last_epoch, last_offset) >= (self.log.last_epoch(), self.log.end_offset());
@@ -112,7 +108,7 @@ impl Quorum {
         Ok(granted)
     }
 
-    /// `EpochState.canGrantVote` of each role.
+    /// Whether the current role may grant this vote or pre-vote (`EpochState.canGrantVote`).
     fn can_grant_vote(&self, candidate: ReplicaKey, is_up_to_date: bool, pre_vote: bool) -> bool {
         match (&self.role, self.election.voted) {
             (Role::Leader(_), _) => false,
@@ -151,6 +147,7 @@ impl Quorum {
         let Some(begun) = metadata_partition!(request.topics, topic_name, partition_index) else {
             return reject(ErrorCode::INVALID_REQUEST);
         };
+
         let checked = self.check_voter(begun.leader_id, begun.leader_epoch).and_then(|()| {
             self.maybe_transition(now, Some(begun.leader_id), begun.leader_epoch);
             let is_valid_voter_key = self.is_valid_voter_key(request.voter_id, begun.voter_directory_id);
@@ -168,6 +165,7 @@ impl Quorum {
         let Some(ended) = metadata_partition!(request.topics, topic_name, partition_index) else {
             return reject(ErrorCode::INVALID_REQUEST);
         };
+
         let checked = self.check_voter(ended.leader_id, ended.leader_epoch);
         if checked.is_ok() {
             self.maybe_transition(now, Some(ended.leader_id), ended.leader_epoch);
@@ -178,14 +176,15 @@ impl Quorum {
                     [] => ended.preferred_successors.clone(),
                     candidates => candidates.iter().map(|candidate| candidate.candidate_id).collect(),
                 };
-                let ours = preferred
+                let position = preferred
                     .iter()
                     .position(|id| *id == self.config.node_id)
                     .unwrap_or(preferred.len());
                 // Stagger the elections, most up-to-date successor first, to avoid a split vote.
-                following.fetch_due = now + self.config.election_backoff(ours, preferred.len());
+                following.fetch_due = now + self.config.election_backoff(position, preferred.len());
             }
         }
+
         let topics = self.epoch_response_topics(checked.err().unwrap_or(ErrorCode::NONE));
         EndQuorumEpochResponse { topics, node_endpoints: self.leader_nodes(), ..Default::default() }
     }
@@ -211,6 +210,7 @@ impl Quorum {
     pub(super) fn handle_common_response(&mut self, now: Instant, status: ResponseStatus) -> Option<bool> {
         let ResponseStatus { error, leader, epoch } = status;
         let is_rejected = [ErrorCode::FENCED_LEADER_EPOCH, ErrorCode::NOT_LEADER_OR_FOLLOWER].contains(&error);
+
         if epoch < self.election.epoch {
             // Back off. Kafka retries immediately, which floods the peer until it learns the new epoch.
             return Some(false);
@@ -248,6 +248,7 @@ impl Quorum {
         if let Some(skip_backoff) = self.handle_common_response(now.mono, status) {
             return Ok(skip_backoff);
         }
+
         match &mut self.role {
             Role::Prospective(election) | Role::Candidate(election) if api_key == ApiKey::VOTE => {
                 election.record(from, granted);

@@ -128,6 +128,7 @@ impl TransactionShard {
             .transactions
             .get(id)
             .ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
+
         // With fencing switched off, a producer of any epoch counts as the current one.
         let unfenced = match current {
             Ok(metadata) if !cx.config.rules.holds(Rule::ProducerFencing) => Some(metadata.producer),

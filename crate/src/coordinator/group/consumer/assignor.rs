@@ -238,6 +238,7 @@ mod tests {
                     .map(|(topics, previous)| MemberSpec { instance_id: None, topics, previous });
                 Assignor::Uniform.assign(&specs.collect::<Vec<_>>(), false)
             };
+
             previous = assign(&previous);
             assert_eq!(assign(&previous), previous);
             for (subscribed, own) in topics.iter().zip(&previous) {

@@ -59,22 +59,17 @@ fn random_clients_get_kafkas_responses_at_the_same_steps() {
         .unwrap_or(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/groups/scenarios.jsonl.gz").into());
     let lines = BufReader::new(flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())).lines();
 
-    let mut results = Vec::new();
+    let mut count = 0;
     let mut failures = Vec::new();
     for (seed, line) in lines.enumerate() {
         let result = replay(serde_json::from_str(&line.unwrap()).unwrap());
         if let Err(error) = &result {
             failures.push(format!("scenario {seed}, {error}"));
         }
-        results.push(result);
+        count += 1;
     }
 
-    assert!(
-        !results.is_empty() && failures.is_empty(),
-        "{} scenarios differ:\n{}",
-        failures.len(),
-        failures.join("\n")
-    );
+    assert!(count > 0 && failures.is_empty(), "{} scenarios differ:\n{}", failures.len(), failures.join("\n"));
 }
 
 fn replay(scenario: Scenario) -> Result<(), String> {
