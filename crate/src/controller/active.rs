@@ -57,7 +57,7 @@ pub struct Controller {
     pub(super) image: MetadataImage,
     /// The committed metadata, restored when leadership is lost. `None` for a sole voter, which never loses it.
     committed: Option<MetadataImage>,
-    /// `Some` while the controller is active.
+    /// The periodic tasks, which exist only while the controller is active.
     tasks: Option<PeriodicTasks>,
     /// The offset of the next record.
     pub(super) next_offset: i64,

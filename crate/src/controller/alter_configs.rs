@@ -12,7 +12,7 @@ use crate::wire::messages::metadata_records::ClearElrRecord;
 use super::configs::{Changes, ConfigControl, MIN_INSYNC_REPLICAS, Resource};
 use super::requests::ApiError;
 
-/// `AlterConfigOp.OpType`.
+/// The operations of IncrementalAlterConfigs (`AlterConfigOp.OpType`).
 pub const SET: i8 = 0;
 pub const DELETE: i8 = 1;
 pub const APPEND: i8 = 2;

@@ -12,7 +12,7 @@ use super::requests::ApiError;
 use super::topics::check_topic_name;
 
 pub(super) const MIN_INSYNC_REPLICAS: &str = "min.insync.replicas";
-/// Records can hold longer strings, but the responses that return the value cannot.
+/// The longest config value. Records can hold longer strings, but the responses that return the value cannot.
 const VALUE_BYTES_MAX: usize = i16::MAX as usize;
 
 /// A config resource: its type and name.

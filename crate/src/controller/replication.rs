@@ -5,7 +5,7 @@
 
 use crate::config::{ServerConfig, topic_key};
 use crate::metadata::{
-    BrokerRegistration, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TopicImage,
+    BrokerRegistration, FENCE, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TopicImage, UNFENCE,
 };
 use crate::node::Rule;
 use crate::wire::Uuid;
@@ -16,9 +16,6 @@ use super::reassignment::{Reassignment, without};
 
 /// The most elections in one run of a periodic task (`MAX_ELECTIONS_PER_IMBALANCE`).
 const ELECTIONS_MAX: usize = 1000;
-/// Values of the field `fenced` in a registration change (`BrokerRegistrationFencingChange`).
-const FENCE: i8 = 1;
-const UNFENCE: i8 = -1;
 
 /// The state that partition changes are computed from.
 #[derive(Clone, Copy)]

@@ -17,7 +17,7 @@ use super::configs::{ConfigControl, Resource};
 use super::placement::{ReplicaPlacer, usable_brokers};
 use super::replica_limit::ReplicaLimit;
 
-/// `org.apache.kafka.common.internals.Topic.MAX_NAME_LENGTH`.
+/// The longest topic name (`org.apache.kafka.common.internals.Topic.MAX_NAME_LENGTH`).
 const TOPIC_NAME_LENGTH_MAX: usize = 249;
 pub(super) const ALL_FENCED: &str = "All brokers are currently fenced or in controlled shutdown.";
 /// A request for more partitions than this is refused as a whole (`MAX_PARTITIONS_PER_BATCH`).
@@ -158,7 +158,7 @@ impl TopicControl<'_> {
         Ok((result, records))
     }
 
-    /// Names that differ only in `.` and `_` would share metric names.
+    /// Rejects a name that differs from an existing one only in `.` and `_`, because the two would share metric names.
     fn check_collision(&self, name: &str) -> Result<(), Refusal> {
         match self.image.topic_colliding_with(name) {
             Some(existing) => Err((

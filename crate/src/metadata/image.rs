@@ -14,7 +14,7 @@ use crate::wire::messages::metadata_records::{
 use super::MetadataRecord;
 use super::acls::AclIds;
 use super::features::ELIGIBLE_LEADER_REPLICAS_VERSION;
-use super::registration::{BrokerRegistration, PartitionRegistration, directory};
+use super::registration::{BrokerRegistration, FENCE, PartitionRegistration, UNFENCE, directory};
 
 /// The types of config resources (`ConfigResource.Type`).
 pub const TOPIC_RESOURCE: i8 = 2;
@@ -293,8 +293,8 @@ impl MetadataImage {
     fn change_broker(&mut self, record: &BrokerRegistrationChangeRecord) -> Change {
         if let Some(broker) = self.brokers.get_mut(&record.broker_id) {
             match record.fenced {
-                1 => broker.fenced = true,
-                -1 => broker.fenced = false,
+                FENCE => broker.fenced = true,
+                UNFENCE => broker.fenced = false,
                 _ => {}
             }
             if record.in_controlled_shutdown == 1 {

@@ -19,6 +19,6 @@ pub use image::{
     QuotaEntityKey, TOPIC_RESOURCE, TopicImage,
 };
 pub use record::MetadataRecord;
-pub(crate) use registration::LEADER_UNCHANGED;
 pub use registration::{BrokerRegistration, NO_LEADER, PartitionRegistration, RecoveryState, directory};
+pub(crate) use registration::{FENCE, LEADER_UNCHANGED, UNFENCE};
 pub(crate) use snapshot::SnapshotBuilder;

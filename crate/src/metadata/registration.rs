@@ -9,6 +9,10 @@ use crate::wire::messages::metadata_records::{PartitionChangeRecord, PartitionRe
 pub const LEADER_UNCHANGED: i32 = -2;
 pub const NO_LEADER: i32 = -1;
 
+/// Values of the field `fenced` in a registration change (`BrokerRegistrationFencingChange`).
+pub(crate) const FENCE: i8 = 1;
+pub(crate) const UNFENCE: i8 = -1;
+
 /// Whether the leader is recovering from an unclean election (KIP-704).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecoveryState {
@@ -92,7 +96,7 @@ pub mod directory {
     /// An unspecified offline directory.
     pub const LOST: Uuid = reserved(2);
 
-    /// The first 100 ids are reserved.
+    /// Whether an id is among the first 100, which are reserved.
     pub fn is_reserved(directory: Uuid) -> bool {
         directory.0 < reserved(100).0
     }

@@ -12,7 +12,7 @@ use crate::wire::messages::metadata_records::{ClientQuotaRecord, QuotaEntityData
 
 use super::image::{MetadataImage, TopicImage};
 use super::record::MetadataRecord;
-use super::registration::PartitionRegistration;
+use super::registration::{FENCE, PartitionRegistration, UNFENCE};
 
 /// The feature that is written first, because it determines which records may follow.
 const METADATA_VERSION: &str = "metadata.version";
@@ -82,8 +82,8 @@ impl SnapshotBuilder {
     fn change_broker(&mut self, record: &BrokerRegistrationChangeRecord) {
         let Some(broker) = self.brokers.get_mut(&record.broker_id) else { return };
         match record.fenced {
-            1 => broker.fenced = true,
-            -1 => broker.fenced = false,
+            FENCE => broker.fenced = true,
+            UNFENCE => broker.fenced = false,
             _ => {}
         }
 

@@ -20,7 +20,7 @@ pub(super) const DIRECTORY: &str = "__cluster_metadata-0";
 const EPOCHS: &str = "__cluster_metadata-0/leader-epoch-checkpoint";
 /// How much of the log is read at once when it is replayed.
 pub(super) const READ_BYTES: u64 = 1 << 20;
-/// `KafkaRaftClient.MAX_BATCH_SIZE_BYTES`
+/// The largest batch (`KafkaRaftClient.MAX_BATCH_SIZE_BYTES`).
 pub(super) const BATCH_BYTES_MAX: u64 = 8 << 20;
 
 /// Metadata records with their offsets, in order.

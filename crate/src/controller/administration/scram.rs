@@ -16,7 +16,7 @@ use crate::wire::messages::metadata_records::{RemoveUserScramCredentialRecord, U
 
 use super::{ApiError, refused};
 
-/// `ScramMechanism`.
+/// The ids of the mechanisms (`ScramMechanism`).
 const SHA_256: i8 = 1;
 const SHA_512: i8 = 2;
 /// The allowed range of iterations for both mechanisms.
@@ -126,7 +126,7 @@ fn credential(upsertion: &ScramCredentialUpsertion) -> Result<UserScramCredentia
     })
 }
 
-/// HMAC accepts a key of any length, so this cannot fail.
+/// Computes the HMAC of `text`. HMAC accepts a key of any length, so this cannot fail.
 fn mac<M: Mac + KeyInit>(key: &[u8], text: &[u8]) -> Bytes {
     <M as KeyInit>::new_from_slice(key)
         .map(|mac| Bytes::copy_from_slice(&mac.chain_update(text).finalize().into_bytes()))

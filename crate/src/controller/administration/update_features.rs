@@ -14,7 +14,7 @@ use crate::wire::messages::administration::update_features::{
 };
 use crate::wire::messages::metadata_records::{ConfigRecord, FeatureLevelRecord};
 
-/// `FeatureUpdate.UpgradeType`.
+/// The first and last of the upgrade types (`FeatureUpdate.UpgradeType`).
 const UPGRADE: i8 = 1;
 const UNSAFE_DOWNGRADE: i8 = 3;
 

@@ -103,7 +103,8 @@ impl CoordinatorRecord for GroupRecord {
     }
 }
 
-/// The keys of these records have one of two layouts: the group id alone, or with a second string.
+/// Decodes a record of a consumer or share group. The key has one of two layouts: the group id alone,
+/// or with a second string.
 fn decode_modern(record_type: i16, key: &Bytes, value: Option<&Bytes>) -> Result<Option<GroupRecord>, WireError> {
     use ModernRecord::*;
     let (group_id, id) = match record_type {

@@ -90,10 +90,14 @@ impl ShareShard {
         cx: &mut Context<'_>,
         value_of: &dyn Fn(&SharePartitionKey, &StoredState) -> Option<ShareValue>,
     ) {
-        let record = |(key, stored)| {
-            value_of(key, stored).map(|value| ShareRecord { key: SharePartitionKey::clone(key), value })
-        };
-        for record in self.partitions.iter().filter_map(record).collect::<Vec<_>>() {
+        let mut records = Vec::new();
+        for (key, stored) in &self.partitions {
+            if let Some(value) = value_of(key, stored) {
+                records.push(ShareRecord { key: key.clone(), value });
+            }
+        }
+
+        for record in records {
             // What cannot be appended now is found again by the next run.
             let _ = cx.append(self, vec![record]);
         }

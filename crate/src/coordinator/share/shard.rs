@@ -86,18 +86,22 @@ impl Shard for ShareShard {
         }
 
         let state = stored.map(|stored| stored.read(&operation)).unwrap_or_default();
-        let store = |update| Some(stored?.update_or_snapshot(update, self.updates_per_snapshot, cx.now.wall_ms));
-        let value = match operation {
-            StateOperation::Initialize { state_epoch, start_offset } => {
+        let now_ms = cx.now.wall_ms;
+        let updates_max = self.updates_per_snapshot;
+        let value = match (operation, stored) {
+            (StateOperation::Initialize { state_epoch, start_offset }, _) => {
                 self.watched_topics.insert(key.topic_id);
-                initial_snapshot(stored, state_epoch, start_offset, cx.now.wall_ms).map(ShareValue::Snapshot)
+                initial_snapshot(stored, state_epoch, start_offset, now_ms).map(ShareValue::Snapshot)
             }
-            StateOperation::Read { leader_epoch } => stored
-                .and_then(|stored| stored.new_leader(leader_epoch))
-                .and_then(store),
-            StateOperation::Write(write) => stored.map(|stored| stored.write(&write)).and_then(store),
-            StateOperation::Delete => stored.map(|_| ShareValue::Tombstone),
-            StateOperation::ReadSummary => None,
+            (StateOperation::ReadSummary, _) | (_, None) => None,
+            (StateOperation::Read { leader_epoch }, Some(stored)) => {
+                let update = stored.new_leader(leader_epoch);
+                update.map(|update| stored.update_or_snapshot(update, updates_max, now_ms))
+            }
+            (StateOperation::Write(write), Some(stored)) => {
+                Some(stored.update_or_snapshot(stored.write(&write), updates_max, now_ms))
+            }
+            (StateOperation::Delete, Some(_)) => Some(ShareValue::Tombstone),
         };
 
         let appended = match value {

@@ -58,7 +58,8 @@ impl ClassicGroup {
         Ok(())
     }
 
-    /// A member cannot send heartbeats while its request is held, so its session does not expire then.
+    /// Removes a member whose session has timed out. A member cannot send heartbeats while its request is held, so its
+    /// session does not expire then.
     pub fn on_session_timeout(&mut self, cx: &mut Context<'_>, member_id: &str) {
         let is_waiting = self.held_requests.contains_key(member_id) && !self.new_members.contains(member_id);
         if self.pending_members.remove(member_id) {

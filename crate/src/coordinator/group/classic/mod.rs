@@ -27,7 +27,7 @@ pub struct ClassicGroup {
     /// When the state last changed. The offsets of an empty group expire from then.
     pub state_timestamp_ms: i64,
     pub generation: i32,
-    /// Empty for a group that only stores offsets.
+    /// The members' protocol type. It is empty in a group that only stores offsets.
     pub protocol_type: String,
     pub protocol_name: Option<String>,
     pub members: BTreeMap<String, ClassicMember>,
@@ -191,7 +191,8 @@ impl ClassicGroup {
         Task::EndPhase(self.id.clone())
     }
 
-    /// Kafka's `ClassicGroupState.validPreviousStates`, and what each phase must have achieved.
+    /// Whether a transition is valid: by Kafka's `ClassicGroupState.validPreviousStates`, and by what each phase must
+    /// have achieved.
     fn may_enter(&self, state: GroupState) -> bool {
         use GroupState::{CompletingRebalance, Empty, PreparingRebalance, Stable};
         let leader_waits = self

@@ -45,7 +45,8 @@ impl Assignor {
         }
     }
 
-    /// `members` are sorted by member id. In a homogeneous group they all have the same subscription.
+    /// Computes the target of each member. `members` are sorted by member id. In a homogeneous group they all have
+    /// the same subscription.
     pub fn assign(self, members: &[MemberSpec<'_>], is_homogeneous: bool) -> Vec<Assignment> {
         let mut plan = Plan::new(members);
         match self {
@@ -66,7 +67,7 @@ impl Assignor {
 struct Topic {
     id: Uuid,
     partition_count: i32,
-    /// Indexes of members.
+    /// The indexes of the members that subscribe to the topic.
     subscribers: Vec<usize>,
 }
 

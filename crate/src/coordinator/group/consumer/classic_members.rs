@@ -110,7 +110,7 @@ impl Draft {
         }))
     }
 
-    /// LeaveGroup also removes members of the consumer protocol, on behalf of an administrator.
+    /// Handles LeaveGroup, which also removes members of the consumer protocol, on behalf of an administrator.
     pub fn classic_leave(
         mut self,
         shard: &mut GroupShard,

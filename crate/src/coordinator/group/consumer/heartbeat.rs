@@ -94,7 +94,8 @@ impl Draft {
         })
     }
 
-    /// Unlike in the classic protocol, a second process with the same instance id cannot fence the first.
+    /// Checks that no active member has the instance id. Unlike in the classic protocol, a second process
+    /// with the same instance id cannot fence the first.
     fn check_instance_released(&self, Identity { member_id, instance_id }: Identity<'_>) -> Result<(), ApiError> {
         match instance_id.zip(self.static_member(instance_id)) {
             Some((instance, (id, owner))) if owner.classic().is_none() && owner.current.epoch != STATIC_LEAVE_EPOCH => {
@@ -133,7 +134,8 @@ fn is_full(request: &Request) -> bool {
         && request.topic_partitions.is_some()
 }
 
-/// The previous epoch is accepted from a member that owns nothing beyond its assignment: it may have missed a response.
+/// Checks a heartbeat's epoch. The previous epoch is accepted from a member that owns nothing beyond its assignment:
+/// it may have missed a response.
 fn check_epoch(current: &CurrentAssignment, epoch: i32, reported: Option<&Assignment>) -> Result<(), ApiError> {
     let missed_response = epoch < current.epoch
         && epoch == current.previous_epoch

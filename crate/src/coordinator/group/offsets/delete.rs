@@ -17,7 +17,7 @@ const TOMBSTONE_BATCH_BYTES_MAX: usize = 512 << 10;
 const TOMBSTONE_BYTES_MAX: usize = 280;
 
 impl Group {
-    /// A share group has no committed offsets, and never expires.
+    /// Whether the group can have committed offsets. A share group has none, and never expires.
     fn commits_offsets(&self) -> bool {
         !matches!(self, Group::Share(_))
     }
@@ -129,7 +129,8 @@ impl GroupShard {
         Ok(())
     }
 
-    /// A topic stays watched until its tombstones are appended, so a failure is retried.
+    /// Deletes the offsets of topics that no longer exist. A topic stays watched until its tombstones are appended, so
+    /// a failure is retried.
     pub fn delete_offsets_of_deleted_topics(&mut self, cx: &mut Context<'_>) {
         let deleted = self
             .offsets

@@ -17,7 +17,7 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
         .collect();
 
     let mut targets = vec![Assignment::new(); members.len()];
-    for partitions in assignable.chunk_by(|one, next| is_homogeneous || one.0 == next.0) {
+    for partitions in assignable.chunk_by(|id, next| is_homogeneous || id.0 == next.0) {
         let subscribers = members
             .iter()
             .zip(&mut targets)
@@ -62,7 +62,8 @@ impl Plan {
         }
     }
 
-    /// A member with too many partitions keeps its last ones, and a partition with too many members does too.
+    /// Keeps the previous assignments where they fit. A member with too many partitions keeps its last ones, and a
+    /// partition with too many members does too.
     fn keep_previous(&mut self, previous: &[&Assignment], partitions: &[PartitionId]) {
         let range = partitions[0]..=partitions[partitions.len() - 1];
         for (member, assignment) in previous.iter().enumerate().rev() {

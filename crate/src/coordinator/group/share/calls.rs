@@ -142,7 +142,9 @@ impl GroupShard {
                 Err(error) => cx.fail(token, error),
             },
             // If the append fails, a heartbeat starts again after the retry interval.
-            None => _ = self.finish_initialization(cx, &group_id, &parts),
+            None => {
+                let _ = self.finish_initialization(cx, &group_id, &parts);
+            }
         }
     }
 

@@ -136,7 +136,7 @@ impl Draft {
     }
 }
 
-/// The previous epoch is accepted, because the member may have missed a response.
+/// Checks a heartbeat's epoch. The previous epoch is accepted, because the member may have missed a response.
 fn check_epoch(current: &CurrentAssignment, epoch: i32) -> Result<(), ApiError> {
     if [JOIN_EPOCH, current.epoch, current.previous_epoch].contains(&epoch) {
         return Ok(());
