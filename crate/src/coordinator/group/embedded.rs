@@ -17,7 +17,8 @@ use crate::wire::{ErrorCode, Message};
 
 pub const CONSUMER_PROTOCOL_TYPE: &str = "consumer";
 
-/// The protocols of a request. The payloads are copied, so that a member does not keep a connection's read buffer alive.
+/// The protocols of a request. The payloads are copied, so that a member does not keep a connection's read buffer
+/// alive.
 pub fn protocols_of(request: &JoinGroupRequest) -> Vec<ClassicProtocol> {
     let protocols = request.protocols.iter().map(|protocol| ClassicProtocol {
         name: protocol.name.clone(),

@@ -21,7 +21,8 @@ use crate::wire::{ErrorCode, Uuid};
 const UNKNOWN: ErrorCode = ErrorCode::UNKNOWN_TOPIC_OR_PARTITION;
 
 impl GroupShard {
-    /// Starts to read a group's start offsets. An unknown group, topic or partition is no error: it has no start offset.
+    /// Starts to read a group's start offsets. An unknown group, topic or partition is no error: it has no start
+    /// offset.
     pub fn describe_share_offsets(
         &mut self,
         cx: &mut Context<'_>,
