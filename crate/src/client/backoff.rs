@@ -22,6 +22,7 @@ impl ExponentialBackoff {
         if self.max_ms <= self.initial_ms {
             return self.initial_ms;
         }
+
         let doubled = i128::from(self.initial_ms) << attempts.min(63);
         let term = doubled.min(i128::from(self.max_ms));
         let factor = MILLION - JITTER_MILLIONTHS + i128::from(rng.below(2 * JITTER_MILLIONTHS as u64));

@@ -134,12 +134,14 @@ impl Connection {
         self.last_attempt_ms = now_ms;
         self.reconnect_backoff_ms = backoffs.reconnect.ms(self.failed_attempts, rng);
         self.failed_attempts = self.failed_attempts.saturating_add(1);
+
         if matches!(self.state, State::Connecting(_)) {
             self.failed_connect_attempts = self.failed_connect_attempts.saturating_add(1);
             self.setup_timeout_ms = backoffs.setup.ms(self.failed_connect_attempts, rng);
         } else {
             self.reset_setup_timeout(backoffs, rng);
         }
+
         self.state = State::Disconnected;
         self.versions.clear();
     }
@@ -157,19 +159,20 @@ impl Connection {
     pub fn next_timeout_ms(&self, max_idle_ms: i64) -> Option<i64> {
         match self.state {
             State::Disconnected => None,
-            State::Connecting(_) => Some(
-                self.last_attempt_ms
-                    .saturating_add(self.setup_timeout_ms)
-                    .saturating_add(1),
-            ),
+            State::Connecting(_) => Some(first_ms_after(self.last_attempt_ms, self.setup_timeout_ms)),
             State::CheckingApiVersions(_) | State::Ready(_) => {
                 let requests = self
                     .in_flight
                     .iter()
-                    .map(|r| r.sent_ms.saturating_add(r.timeout_ms).saturating_add(1));
-                let idle = (max_idle_ms >= 0).then(|| self.last_used_ms.saturating_add(max_idle_ms).saturating_add(1));
+                    .map(|request| first_ms_after(request.sent_ms, request.timeout_ms));
+                let idle = (max_idle_ms >= 0).then(|| first_ms_after(self.last_used_ms, max_idle_ms));
                 requests.chain(idle).min()
             }
         }
     }
+}
+
+/// The first millisecond at which more than `timeout_ms` has passed since `start_ms`.
+fn first_ms_after(start_ms: i64, timeout_ms: i64) -> i64 {
+    start_ms.saturating_add(timeout_ms).saturating_add(1)
 }

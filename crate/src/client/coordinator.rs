@@ -7,6 +7,10 @@ use crate::node::{Address, Exception};
 use crate::wire::ErrorCode;
 use crate::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};
 
+/// The `key_type` values of FindCoordinator.
+pub(super) const GROUP_KEY_TYPE: i8 = 0;
+pub(super) const TRANSACTION_KEY_TYPE: i8 = 1;
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum CoordinatorKey {
     Group(String),
@@ -51,6 +55,7 @@ impl Coordinator {
         if matches!(self.state, State::Known { node, contacted: true } if network.is_disconnected(node)) {
             self.state = State::Unknown;
         }
+
         match self.state {
             State::Known { node, .. } => {
                 let ready = network.ready_or_wake(node, outbox);
@@ -70,9 +75,10 @@ impl Coordinator {
         if !network.ready_or_wake(node, outbox) {
             return;
         }
+
         let (key_type, key) = match &self.key {
-            CoordinatorKey::Group(key) => (0, key),
-            CoordinatorKey::Transaction(key) => (1, key),
+            CoordinatorKey::Group(key) => (GROUP_KEY_TYPE, key),
+            CoordinatorKey::Transaction(key) => (TRANSACTION_KEY_TYPE, key),
         };
         let body = FindCoordinatorRequest { key_type, coordinator_keys: vec![key.clone()], ..Default::default() };
         network.submit(Sent::to(node), Request::FindCoordinator(self.key.clone()), body, outbox);
@@ -88,18 +94,10 @@ impl Coordinator {
     ) -> Result<(), Exception> {
         self.state = State::Unknown;
         self.next_lookup_ms = network.retry_at_ms(outbox);
-        let found = done.response::<FindCoordinatorResponse>().and_then(|response| {
-            let found = response
-                .coordinators
-                .into_iter()
-                .next()
-                .ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
-            exceptions::check(found.error_code)?;
-            let port = u16::try_from(found.port).map_err(|_| ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
-            Ok((found.node_id, Address { host: found.host, port }))
-        });
-        match found {
+
+        match found_coordinator(done) {
             Ok((broker, address)) => {
+                // Connections are keyed by node id, so a second connection needs an id that no broker has.
                 let node = if self.own_connection { i32::MAX.saturating_sub(broker) } else { broker };
                 network.add_coordinator(node, address);
                 self.state = State::Known { node, contacted: false };
@@ -131,4 +129,18 @@ impl Coordinator {
             self.state = State::Unknown;
         }
     }
+}
+
+/// The broker id and address in a FindCoordinator response.
+fn found_coordinator(done: &Completion) -> Result<(i32, Address), ErrorCode> {
+    let response: FindCoordinatorResponse = done.response()?;
+    let found = response
+        .coordinators
+        .into_iter()
+        .next()
+        .ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
+    exceptions::check(found.error_code)?;
+
+    let port = u16::try_from(found.port).map_err(|_| ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
+    Ok((found.node_id, Address { host: found.host, port }))
 }

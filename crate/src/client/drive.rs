@@ -3,7 +3,7 @@
 //! Each input, a command or a connection event, is handled first. The loop then delivers completed requests, advances
 //! the client and polls the network until an iteration makes no progress.
 
-use super::network::{Completion, Network};
+use super::network::{Completion, Network, Outcome};
 use super::outbox::Outbox;
 use crate::node::{CallId, Command, Input};
 
@@ -38,6 +38,7 @@ pub(super) fn drive(client: &mut dyn Driven, input: Input, outbox: &mut Outbox<'
         input if !client.is_closed() => client.network().handle(input, &mut done, outbox),
         _ => return,
     }
+
     let mut first = true;
     // Terminates because each iteration that makes progress consumes pending work.
     while !client.is_closed() {
@@ -46,11 +47,13 @@ pub(super) fn drive(client: &mut dyn Driven, input: Input, outbox: &mut Outbox<'
         for completion in std::mem::take(&mut done) {
             client.complete(completion, outbox);
         }
+
         client.network().clear_wakeup();
         acted |= client.advance(outbox);
         if client.is_closed() {
             return;
         }
+
         acted |= client.network().poll(first, &mut done, outbox);
         first = false;
         client.end_round(outbox);
@@ -63,7 +66,9 @@ pub(super) fn drive(client: &mut dyn Driven, input: Input, outbox: &mut Outbox<'
 /// Closes the connection to a node after a malformed response, and fails its in-flight requests.
 pub(super) fn close_connection(client: &mut dyn Driven, node: i32, outbox: &mut Outbox<'_>) {
     let mut done = Vec::new();
-    client.network().close_connection(node, false, &mut done, outbox);
+    client
+        .network()
+        .close_connection(node, Outcome::Disconnected, &mut done, outbox);
     for completion in done {
         client.complete(completion, outbox);
     }

@@ -31,7 +31,7 @@ pub(super) fn timeout(message: String) -> Exception {
     Exception::new("TimeoutException", message)
 }
 
-/// Kafka's has no message.
+/// A WakeupException. As in Kafka, it has no message.
 pub(super) fn wakeup() -> Exception {
     Exception::new("WakeupException", String::new())
 }
@@ -40,7 +40,7 @@ pub(super) fn topic_authorization(topic: &str) -> Exception {
     Exception::new("TopicAuthorizationException", format!("Not authorized to access topics: [{topic}]"))
 }
 
-/// What the constructor of OffsetAndMetadata checks.
+/// Rejects negative offsets, as the constructor of OffsetAndMetadata does.
 pub(super) fn check_offsets(offsets: &[(TopicPartition, i64)]) -> Result<(), Exception> {
     if offsets.iter().any(|(_, offset)| *offset < 0) {
         Err(illegal_argument("Invalid negative offset"))

@@ -47,6 +47,7 @@ pub(super) fn commit_request(member: GroupMetadata, offsets: &Offsets) -> Offset
         };
         (partition, entry)
     });
+
     OffsetCommitRequest {
         group_id: member.group_id,
         generation_id_or_member_epoch: member.generation_id,
@@ -71,7 +72,7 @@ pub(super) fn commit_result(done: &Completion) -> Result<(), ErrorCode> {
         .try_for_each(|partition| check(partition.error_code))
 }
 
-/// `None` requests every partition that has an offset.
+/// Builds an OffsetFetch request for `partitions`, or with `None` for every partition that has an offset.
 pub(super) fn fetch_request(
     group: &str,
     partitions: Option<&[TopicPartition]>,
@@ -93,11 +94,12 @@ pub(super) fn fetch_result(done: &Completion) -> Result<Offsets, ErrorCode> {
 
 type FetchedEntry = Result<(TopicPartition, OffsetAndMetadata), ErrorCode>;
 
-/// The offset is −1 for a partition that has none.
+/// Each partition's result in an OffsetFetch response. The offset is −1 for a partition that has none.
 pub(super) fn fetched_entries(done: &Completion) -> Result<Vec<FetchedEntry>, ErrorCode> {
     let response: OffsetFetchResponse = done.response()?;
     let group = response.groups.first().ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)?;
     check(group.error_code)?;
+
     let mut entries = Vec::new();
     for topic in &group.topics {
         for entry in &topic.partitions {

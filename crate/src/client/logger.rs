@@ -22,7 +22,7 @@ impl Logger {
     pub const LISTENER: Logger = Logger("consumer.internals.ConsumerRebalanceListenerInvoker");
     pub const FETCH_COLLECTOR: Logger = Logger("consumer.internals.FetchCollector");
 
-    /// With either group protocol, only the application's thread runs these.
+    /// The loggers that only the application's thread uses, with either group protocol.
     const OF_APPLICATION: [Logger; 3] = [Logger::ASYNC_CONSUMER, Logger::LISTENER, Logger::FETCH_COLLECTOR];
 
     pub fn info(self, outbox: &mut Outbox<'_>, text: Arguments<'_>) {

@@ -64,7 +64,7 @@ pub(super) struct NewLeader {
 }
 
 impl NewLeader {
-    /// `None` unless the error is one with which a broker names the leader.
+    /// The leader in a partition's response, or `None` if brokers name no leader with this error.
     pub fn reported(error: ErrorCode, partition: &TopicPartition, leader: i32, leader_epoch: i32) -> Option<NewLeader> {
         matches!(error, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH).then(|| NewLeader {
             partition: partition.clone(),
@@ -88,11 +88,12 @@ pub(super) struct Metadata {
     request_version: u32,
     /// The `request_version` of the last response since the bootstrap.
     response_version: Option<u32>,
-    /// For a pattern subscription.
+    /// Whether requests ask for all topics, as a pattern subscription needs.
     all_topics: bool,
     last_refresh_ms: i64,
     last_successful_refresh_ms: i64,
     attempts: u32,
+    /// How many responses in a row have brought no new leader epoch. They lengthen the backoff.
     equivalent_responses: u32,
     need_full: bool,
     need_partial: bool,
@@ -186,7 +187,7 @@ impl Metadata {
         cluster
     }
 
-    /// Incremented by every response and every rebootstrap.
+    /// A counter that every response and every rebootstrap increments.
     pub fn update_version(&self) -> u32 {
         self.update_version
     }
@@ -340,8 +341,9 @@ impl Metadata {
         } else {
             self.topics_in_use.keys().map(topic).collect()
         };
+
         let request = MetadataRequest {
-            topics: (!self.all_topics).then_some(topics),
+            topics: if self.all_topics { None } else { Some(topics) },
             allow_auto_topic_creation: self.allow_auto_topic_creation,
             ..Default::default()
         };
@@ -371,6 +373,12 @@ impl Metadata {
         }
         self.equivalent_responses += 1;
 
+        self.apply_response(update, response, now_ms);
+        self.draw_backoffs();
+    }
+
+    /// Replaces the cached nodes and topics with those of a response, or merges them if the update is partial.
+    fn apply_response(&mut self, update: Update, response: MetadataResponse, now_ms: i64) {
         let mut reported = describe_response(&response);
         let racks = response
             .brokers
@@ -381,9 +389,11 @@ impl Metadata {
             .brokers
             .into_iter()
             .filter_map(|node| node_address(node.node_id, node.host, node.port));
+
         let mut topics = BTreeMap::new();
         let mut returned = BTreeSet::new();
         self.errors.clear();
+
         for topic in response.topics {
             let Some(name) = topic.name.clone() else { continue };
             returned.insert(name.clone());
@@ -399,6 +409,7 @@ impl Metadata {
             let known = self.update_topic(&name, topic, &racks);
             topics.insert(name, known);
         }
+
         if update.partial {
             // A partial update keeps the topics that it does not mention.
             for (name, topic) in std::mem::take(&mut self.topics) {
@@ -410,23 +421,24 @@ impl Metadata {
         } else {
             self.nodes = brokers.collect();
         }
-        reported.topics.extend(
-            self.reported
-                .topics
-                .iter()
-                .filter(|topic| !returned.contains(&topic.name))
-                .cloned(),
-        );
+
+        let omitted = self
+            .reported
+            .topics
+            .iter()
+            .filter(|topic| !returned.contains(&topic.name));
+        reported.topics.extend(omitted.cloned());
         reported.topics.retain(|topic| topics.contains_key(&topic.name));
         self.reported = Arc::new(reported);
         self.topics = topics;
+
         let topics_in_use = &self.topics_in_use;
         self.last_seen_leader_epochs
             .retain(|partition, _| self.all_topics || topics_in_use.contains_key(&partition.topic));
         self.new_topics.retain(|topic| !returned.contains(topic));
-        self.draw_backoffs();
     }
 
+    /// Whether the topic stays in the cache. A topic that has been idle for too long is no longer in use afterwards.
     fn is_retained(&mut self, topic: &str, now_ms: i64) -> bool {
         match self.topics_in_use.get(topic) {
             None => self.all_topics,
@@ -449,22 +461,23 @@ impl Metadata {
         let is_new_topic = !topic.topic_id.is_zero() && old.is_none_or(|old| old.id != topic.topic_id);
         let mut partitions = BTreeMap::new();
         let mut racks: BTreeMap<i32, BTreeSet<String>> = BTreeMap::new();
+
         for partition in topic.partitions {
             let index = partition.partition_index;
-            for rack in partition
-                .replica_nodes
-                .iter()
-                .filter_map(|replica| broker_racks.get(replica))
-            {
+            let replicas = partition.replica_nodes.iter();
+            for rack in replicas.filter_map(|replica| broker_racks.get(replica)) {
                 racks.entry(index).or_default().insert(rack.clone());
             }
+
             let reported = PartitionMetadata {
                 leader: (partition.leader_id >= 0).then_some(partition.leader_id),
                 leader_epoch: (partition.leader_epoch >= 0).then_some(partition.leader_epoch),
             };
             self.need_full |= ErrorCode(partition.error_code).invalidates_metadata();
+
             let key = TopicPartition { topic: name.to_owned(), partition: index };
             let seen = self.last_seen_leader_epochs.get(&key).copied();
+
             let kept = match (reported.leader_epoch, seen) {
                 (None, _) => {
                     self.last_seen_leader_epochs.remove(&key);
@@ -487,8 +500,10 @@ impl Metadata {
                     reported
                 }
             };
+
             partitions.insert(index, kept);
         }
+
         TopicMetadata { id: topic.topic_id, partitions, is_internal: topic.is_internal, racks: Arc::new(racks) }
     }
 
@@ -497,15 +512,18 @@ impl Metadata {
         for new in leaders {
             let current = self.last_seen_leader_epochs.get(&new.partition).copied();
             let has_address = self.nodes.contains_key(&new.leader) || nodes.iter().any(|(id, _)| *id == new.leader);
-            if new.leader < 0 || new.leader_epoch < 0 || !has_address || current.is_some_and(|e| new.leader_epoch <= e)
-            {
+            let is_named = new.leader >= 0 && new.leader_epoch >= 0;
+            let is_newer = current.is_none_or(|epoch| new.leader_epoch > epoch);
+            if !(is_named && has_address && is_newer) {
                 continue;
             }
+
             let partitions = self
                 .topics
                 .get_mut(&new.partition.topic)
                 .map(|topic| &mut topic.partitions);
             let Some(partition) = partitions.and_then(|all| all.get_mut(&new.partition.partition)) else { continue };
+
             *partition = PartitionMetadata { leader: Some(new.leader), leader_epoch: Some(new.leader_epoch) };
             self.last_seen_leader_epochs.insert(new.partition, new.leader_epoch);
             self.changed_by = event;
@@ -516,39 +534,42 @@ impl Metadata {
     }
 }
 
-/// Omits the topics that have an error.
+/// The cluster that a response describes, without the topics that have an error.
 pub(super) fn describe_response(response: &MetadataResponse) -> ClusterMetadata {
     let brokers = response.brokers.iter().filter_map(|broker| {
         let (id, address) = node_address(broker.node_id, broker.host.clone(), broker.port)?;
         Some((ClusterNode { id, address }, broker.rack.clone()))
     });
-    let topics = response
-        .topics
-        .iter()
-        .filter(|topic| topic.error_code == 0)
-        .map(|topic| {
-            let partitions = topic.partitions.iter().map(|partition| PartitionInfo {
-                partition: partition.partition_index,
-                state: PartitionState {
-                    leader: partition.leader_id,
-                    leader_epoch: partition.leader_epoch,
-                    replicas: partition.replica_nodes.clone(),
-                    isr: partition.isr_nodes.clone(),
-                    ..PartitionState::default()
-                },
-                offline_replicas: partition.offline_replicas.clone(),
-            });
-            let name = topic.name.clone().unwrap_or_default();
-            TopicDescription {
-                name,
-                id: topic.topic_id,
-                is_internal: topic.is_internal,
-                partitions: partitions.collect(),
-            }
-        });
-    let cluster_id = response.cluster_id.clone();
-    let controller = response.controller_id;
-    ClusterMetadata { version: None, cluster_id, controller, brokers: brokers.collect(), topics: topics.collect() }
+    let topics = response.topics.iter().filter(|topic| topic.error_code == 0);
+
+    ClusterMetadata {
+        version: None,
+        cluster_id: response.cluster_id.clone(),
+        controller: response.controller_id,
+        brokers: brokers.collect(),
+        topics: topics.map(describe_topic).collect(),
+    }
+}
+
+fn describe_topic(topic: &MetadataResponseTopic) -> TopicDescription {
+    let partitions = topic.partitions.iter().map(|partition| PartitionInfo {
+        partition: partition.partition_index,
+        state: PartitionState {
+            leader: partition.leader_id,
+            leader_epoch: partition.leader_epoch,
+            replicas: partition.replica_nodes.clone(),
+            isr: partition.isr_nodes.clone(),
+            ..PartitionState::default()
+        },
+        offline_replicas: partition.offline_replicas.clone(),
+    });
+
+    TopicDescription {
+        name: topic.name.clone().unwrap_or_default(),
+        id: topic.topic_id,
+        is_internal: topic.is_internal,
+        partitions: partitions.collect(),
+    }
 }
 
 /// The id and address of a node in a response; `None` if its port is out of range.

@@ -122,12 +122,12 @@ impl Client {
         Client::new(Kind::Raw(Box::new(Raw::new(client_id, config))))
     }
 
-    /// `None` for any other kind of client.
+    /// The state of a consumer, or `None` for any other kind of client.
     pub(crate) fn consumer_state(&self) -> Option<ConsumerState> {
         if let Kind::Consumer(consumer) = &self.kind { Some(consumer.state()) } else { None }
     }
 
-    /// `None` for any other kind of client.
+    /// The state of a producer, or `None` for any other kind of client.
     pub(crate) fn producer_state(&self, topic: &str, now: Instant) -> Option<ProducerState<'_>> {
         let Kind::Producer(producer) = &self.kind else { return None };
         Some(producer.state(topic, (now.0 / 1000).cast_signed()))
@@ -137,7 +137,7 @@ impl Client {
         if let Kind::Producer(producer) = &self.kind { producer.id_and_epoch() } else { None }
     }
 
-    /// `None` for any other kind of client. It has no positions.
+    /// The state of a share consumer, which has no positions, or `None` for any other kind of client.
     pub(crate) fn share_consumer_state(&self) -> Option<ConsumerState> {
         if let Kind::ShareConsumer(consumer) = &self.kind { Some(consumer.state()) } else { None }
     }
@@ -146,7 +146,7 @@ impl Client {
         if let Kind::Producer(producer) = &self.kind { Some(producer.config()) } else { None }
     }
 
-    /// `None` unless it is a producer whose sends make no progress.
+    /// Why the sends of a producer make no progress. It is `None` if they do, and for any other kind of client.
     pub(crate) fn stall(&self, now: Instant) -> Option<Stall<'_>> {
         if let Kind::Producer(producer) = &self.kind { producer.stall((now.0 / 1000).cast_signed()) } else { None }
     }
@@ -175,12 +175,18 @@ impl Node for Client {
                 let _ = self.configure(&keys);
                 Input::Tick
             }
-            Input::Command(call, Command::Extended(ExtendedCommand::WatchLog)) => return self.log_watcher = Some(call),
+            Input::Command(call, Command::Extended(ExtendedCommand::WatchLog)) => {
+                self.log_watcher = Some(call);
+                return;
+            }
             input => input,
         };
+
         let mut outbox = Outbox::new(at, out);
         outbox.log_watcher = self.log_watcher;
-        outbox.is_in_application_thread = matches!(&self.kind, Kind::Consumer(it) if it.handles_in_call(&input));
+        outbox.is_in_application_thread =
+            matches!(&self.kind, Kind::Consumer(consumer) if consumer.handles_in_call(&input));
+
         match &mut self.kind {
             Kind::Producer(producer) => drive::drive(&mut **producer, input, &mut outbox),
             Kind::Consumer(consumer) => drive::drive(&mut **consumer, input, &mut outbox),

@@ -113,19 +113,19 @@ impl Console {
 #[derive(Debug, Clone, Default)]
 pub struct ProducerPlugins {
     pub partitioner: Option<Box<dyn Partitioner>>,
-    /// In the order of interceptor.classes.
+    /// The interceptors, in the order of `interceptor.classes`.
     pub interceptors: Vec<Box<dyn ProducerInterceptor>>,
 }
 
 impl ProducerPlugins {
     pub(super) fn configure(&mut self, outbox: &mut Outbox<'_>) {
         let mut console = Console::default();
-        self.partitioner
-            .iter_mut()
-            .for_each(|partitioner| partitioner.configure(&mut console));
-        self.interceptors
-            .iter_mut()
-            .for_each(|interceptor| interceptor.configure(&mut console));
+        if let Some(partitioner) = &mut self.partitioner {
+            partitioner.configure(&mut console);
+        }
+        for interceptor in &mut self.interceptors {
+            interceptor.configure(&mut console);
+        }
         console.flush(CallId::NONE, outbox);
     }
 
@@ -164,12 +164,12 @@ impl ProducerPlugins {
 
     pub(super) fn close(&mut self, call: CallId, outbox: &mut Outbox<'_>) {
         let mut console = Console::default();
-        self.interceptors
-            .iter_mut()
-            .for_each(|interceptor| interceptor.close(&mut console));
-        self.partitioner
-            .iter_mut()
-            .for_each(|partitioner| partitioner.close(&mut console));
+        for interceptor in &mut self.interceptors {
+            interceptor.close(&mut console);
+        }
+        if let Some(partitioner) = &mut self.partitioner {
+            partitioner.close(&mut console);
+        }
         console.flush(call, outbox);
     }
 }
@@ -183,9 +183,9 @@ pub struct ConsumerPlugins {
 impl ConsumerPlugins {
     pub(super) fn configure(&mut self, outbox: &mut Outbox<'_>) {
         let mut console = Console::default();
-        self.interceptors
-            .iter_mut()
-            .for_each(|interceptor| interceptor.configure(&mut console));
+        for interceptor in &mut self.interceptors {
+            interceptor.configure(&mut console);
+        }
         console.flush(CallId::NONE, outbox);
     }
 
@@ -208,9 +208,9 @@ impl ConsumerPlugins {
 
     pub(super) fn close(&mut self, call: CallId, outbox: &mut Outbox<'_>) {
         let mut console = Console::default();
-        self.interceptors
-            .iter_mut()
-            .for_each(|interceptor| interceptor.close(&mut console));
+        for interceptor in &mut self.interceptors {
+            interceptor.close(&mut console);
+        }
         console.flush(call, outbox);
     }
 }

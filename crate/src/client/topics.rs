@@ -24,23 +24,19 @@ pub(crate) fn indexes_by_topic<'a, T>(
     partitions: impl IntoIterator<Item = &'a TopicPartition>,
     topic: impl Fn(String, Vec<i32>) -> T,
 ) -> Vec<T> {
-    by_topic(
-        partitions
-            .into_iter()
-            .map(|partition| (partition, partition.partition)),
-        topic,
-    )
+    let indexes = partitions
+        .into_iter()
+        .map(|partition| (partition, partition.partition));
+    by_topic(indexes, topic)
 }
 
 /// The inverse of [`indexes_by_topic`]: sorted, without duplicates.
 pub(crate) fn flatten(topics: impl IntoIterator<Item = (String, Vec<i32>)>) -> Vec<TopicPartition> {
     let mut partitions = Vec::new();
     for (topic, indexes) in topics {
-        partitions.extend(
-            indexes
-                .into_iter()
-                .map(|partition| TopicPartition { topic: topic.clone(), partition }),
-        );
+        for partition in indexes {
+            partitions.push(TopicPartition { topic: topic.clone(), partition });
+        }
     }
     partitions.shared_sort();
     partitions.dedup();
@@ -52,7 +48,7 @@ pub(crate) fn display(partition: &TopicPartition) -> String {
     format!("{}-{}", partition.topic, partition.partition)
 }
 
-/// `[topic-0, topic-1]`.
+/// `[topic-0, topic-1]`, as Java prints a list of partitions.
 pub(crate) fn display_all<'a>(partitions: impl IntoIterator<Item = &'a TopicPartition>) -> String {
     format!("[{}]", partitions.into_iter().map(display).collect::<Vec<_>>().join(", "))
 }

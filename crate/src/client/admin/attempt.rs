@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::outgoing::{Outgoing, Route};
+use crate::client::coordinator::{GROUP_KEY_TYPE, TRANSACTION_KEY_TYPE};
 use crate::client::exceptions::{exception, exception_with};
 use crate::client::network::{Completion, Outcome};
 use crate::node::{Address, ClusterNode, Exception, TopicPartition};
@@ -14,7 +15,7 @@ use crate::wire::{ApiKey, ErrorCode, Message, decode_response};
 /// Why an attempt has no result.
 #[derive(Debug)]
 pub enum Failure {
-    /// It needs the response to this request.
+    /// The attempt needs the response to this request.
     Send(Outgoing),
     /// The call starts over after the backoff.
     Retry,
@@ -102,7 +103,7 @@ impl<'a> Attempt<'a> {
             .ok_or_else(|| unsupported(ApiKey(R::SCHEMA.kind.key()).name()).into())
     }
 
-    /// `None` requests all topics.
+    /// Requests the metadata of `topics`, or with `None` of all topics.
     pub fn metadata(&mut self, topics: Option<BTreeSet<&str>>) -> Attempted<MetadataResponse> {
         let topic = |name: &str| MetadataRequestTopic { name: Some(name.to_owned()), ..Default::default() };
         let topics = topics.map(|names| names.into_iter().map(topic).collect());
@@ -120,7 +121,7 @@ impl<'a> Attempt<'a> {
         Ok(self.brokers()?.remove(&id).ok_or_else(missing)?)
     }
 
-    /// Calls `send` for each leader with its partitions. It returns each partition's error code and value.
+    /// Calls `send` for each leader with its partitions. `send` returns each partition's error code and value.
     pub fn on_leaders<T>(
         &mut self,
         partitions: &[TopicPartition],
@@ -130,18 +131,18 @@ impl<'a> Attempt<'a> {
         if partitions.is_empty() {
             return Ok(results);
         }
+
         let metadata = self.metadata(Some(partitions.iter().map(|partition| &*partition.topic).collect()))?;
         let brokers = brokers(&metadata);
+
         let mut leaders = BTreeMap::new();
         for topic in &metadata.topics {
             let name = topic.name.as_deref().unwrap_or_default();
-            leaders.extend(
-                topic
-                    .partitions
-                    .iter()
-                    .map(|entry| ((name, entry.partition_index), entry.leader_id)),
-            );
+            for entry in &topic.partitions {
+                leaders.insert((name, entry.partition_index), entry.leader_id);
+            }
         }
+
         let mut by_leader: BTreeMap<i32, Vec<TopicPartition>> = BTreeMap::new();
         for partition in partitions {
             let error = match leaders.get(&(&*partition.topic, partition.partition)) {
@@ -154,6 +155,7 @@ impl<'a> Attempt<'a> {
             };
             results.insert(partition.clone(), Err(exception(error)));
         }
+
         for (leader, partitions) in by_leader {
             for (partition, error_code, value) in send(self, &brokers[&leader], &partitions)? {
                 // The leader of a new partition may not have applied the metadata yet.
@@ -163,46 +165,46 @@ impl<'a> Attempt<'a> {
                 results.insert(partition, result(error_code, None).map(|()| value));
             }
         }
+
         Ok(results)
     }
 
-    /// Each coordinator with those of the groups that it manages.
+    /// Looks up the coordinators of `groups`. Returns each coordinator with the groups that it manages.
     pub fn group_coordinators(&mut self, groups: &[String]) -> Attempted<Vec<(ClusterNode, Vec<String>)>> {
-        self.coordinators(0, groups)
+        self.coordinators(GROUP_KEY_TYPE, groups)
     }
 
     pub fn group_coordinator(&mut self, group: &str) -> Attempted<ClusterNode> {
-        Ok(self
-            .coordinators(0, &[group.to_owned()])?
-            .pop()
-            .ok_or(Failure::Retry)?
-            .0)
+        self.coordinator(GROUP_KEY_TYPE, group)
     }
 
     pub fn transaction_coordinator(&mut self, transactional_id: &str) -> Attempted<ClusterNode> {
-        Ok(self
-            .coordinators(1, &[transactional_id.to_owned()])?
-            .pop()
-            .ok_or(Failure::Retry)?
-            .0)
+        self.coordinator(TRANSACTION_KEY_TYPE, transactional_id)
+    }
+
+    fn coordinator(&mut self, key_type: i8, key: &str) -> Attempted<ClusterNode> {
+        let mut coordinators = self.coordinators(key_type, &[key.to_owned()])?;
+        let (coordinator, _) = coordinators.pop().ok_or(Failure::Retry)?;
+        Ok(coordinator)
     }
 
     fn coordinators(&mut self, key_type: i8, keys: &[String]) -> Attempted<Vec<(ClusterNode, Vec<String>)>> {
         if keys.is_empty() {
             return Ok(Vec::new());
         }
+
         let request = FindCoordinatorRequest { key_type, coordinator_keys: keys.to_vec(), ..Default::default() };
         let response: FindCoordinatorResponse = self.send(None, request)?;
+
         let mut coordinators = BTreeMap::new();
         for found in response.coordinators {
             check(found.error_code, found.error_message.as_deref())?;
-            let new = || (node(found.node_id, &found.host, found.port), Vec::new());
-            coordinators
+            let (_, managed_keys) = coordinators
                 .entry(found.node_id)
-                .or_insert_with(new)
-                .1
-                .push(found.key.clone());
+                .or_insert_with(|| (node(found.node_id, &found.host, found.port), Vec::new()));
+            managed_keys.push(found.key.clone());
         }
+
         Ok(coordinators.into_values().collect())
     }
 }

@@ -11,7 +11,7 @@ use crate::node::{AdminCommand, At, CallId, Duration, EventId, Exception, Extend
 enum State {
     /// The function runs next at this time.
     Due(Instant),
-    /// `contacted`: a connection to the request's broker has been attempted.
+    /// The request waits to be sent. `contacted` says whether a connection to its broker has been attempted.
     Unsent {
         contacted: bool,
     },
@@ -26,7 +26,7 @@ struct Policy {
     backoff_min: Duration,
     /// Whether the call sets a timer of its own while no broker is available.
     waits_for_broker: bool,
-    /// The call is then the cause of its request, and has no fallback for an unsupported version.
+    /// Whether the call has a single request. It is then that request's cause, and an unsupported version fails it.
     has_one_request: bool,
 }
 
@@ -36,7 +36,7 @@ impl Policy {
     const COMMAND: Policy =
         Policy { tick_us: 1000, backoff_min: Duration(0), waits_for_broker: false, has_one_request: true };
 
-    /// For a call that turns out to need a coordinator.
+    /// This policy, adjusted for a call that turns out to need a coordinator lookup.
     fn with_lookup(self) -> Policy {
         Policy { backoff_min: Duration::from_ms(1), has_one_request: false, ..self }
     }
@@ -49,7 +49,7 @@ impl Policy {
 #[derive(Debug, Clone)]
 pub(super) struct Call {
     pub id: CallId,
-    /// `None` for a tool's call.
+    /// The command that the call runs. A tool's call has none.
     pub command: Option<AdminCommand>,
     pub called_by: EventId,
     pub coordinator: Option<Coordinator>,
@@ -72,6 +72,7 @@ impl Call {
             Some(AdminCommand::Extended(_)) | None => Policy::TOOL,
             Some(_) => Policy::COMMAND,
         };
+
         Call {
             id,
             policy,
@@ -135,6 +136,7 @@ impl Call {
                 self.back_off(at);
             }
         }
+
         None
     }
 
@@ -154,6 +156,7 @@ impl Call {
     /// fails here: any other function gets an unsupported version as a response, since it may have a fallback.
     pub fn send(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Result<bool, UnsupportedVersion> {
         let (State::Unsent { contacted }, Some(request)) = (self.state, &self.request) else { return Ok(false) };
+
         let now_ms = outbox.now_ms();
         let node = match &request.route {
             Route::AnyBroker => network.least_loaded_node(now_ms),
@@ -177,6 +180,7 @@ impl Call {
                 Some(broker.id)
             }
         };
+
         let Some(node) = node else {
             match request.route {
                 Route::Broker(_) | Route::Leader(_) => network.metadata.request_update(),
@@ -185,19 +189,23 @@ impl Call {
             }
             return Ok(false);
         };
+
         if !network.ready_or_wake(node, outbox) {
             self.state = State::Unsent { contacted: !network.is_disconnected(node) };
             return Ok(false);
         }
+
         let left = Duration(self.deadline.0.saturating_sub(self.policy.now(outbox.at).0));
         let timeout_ms = i32::try_from(left.as_ms()).unwrap_or(i32::MAX);
         let earlier = self.policy.has_one_request.then_some(self.called_by);
         let sent = Sent { earlier: earlier.as_slice(), ..Sent::to(node) };
+
         match request.body.send(network, sent, self.id, timeout_ms, outbox) {
             Err(unsupported) if self.policy.has_one_request => return Err(unsupported),
             Err(UnsupportedVersion) => network.fail_unsupported(node, Request::Admin(self.id), outbox),
             Ok(()) => {}
         }
+
         self.state = State::InFlight;
         Ok(true)
     }

@@ -1,7 +1,7 @@
-//! Each [`AdminCommand`] as a function of its responses. Those for a coordinator are in `coordinated`.
+//! Each [`AdminCommand`] as a function of its responses. The commands for a coordinator are in `coordinated`.
 //!
-//! Two have no equivalent in Kafka's Admin API: listing the offsets of a specific replica, as Kafka's debugging tools
-//! do, and fetching from a specific replica, as consumers fetch from followers.
+//! Two commands have no equivalent in Kafka's Admin API: listing the offsets of a specific replica, as Kafka's
+//! debugging tools do, and fetching from a specific replica, as consumers fetch from followers.
 
 use std::slice;
 
@@ -44,6 +44,11 @@ const DEBUGGING: i32 = -2;
 pub(super) const READ_UNCOMMITTED: i8 = 0;
 pub(super) const READ_COMMITTED: i8 = 1;
 
+/// The ids of Kafka's `ConfigResource.Type`.
+const TOPIC_RESOURCE: i8 = 2;
+const BROKER_RESOURCE: i8 = 4;
+const GROUP_RESOURCE: i8 = 32;
+
 /// The consumer's default `max.partition.fetch.bytes`.
 const FETCH_BYTES_MAX: i32 = 1_048_576;
 
@@ -53,12 +58,10 @@ pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted
         AdminCommand::DeleteTopics { topics } => delete_topics(topics, attempt),
         AdminCommand::CreatePartitions { topic, total } => create_partitions(topic, total, None, false, attempt),
         AdminCommand::DescribeCluster => describe_cluster(attempt),
-        AdminCommand::DescribeConfigs { resource } => Ok(Reply::Configs(
-            describe_configs(resource, attempt)?
-                .into_iter()
-                .map(|config| config.entry)
-                .collect(),
-        )),
+        AdminCommand::DescribeConfigs { resource } => {
+            let configs = describe_configs(resource, attempt)?;
+            Ok(Reply::Configs(configs.into_iter().map(|config| config.entry).collect()))
+        }
         AdminCommand::AlterConfigs { resource, changes } => {
             alter_configs(resource, changes, Vec::new(), false, attempt)
         }
@@ -89,7 +92,7 @@ pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted
     }
 }
 
-/// Retries if the response is lost or malformed.
+/// Sends a request and decodes its response. Retries if the response is lost or malformed.
 fn send<M: Message, R: Message>(
     attempt: &mut Attempt<'_>,
     route: Route,
@@ -98,7 +101,7 @@ fn send<M: Message, R: Message>(
     attempt.exchange(route, build)?.response().map_err(|_| Failure::Retry)
 }
 
-/// Retries if the response lacks the entry.
+/// The first entry of a response. Retries if there is none.
 fn first<T>(entries: Vec<T>) -> Attempted<T> {
     entries.into_iter().next().ok_or(Failure::Retry)
 }
@@ -128,6 +131,7 @@ pub(super) fn create_topics(
     let build =
         move |_, timeout_ms| CreateTopicsRequest { validate_only, ..requests::create_topics(&topics, timeout_ms) };
     let response: CreateTopicsResponse = send(attempt, Route::AnyBroker, build)?;
+
     controller_reply(
         response
             .topics
@@ -138,10 +142,14 @@ pub(super) fn create_topics(
 }
 
 fn delete_topics(names: Vec<String>, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
-    let build = move |version: i16, timeout_ms| match version < FIRST_DELETION_BY_ID {
-        true => DeleteTopicsRequest { topic_names: names.clone(), timeout_ms, ..Default::default() },
-        false => requests::delete_topics(&names, timeout_ms),
+    let build = move |version: i16, timeout_ms| {
+        if version < FIRST_DELETION_BY_ID {
+            DeleteTopicsRequest { topic_names: names.clone(), timeout_ms, ..Default::default() }
+        } else {
+            requests::delete_topics(&names, timeout_ms)
+        }
     };
+
     let response: DeleteTopicsResponse = send(attempt, Route::AnyBroker, build)?;
     controller_reply(
         response
@@ -161,6 +169,7 @@ pub(super) fn create_partitions(
     let assignment = |broker_ids| CreatePartitionsAssignment { broker_ids, ..Default::default() };
     let assignments = assignments.map(|all| all.into_iter().map(assignment).collect());
     let topic = CreatePartitionsTopic { name, count, assignments, ..Default::default() };
+
     let build = move |_, timeout_ms| CreatePartitionsRequest {
         topics: vec![topic.clone()],
         timeout_ms,
@@ -168,6 +177,7 @@ pub(super) fn create_partitions(
         ..Default::default()
     };
     let response: CreatePartitionsResponse = send(attempt, Route::AnyBroker, build)?;
+
     controller_reply(
         response
             .results
@@ -180,6 +190,7 @@ fn describe_cluster(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let response: DescribeClusterResponse = send(attempt, Route::AnyBroker, |_, _| DescribeClusterRequest::default())?;
     retry_if_possible(response.error_code)?;
     check_final(response.error_code, response.error_message.as_deref())?;
+
     Ok(Reply::Cluster(
         response
             .brokers
@@ -192,10 +203,10 @@ fn describe_cluster(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
 /// The route, type and name of a resource. Only a broker itself knows its configs.
 fn locate(resource: ConfigResource) -> (Route, i8, String) {
     match resource {
-        ConfigResource::Topic(name) => (Route::AnyBroker, 2, name),
-        ConfigResource::Broker(id) => (Route::Broker(id), 4, id.to_string()),
-        ConfigResource::ClusterDefault => (Route::AnyBroker, 4, String::new()),
-        ConfigResource::Group(id) => (Route::AnyBroker, 32, id),
+        ConfigResource::Topic(name) => (Route::AnyBroker, TOPIC_RESOURCE, name),
+        ConfigResource::Broker(id) => (Route::Broker(id), BROKER_RESOURCE, id.to_string()),
+        ConfigResource::ClusterDefault => (Route::AnyBroker, BROKER_RESOURCE, String::new()),
+        ConfigResource::Group(id) => (Route::AnyBroker, GROUP_RESOURCE, id),
     }
 }
 
@@ -205,6 +216,7 @@ pub(super) fn describe_configs(resource: ConfigResource, attempt: &mut Attempt<'
     let response: DescribeConfigsResponse = send(attempt, route, build)?;
     let result = first(response.results)?;
     check(result.error_code, result.error_message.as_deref())?;
+
     let entries = result.configs.into_iter().map(|config| DescribedConfig {
         entry: ConfigEntry { name: config.name, value: config.value, is_sensitive: config.is_sensitive },
         source: config.config_source,
@@ -214,7 +226,7 @@ pub(super) fn describe_configs(resource: ConfigResource, attempt: &mut Attempt<'
     Ok(entries.collect())
 }
 
-/// Without `operations`, a change sets its value or deletes its key.
+/// Applies each change with the operation at its index. A change without one sets its value or deletes its key.
 pub(super) fn alter_configs(
     resource: ConfigResource,
     changes: Vec<(String, Option<String>)>,
@@ -233,12 +245,13 @@ pub(super) fn alter_configs(
             .resources
             .iter_mut()
             .flat_map(|resource| &mut resource.configs);
-        configs
-            .zip(&operations)
-            .for_each(|(config, operation)| config.config_operation = *operation);
+        for (config, operation) in configs.zip(&operations) {
+            config.config_operation = *operation;
+        }
         request.validate_only = validate_only;
         request
     })?;
+
     controller_reply(
         response
             .responses
@@ -250,12 +263,10 @@ pub(super) fn alter_configs(
 fn elect_leader(partition: TopicPartition, unclean: bool, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let build = move |_, timeout_ms| requests::elect_leaders(Some(slice::from_ref(&partition)), unclean, timeout_ms);
     let response: ElectLeadersResponse = send(attempt, Route::AnyBroker, build)?;
+
     // A partition-level result is final. Only a top-level error is retried.
-    match response
-        .replica_election_results
-        .first()
-        .and_then(|topic| topic.partition_result.first())
-    {
+    let topic = response.replica_election_results.first();
+    match topic.and_then(|topic| topic.partition_result.first()) {
         Some(result) => check_final(result.error_code, result.error_message.as_deref())?,
         None => check(response.error_code, None)?,
     }
@@ -273,6 +284,7 @@ fn delete_records(partition: TopicPartition, offset: i64, attempt: &mut Attempt<
 fn reassign(partition: TopicPartition, replicas: Vec<i32>, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let build = move |_, timeout_ms| requests::reassign(&[(&partition, Some(&replicas))], timeout_ms);
     let response: AlterPartitionReassignmentsResponse = send(attempt, Route::AnyBroker, build)?;
+
     let result = response
         .responses
         .into_iter()
@@ -288,12 +300,14 @@ fn describe_topic(name: String, attempt: &mut Attempt<'_>) -> Attempted<Describe
 
 fn describe_partition(partition: TopicPartition, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let topic = first(describe_topic(partition.topic, attempt)?.topics)?;
+
     let found = topic
         .partitions
         .into_iter()
         .find(|found| found.partition_index == partition.partition);
     // A new topic may not have reached this broker yet.
     let found = found.ok_or(Failure::Retry)?;
+
     check(topic.error_code, None)?;
     Ok(Reply::Partition(partition_state(found)))
 }
@@ -323,6 +337,7 @@ pub(super) fn describe_whole_topic(
         let message = "The topic has more partitions than one response holds.".to_owned();
         return Err(Exception::new("KafkaException", message).into());
     }
+
     let topic = first(response.topics)?;
     check(topic.error_code, None)?;
     Ok(topic)
@@ -332,6 +347,7 @@ fn describe_quorum(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let response: DescribeQuorumResponse = send(attempt, Route::AnyBroker, |_, _| requests::describe_quorum())?;
     let partition = response.topics.first().and_then(|topic| topic.partitions.first());
     check(partition.map_or(response.error_code, |partition| partition.error_code), None)?;
+
     let ids = |replicas: &[ReplicaState]| replicas.iter().map(|replica| replica.replica_id).collect();
     let state = partition.map(|partition| QuorumState {
         leader: partition.leader_id,
@@ -342,7 +358,7 @@ fn describe_quorum(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     Ok(Reply::Quorum(state.unwrap_or_default()))
 }
 
-/// The request goes to the leader, or to the broker `of`, whose errors are final.
+/// Lists an offset on the partition's leader or, if `of` is given, on that broker, whose errors are not retried.
 pub(super) fn list_offset(
     partition: TopicPartition,
     timestamp: i64,
@@ -356,11 +372,13 @@ pub(super) fn list_offset(
         isolation_level,
         ..requests::list_offsets(slice::from_ref(&partition), timestamp, timeout_ms)
     })?;
+
     let found = first(first(response.topics)?.partitions)?;
     if of.is_none() {
         retry_if_possible(found.error_code)?;
     }
     check_final(found.error_code, None)?;
+
     Ok(found_offset(&found))
 }
 
@@ -380,8 +398,10 @@ fn fetch_replica(partition: TopicPartition, offset: i64, of: i32, attempt: &mut 
         let topic = FetchTopic { topic: partition.topic.clone(), partitions, ..Default::default() };
         FetchRequest { topics: vec![topic], ..Default::default() }
     })?;
+
     let found = first(first(response.responses)?.partitions)?;
     check_final(found.error_code, None)?;
+
     let records = match found.records {
         Some(Slice::Bytes(bytes)) => bytes,
         _ => Bytes::new(),

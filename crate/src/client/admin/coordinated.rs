@@ -19,7 +19,7 @@ use crate::wire::messages::describe_groups::{DescribeGroupsRequest, DescribeGrou
 use crate::wire::messages::describe_transactions::{DescribeTransactionsRequest, DescribeTransactionsResponse};
 use crate::wire::messages::offset_commit::OffsetCommitResponse;
 
-/// As in Kafka, ConsumerGroupDescribe is tried first: the caller does not know the group's protocol.
+/// Describes a group of any protocol. As in Kafka, it tries ConsumerGroupDescribe first, then DescribeGroups.
 pub(super) fn describe_group(group: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let request = ConsumerGroupDescribeRequest { group_ids: vec![group.to_owned()], ..Default::default() };
     let mut described = consumer_group(attempt.send_to(group_route(group), request)?);
@@ -31,6 +31,7 @@ pub(super) fn describe_group(group: &str, attempt: &mut Attempt<'_>) -> Attempte
             return share::description(group, attempt).map(Reply::Group);
         }
     }
+
     described
         .map(Reply::Group)
         .map_err(|error| failure(error, not_found(error, group)))
@@ -45,7 +46,8 @@ pub(super) fn list_offsets(
     group_offsets::fetch_result(done).map_err(|error| failure(error, not_found(error, group)))
 }
 
-/// As Kafka's admin client, it omits a partition with an error, such as one whose offset is in an open transaction.
+/// Fetches a group's committed offsets. Like Kafka's admin client, it omits a partition with an error, such as one
+/// whose offset is in an open transaction.
 pub(super) fn fetch_offsets(
     group: &str,
     partitions: Option<&[TopicPartition]>,
@@ -67,7 +69,7 @@ fn commit<'a>(
     attempt.send_to(group_route(group), request)
 }
 
-/// Unlike [`alter_offsets`], it has a result for each partition.
+/// Commits offsets for a group. Unlike [`alter_offsets`], it reports the error of each partition.
 pub(super) fn commit_offsets(
     group: &str,
     offsets: &[(TopicPartition, OffsetAndMetadata)],
@@ -76,6 +78,7 @@ pub(super) fn commit_offsets(
     let response: OffsetCommitResponse = commit(group, offsets, attempt)?
         .response()
         .map_err(|error| failure(error, None))?;
+
     let mut errors = Vec::new();
     for topic in &response.topics {
         for entry in &topic.partitions {
@@ -85,6 +88,7 @@ pub(super) fn commit_offsets(
             }
         }
     }
+
     Ok(ExtendedReply::PartitionErrors(errors))
 }
 
@@ -114,6 +118,7 @@ fn group_route(group: &str) -> Route {
     Route::Coordinator(CoordinatorKey::Group(group.to_owned()))
 }
 
+/// Turns a coordinator's error into a resend if it is retriable, and otherwise into an exception.
 fn failure(error: ErrorCode, message: Option<String>) -> Failure {
     match retry_if_possible(error.0) {
         Ok(()) => exception_with(error, message.as_deref()).into(),
@@ -129,7 +134,8 @@ fn first<T>(results: Vec<T>) -> Result<T, ErrorCode> {
     results.into_iter().next().ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)
 }
 
-/// Only the message tells such a group from one that does not exist, for which no further request is needed.
+/// Whether DescribeGroups failed because the group is not a classic group. Only the error message distinguishes
+/// that case from a group that does not exist.
 fn is_of_another_type(done: &Completion) -> bool {
     let groups = done.response::<DescribeGroupsResponse>().unwrap_or_default().groups;
     groups
@@ -150,6 +156,7 @@ pub(crate) fn assigned_partitions(assignment: Assignment) -> Vec<TopicPartition>
 fn consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
     let group = first(done.response::<ConsumerGroupDescribeResponse>()?.groups)?;
     check(group.error_code)?;
+
     let members = group.members.into_iter().map(|member| MemberDescription {
         member_id: member.member_id,
         group_instance_id: member.instance_id,
@@ -163,6 +170,7 @@ fn consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
             is_upgraded: (member.member_type >= 0).then_some(member.member_type == 1),
         },
     });
+
     Ok(GroupDescription {
         coordinator: done.node,
         protocol: "consumer".to_owned(),
@@ -178,6 +186,7 @@ fn consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
 fn classic_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
     let group = first(done.response::<DescribeGroupsResponse>()?.groups)?;
     check(group.error_code)?;
+
     let members = group.members.into_iter().map(|member| MemberDescription {
         member_id: member.member_id,
         group_instance_id: member.group_instance_id,
@@ -186,6 +195,7 @@ fn classic_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
         assignment: decode_assignment(&member.member_assignment).unwrap_or_default(),
         details: MemberDetails { host: member.client_host, ..Default::default() },
     });
+
     Ok(GroupDescription {
         coordinator: done.node,
         protocol: "classic".to_owned(),

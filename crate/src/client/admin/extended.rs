@@ -61,6 +61,7 @@ fn create_topic(topic: NewTopic, validate_only: bool, attempt: &mut Attempt<'_>)
     let created = create_topics(vec![topic], validate_only, attempt)?
         .pop()
         .ok_or(Failure::Retry)?;
+
     let configs = created
         .configs
         .unwrap_or_default()
@@ -71,6 +72,7 @@ fn create_topic(topic: NewTopic, validate_only: bool, attempt: &mut Attempt<'_>)
             config_type: 0,
             is_read_only: config.read_only,
         });
+
     Ok(ExtendedReply::CreatedTopic {
         id: created.topic_id,
         partitions: created.num_partitions,
@@ -82,12 +84,14 @@ fn create_topic(topic: NewTopic, validate_only: bool, attempt: &mut Attempt<'_>)
 
 fn check_topic_exists(partition: &TopicPartition, attempt: &mut Attempt<'_>) -> Attempted<()> {
     let metadata = attempt.metadata(Some(BTreeSet::from([partition.topic.as_str()])))?;
+
     let name = topics::display(partition);
     let topic = &partition.topic;
     let message = format!(
         "Failed to fetch metadata for partition {name} because metadata for topic `{topic}` could not be found"
     );
-    check(metadata.topics.first().ok_or(Failure::Retry)?.error_code, Some(&message))
+    let described = metadata.topics.first().ok_or(Failure::Retry)?;
+    check(described.error_code, Some(&message))
 }
 
 fn cluster(attempt: &mut Attempt<'_>) -> Attempted<ClusterMetadata> {
@@ -97,6 +101,7 @@ fn cluster(attempt: &mut Attempt<'_>) -> Attempted<ClusterMetadata> {
 fn describe_topic(name: String, attempt: &mut Attempt<'_>) -> Attempted<ClusterMetadata> {
     let cluster = cluster(attempt)?;
     let topic = describe_whole_topic(name.clone(), attempt)?;
+
     let partitions = topic.partitions.into_iter().map(|partition| PartitionInfo {
         partition: partition.partition_index,
         offline_replicas: partition.offline_replicas.clone(),
@@ -126,5 +131,8 @@ fn delete_group(group: String, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let coordinator = attempt.group_coordinator(&group)?;
     let request = DeleteGroupsRequest { groups_names: vec![group], ..Default::default() };
     let response: DeleteGroupsResponse = attempt.send(Some(&coordinator), request)?;
-    check(response.results.first().ok_or(Failure::Retry)?.error_code, None).map(|()| Reply::Done)
+
+    let deletion = response.results.first().ok_or(Failure::Retry)?;
+    check(deletion.error_code, None)?;
+    Ok(Reply::Done)
 }

@@ -81,14 +81,18 @@ impl AdminClient {
         function: impl FnOnce(&mut Attempt<'_>) -> Attempted<T>,
         at: At,
     ) -> Option<Result<T, Exception>> {
-        let new = || Call::new(id, None, timeout.unwrap_or(self.default_timeout), self.retry_backoff, at);
-        let mut call = self.calls.pop().unwrap_or_else(new);
-        let result = call.resume(function, &mut self.network, at);
-        let result = result.or_else(|| call.is_expired(at).then(|| Err(timed_out(name))));
-        if result.is_none() {
-            self.calls.push(call);
+        let new_call = || Call::new(id, None, timeout.unwrap_or(self.default_timeout), self.retry_backoff, at);
+        let mut call = self.calls.pop().unwrap_or_else(new_call);
+
+        if let Some(result) = call.resume(function, &mut self.network, at) {
+            return Some(result);
         }
-        result
+        if call.is_expired(at) {
+            return Some(Err(timed_out(name)));
+        }
+
+        self.calls.push(call);
+        None
     }
 
     /// Whether [`poll`](Self::poll) can make progress.
@@ -110,7 +114,11 @@ impl AdminClient {
     fn resume_commands(&mut self, outbox: &mut Outbox<'_>) {
         let at = outbox.at;
         self.calls.retain_mut(|call| {
-            let Some(command) = call.command.as_ref().filter(|_| call.is_due(at)).cloned() else { return true };
+            if !call.is_due(at) {
+                return true;
+            }
+            let Some(command) = call.command.clone() else { return true };
+
             let function = |attempt: &mut Attempt<'_>| commands::run(command, attempt);
             let Some(result) = call.resume(function, &mut self.network, at) else { return true };
             outbox.reply(&call.causes(), call.id, result.unwrap_or_else(Reply::Failed));
@@ -121,7 +129,11 @@ impl AdminClient {
     fn expire_commands(&mut self, outbox: &mut Outbox<'_>) {
         let at = outbox.at;
         self.calls.retain(|call| {
-            let Some(command) = call.command.as_ref().filter(|_| call.is_expired(at)) else { return true };
+            if !call.is_expired(at) {
+                return true;
+            }
+            let Some(command) = &call.command else { return true };
+
             outbox.reply(&[call.called_by], call.id, Reply::Failed(timed_out(command.name())));
             false
         });
@@ -159,6 +171,7 @@ impl Driven for AdminClient {
             Command::Extended(ExtendedCommand::WithTimeout { timeout, command }) => (*command, timeout),
             command => (command, self.default_timeout),
         };
+
         let reply = match command {
             Command::Close { .. } | Command::Shutdown => {
                 self.network.close(outbox);
@@ -176,6 +189,7 @@ impl Driven for AdminClient {
         if let Request::FindCoordinator(key) = &done.request {
             return self.on_lookup(key, &done, outbox);
         }
+
         let Request::Admin(id) = done.request else { return };
         let Some(call) = self.calls.iter_mut().find(|call| call.id == id) else { return };
         call.on_response(done);
@@ -187,6 +201,7 @@ impl Driven for AdminClient {
         self.expire_commands(outbox);
         self.resume_commands(outbox);
         let mut acted = self.calls.len() < before;
+
         for (index, call) in self.calls.iter_mut().enumerate() {
             match call.send(&mut self.network, outbox) {
                 Ok(progress) => acted |= progress,

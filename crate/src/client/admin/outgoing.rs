@@ -21,13 +21,13 @@ pub(crate) struct Outgoing {
 
 #[derive(Debug, Clone)]
 pub(super) enum Route {
-    /// Also for controller requests, which brokers forward.
+    /// The least loaded broker. Controller requests take this route too, because brokers forward them.
     AnyBroker,
-    /// Waits until the cached metadata lists the broker.
+    /// A specific broker. The request waits until the cached metadata lists it.
     Broker(i32),
     /// The leader in the cached metadata. A retry refreshes it.
     Leader(TopicPartition),
-    /// Looked up for each call, and again after an error that suggests it has moved.
+    /// A coordinator. It is looked up for each call, and again after an error that suggests it has moved.
     Coordinator(CoordinatorKey),
     /// A broker that the call has looked up itself. If the connection fails, the call starts over.
     Resolved(ClusterNode),

@@ -50,6 +50,7 @@ fn creatable(topic: &NewTopic) -> CreatableTopic {
         broker_ids: broker_ids.clone(),
         ..Default::default()
     };
+
     // With an explicit assignment, Kafka requires the partition count and the replication factor to be −1.
     let is_assigned = !topic.assignment.is_empty();
     CreatableTopic {
@@ -62,7 +63,7 @@ fn creatable(topic: &NewTopic) -> CreatableTopic {
     }
 }
 
-/// For version 6 and later.
+/// Builds a DeleteTopics request for version 6 and later.
 pub fn delete_topics(names: &[String], timeout_ms: i32) -> DeleteTopicsRequest {
     let topics = names
         .iter()
@@ -83,7 +84,8 @@ pub fn describe_configs(resource_type: i8, names: &[String], include_synonyms: b
     DescribeConfigsRequest { resources: names.iter().map(resource).collect(), include_synonyms, ..Default::default() }
 }
 
-/// `deleted_value` is sent as the value of a deleted key: null by a command, and empty by a tool.
+/// Builds an IncrementalAlterConfigs request. A deleted key has the value `deleted_value`: commands send null, and
+/// tools an empty string.
 pub fn alter_configs(
     resource_type: i8,
     name: &str,
@@ -96,6 +98,7 @@ pub fn alter_configs(
         value: value.or(deleted_value).map(str::to_owned),
         ..Default::default()
     });
+
     let resource_name = name.to_owned();
     let configs = configs.collect();
     let resource = IncrementalAlterConfigsResource { resource_type, resource_name, configs, ..Default::default() };
@@ -108,14 +111,14 @@ pub fn describe_quorum() -> DescribeQuorumRequest {
     DescribeQuorumRequest { topics: vec![topic], ..Default::default() }
 }
 
-/// `None` stands for all partitions.
+/// Builds an ElectLeaders request for `partitions`, or with `None` for all partitions.
 pub fn elect_leaders(partitions: Option<&[TopicPartition]>, unclean: bool, timeout_ms: i32) -> ElectLeadersRequest {
     let topic = |topic, partitions| TopicPartitions { topic, partitions, ..Default::default() };
     let topic_partitions = partitions.map(|partitions| indexes_by_topic(partitions, topic));
     ElectLeadersRequest { election_type: unclean.into(), topic_partitions, timeout_ms, ..Default::default() }
 }
 
-/// Each partition with the first offset to keep.
+/// Builds a DeleteRecords request. `offsets` pairs each partition with the first offset to keep.
 pub fn delete_records(offsets: &[(&TopicPartition, i64)], timeout_ms: i32) -> DeleteRecordsRequest {
     let entries = offsets.iter().map(|&(partition, offset)| {
         (partition, DeleteRecordsPartition { partition_index: partition.partition, offset, ..Default::default() })
@@ -124,7 +127,7 @@ pub fn delete_records(offsets: &[(&TopicPartition, i64)], timeout_ms: i32) -> De
     DeleteRecordsRequest { topics, timeout_ms, ..Default::default() }
 }
 
-/// Each partition with its new replicas, or with `None` to cancel its reassignment.
+/// Builds a reassignment request. `targets` pairs each partition with its new replicas, or with `None` to cancel.
 pub fn reassign(
     targets: &[(&TopicPartition, Option<&Vec<i32>>)],
     timeout_ms: i32,
@@ -137,7 +140,7 @@ pub fn reassign(
     AlterPartitionReassignmentsRequest { topics, timeout_ms, ..Default::default() }
 }
 
-/// As a `read_uncommitted` consumer sends it.
+/// Builds a ListOffsets request as a `read_uncommitted` consumer sends it.
 pub fn list_offsets(partitions: &[TopicPartition], timestamp: i64, timeout_ms: i32) -> ListOffsetsRequest {
     let entries = partitions.iter().map(|partition| {
         (partition, ListOffsetsPartition { partition_index: partition.partition, timestamp, ..Default::default() })

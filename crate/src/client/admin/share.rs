@@ -25,7 +25,7 @@ pub(crate) fn describe(attempt: &mut Attempt<'_>, coordinator: &ClusterNode, id:
     Ok(group)
 }
 
-/// Sorted by partition. As in Kafka, a partition with an error is left out.
+/// Lists a share group's start offsets, sorted by partition. As in Kafka, a partition with an error is left out.
 pub(crate) fn list_offsets(
     attempt: &mut Attempt<'_>,
     coordinator: &ClusterNode,
@@ -36,17 +36,22 @@ pub(crate) fn list_offsets(
     let mut response: DescribeShareGroupOffsetsResponse = attempt.send(Some(coordinator), request)?;
     let group = response.groups.pop().ok_or(Failure::Retry)?;
     check(group.error_code, group.error_message.as_deref())?;
+
     let mut offsets: Vec<ShareOffset> = Vec::new();
     for topic in &group.topics {
         for entry in topic.partitions.iter().filter(|entry| entry.error_code == 0) {
             let partition = TopicPartition { topic: topic.topic_name.clone(), partition: entry.partition_index };
             let index = offsets.partition_point(|other| other.partition < partition);
-            let start_offset = entry.start_offset;
-            let leader_epoch = entry.leader_epoch;
-            let lag = entry.lag;
-            offsets.insert(index, ShareOffset { partition, start_offset, leader_epoch, lag });
+            let offset = ShareOffset {
+                partition,
+                start_offset: entry.start_offset,
+                leader_epoch: entry.leader_epoch,
+                lag: entry.lag,
+            };
+            offsets.insert(index, offset);
         }
     }
+
     Ok(offsets)
 }
 
@@ -56,6 +61,7 @@ pub(super) fn description(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Grou
     let offsets = list_offsets(attempt, &coordinator, id)?
         .into_iter()
         .filter(|offset| offset.start_offset >= 0);
+
     let members = group.members.into_iter().map(|member| MemberDescription {
         member_id: member.member_id,
         group_instance_id: None,
@@ -63,6 +69,7 @@ pub(super) fn description(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Grou
         assignment: assigned_partitions(member.assignment),
         ..Default::default()
     });
+
     Ok(GroupDescription {
         coordinator: coordinator.id,
         protocol: "share".to_owned(),

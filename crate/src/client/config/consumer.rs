@@ -92,13 +92,15 @@ impl From<ConsumerConfig> for ConsumerSettings {
     }
 }
 
+/// Reads the settings, and lists all known keys. Unless `use_group` is set, the group keys are only validated.
 fn read(given: &BTreeMap<String, String>, use_group: bool) -> Result<(ConsumerSettings, Vec<KnownKey>), ConfigError> {
     let mut keys = Reader::new(given);
     let isolation = keys.one_of("isolation.level", "read_uncommitted", &["read_committed", "read_uncommitted"])?;
-    let reset = keys.string("auto.offset.reset", "latest");
-    let reset_by_duration_ms = reset.strip_prefix("by_duration:").and_then(duration_ms);
-    let reset = if reset_by_duration_ms.is_some() { OffsetReset::None } else { offset_reset(&reset)? };
+    let reset_text = keys.string("auto.offset.reset", "latest");
+    let reset_by_duration_ms = reset_text.strip_prefix("by_duration:").and_then(duration_ms);
+    let reset = if reset_by_duration_ms.is_some() { OffsetReset::None } else { offset_reset(&reset_text)? };
     let interceptors = keys.string("interceptor.classes", "");
+
     let mut config = ConsumerConfig {
         connection: ConnectionConfig::read(&mut keys, "consumer", CONNECTIONS_MAX_IDLE_MS)?,
         allow_auto_create_topics: keys.boolean("allow.auto.create.topics", true)?,
@@ -117,15 +119,17 @@ fn read(given: &BTreeMap<String, String>, use_group: bool) -> Result<(ConsumerSe
         max_poll_records: keys.int("max.poll.records", 500, 1..=i32::MAX)?,
         no_effect: Vec::new(),
     };
+
     let group = GroupConfig::read(&mut keys, use_group)?;
     super::no_classes("consumer", &interceptors)?;
+
     let (no_effect, known) = keys.finish(&[no_effect::BOTH, no_effect::CONSUMER])?;
     config.no_effect = no_effect;
-    config.no_effect.extend(
-        GROUP_KEYS
-            .iter()
-            .filter(|key| group.is_none() && given.contains_key(**key)),
-    );
+    if group.is_none() {
+        config
+            .no_effect
+            .extend(GROUP_KEYS.iter().filter(|key| given.contains_key(**key)));
+    }
     config.no_effect.shared_sort();
     Ok((ConsumerSettings { consumer: config, group, reset_by_duration_ms }, known))
 }

@@ -73,11 +73,11 @@ pub struct GroupConfig {
     pub group_id: String,
     pub instance_id: Option<String>,
     pub protocol: GroupProtocol,
-    /// In order of preference. Classic protocol only, like the session timeout and the heartbeat interval.
+    /// The assignors, in order of preference. Only the classic protocol uses this field and the next two.
     pub assignors: Vec<Assignor>,
     pub session_timeout_ms: i32,
     pub heartbeat_interval_ms: i32,
-    /// Consumer protocol only.
+    /// The broker-side assignor. Only the consumer protocol uses it.
     pub remote_assignor: Option<String>,
     pub max_poll_interval_ms: i32,
     pub enable_auto_commit: bool,
@@ -107,11 +107,12 @@ impl GroupConfig {
             auto_commit_interval_ms: keys.int("auto.commit.interval.ms", 5000, 0..=i32::MAX)?,
             exclude_internal_topics: keys.boolean("exclude.internal.topics", true)?,
         };
-        config
-            .instance_id
-            .iter()
-            .try_for_each(|id| check_instance_id(id, keys))?;
+
+        if let Some(id) = &config.instance_id {
+            check_instance_id(id, keys)?;
+        }
         check_protocol_keys(config.protocol, keys)?;
+
         if !keys.is_given("group.id") {
             if config.enable_auto_commit && keys.is_given("enable.auto.commit") {
                 let text = "enable.auto.commit cannot be set to true when default group id (null) is used.";
@@ -119,6 +120,7 @@ impl GroupConfig {
             }
             return Ok(None);
         }
+
         let failed =
             |class, text: &str| Err(ConfigError::construction("consumer", Exception::new(class, text.to_owned())));
         if config.group_id.is_empty() {
@@ -130,13 +132,16 @@ impl GroupConfig {
         if config.heartbeat_interval_ms >= config.session_timeout_ms {
             return failed("IllegalArgumentException", "Heartbeat must be set lower than the session timeout");
         }
-        use_group
-            .then(|| Ok(GroupConfig { assignors: assignors(&strategy)?, ..config }))
-            .transpose()
+
+        if !use_group {
+            return Ok(None);
+        }
+        Ok(Some(GroupConfig { assignors: assignors(&strategy)?, ..config }))
     }
 }
 
-/// Kafka checks it when it derives the `client.id`, or else in the constructor.
+/// Validates `group.instance.id`. Kafka does so when it derives the `client.id`, or else in the constructor, which
+/// wraps the exception.
 fn check_instance_id(id: &str, keys: &Reader<'_>) -> Result<(), ConfigError> {
     let Err(why) = check_topic_name(id) else { return Ok(()) };
     let invalid = Exception::new("InvalidConfigurationException", why.replacen("Topic name", "Group instance id", 1));
@@ -147,7 +152,7 @@ fn check_instance_id(id: &str, keys: &Reader<'_>) -> Result<(), ConfigError> {
     })
 }
 
-/// With the consumer protocol the broker owns the timeouts and the assignor.
+/// Rejects the keys of the other protocol. With the consumer protocol the broker owns the timeouts and the assignor.
 fn check_protocol_keys(protocol: GroupProtocol, keys: &Reader<'_>) -> Result<(), ConfigError> {
     let (refused, name): (&[&str], _) = match protocol {
         GroupProtocol::Consumer => {
@@ -157,6 +162,7 @@ fn check_protocol_keys(protocol: GroupProtocol, keys: &Reader<'_>) -> Result<(),
         GroupProtocol::Share => return Ok(()),
     };
     let set: Vec<&str> = refused.iter().copied().filter(|key| keys.is_given(key)).collect();
+
     if set.is_empty() {
         return Ok(());
     }
@@ -165,6 +171,7 @@ fn check_protocol_keys(protocol: GroupProtocol, keys: &Reader<'_>) -> Result<(),
 
 fn assignors(strategy: &str) -> Result<Vec<Assignor>, ConfigError> {
     let mut assignors = Vec::new();
+
     let classes = strategy
         .split(',')
         .map(|class| class.trim().trim_start_matches("class "));

@@ -55,12 +55,13 @@ impl ConfigError {
 impl Argument for ConfigError {
     fn to_message(&self) -> Message {
         match self {
-            ConfigError::Thrown(thrown) => thrown
-                .chain()
-                .skip(1)
-                .fold(Message::verbatim(thrown), |error, cause| {
-                    message!("client-config-caused-by", error, cause = cause.to_string())
-                }),
+            ConfigError::Thrown(thrown) => {
+                let mut error = Message::verbatim(thrown);
+                for cause in thrown.chain().skip(1) {
+                    error = message!("client-config-caused-by", error, cause = cause.to_string());
+                }
+                error
+            }
             ConfigError::UnknownKey { key, nearest: Some(nearest) } => {
                 message!("client-config-misspelt-key", key, nearest)
             }
@@ -114,6 +115,7 @@ impl ConnectionConfig {
         if !security.eq_ignore_ascii_case("PLAINTEXT") {
             return Err(ConfigError::NotServed { key: "security.protocol", value: security });
         }
+
         let strategy = keys.one_of_any_case("metadata.recovery.strategy", "rebootstrap", &["REBOOTSTRAP", "NONE"])?;
         Ok(ConnectionConfig {
             bootstrap_servers: bootstrap_servers(keys, client)?,
@@ -158,29 +160,39 @@ fn bootstrap_servers(keys: &mut reader::Reader<'_>, client: &'static str) -> Res
         let text = "Missing required configuration \"bootstrap.servers\" which has no default value.";
         return Err(ConfigError::config(text.to_owned()));
     };
+
     let mut servers = Vec::new();
     for url in list.split(',').map(str::trim).filter(|url| !url.is_empty()) {
-        let wrong = |what: &str| {
-            let message = format!("Invalid {what} in bootstrap.servers: {url}");
-            ConfigError::construction(client, Exception::new("ConfigException", message))
-        };
-        // host:port, [v6]:port or protocol://host:port, as Kafka's Utils.getHost reads it.
-        let after_protocol = url.rsplit_once("://").map_or(url, |(_, rest)| rest);
-        let (host, port) = after_protocol.rsplit_once(':').ok_or_else(|| wrong("url"))?;
-        let host = host.trim_start_matches('[').trim_end_matches(']');
-        let is_host = host
-            .bytes()
-            .all(|b| b.is_ascii_alphanumeric() || b"-%._:".contains(&b))
-            && !host.is_empty();
-        if !is_host || port.is_empty() || !port.bytes().all(|b| b.is_ascii_digit()) {
-            return Err(wrong("url"));
-        }
-        let port = port.parse().map_err(|_| wrong("port"))?;
-        servers.push(Address { host: host.to_owned(), port });
+        servers.push(parse_address(url, client)?);
     }
+
     if servers.is_empty() {
         let text = "Configuration 'bootstrap.servers' must not be empty. Valid values include: any non-empty value";
         return Err(ConfigError::config(text.to_owned()));
     }
     Ok(servers)
+}
+
+/// Parses `host:port`, `[v6]:port` or `protocol://host:port`, as Kafka's Utils.getHost does.
+fn parse_address(url: &str, client: &'static str) -> Result<Address, ConfigError> {
+    let invalid = |part: &str| {
+        let message = format!("Invalid {part} in bootstrap.servers: {url}");
+        ConfigError::construction(client, Exception::new("ConfigException", message))
+    };
+
+    let after_protocol = url.rsplit_once("://").map_or(url, |(_, rest)| rest);
+    let (host, port) = after_protocol.rsplit_once(':').ok_or_else(|| invalid("url"))?;
+    let host = host.trim_start_matches('[').trim_end_matches(']');
+
+    let is_host = !host.is_empty()
+        && host
+            .bytes()
+            .all(|b| b.is_ascii_alphanumeric() || b"-%._:".contains(&b));
+    let is_number = !port.is_empty() && port.bytes().all(|b| b.is_ascii_digit());
+    if !is_host || !is_number {
+        return Err(invalid("url"));
+    }
+
+    let port = port.parse().map_err(|_| invalid("port"))?;
+    Ok(Address { host: host.to_owned(), port })
 }

@@ -11,7 +11,7 @@ use crate::record::{Codec, Compression};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProducerConfig {
     pub connection: ConnectionConfig,
-    /// −1 for all.
+    /// `acks`: 0, 1, or −1 for `all`.
     pub acks: i16,
     pub batch_size: i32,
     pub buffer_memory: i64,
@@ -102,6 +102,7 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
     let connection = ConnectionConfig::read(&mut keys, "producer", CONNECTIONS_MAX_IDLE_MS)?;
     let interceptors = keys.string("interceptor.classes", "");
     let delivery_timeout_ms: i64 = keys.int("delivery.timeout.ms", 120_000, 0..=i32::MAX)?.into();
+
     let mut config = ProducerConfig {
         acks: match acks.as_str() {
             "0" => 0,
@@ -127,11 +128,13 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
         no_effect: Vec::new(),
         connection,
     };
+
     let idempotence_given = keys.is_given("enable.idempotence");
     let delivery_given = keys.is_given("delivery.timeout.ms");
     let timeout_given = keys.is_given("transaction.timeout.ms");
     let (no_effect, known) = keys.finish(&[no_effect::BOTH, no_effect::PRODUCER])?;
     config.no_effect = no_effect;
+
     check_idempotence(&mut config, idempotence_given)?;
     if transactional_id.is_some() && !config.idempotence {
         let text = "Cannot set a transactional.id without also enabling idempotence.";
@@ -145,21 +148,29 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
     if two_phase_commit && transactional_id.is_some() {
         return Err(ConfigError::NotServed { key: "transaction.two.phase.commit.enable", value: "true".to_owned() });
     }
+
     super::no_classes("producer", &interceptors)?;
-    let least = config
-        .linger_ms
-        .saturating_add(config.connection.request_timeout_ms)
-        .min(i32::MAX.into());
-    if config.delivery_timeout_ms < least {
-        if delivery_given {
-            let message =
-                "delivery.timeout.ms should be equal to or larger than linger.ms + request.timeout.ms".to_owned();
-            return Err(ConfigError::construction("producer", Exception::new("ConfigException", message)));
-        }
-        config.delivery_timeout_ms = least;
-    }
+    check_delivery_timeout(&mut config, delivery_given)?;
+
     let transaction = transactional_id.map(|transactional_id| TransactionConfig { transactional_id, timeout_ms });
     Ok((ProducerSettings { producer: config, transaction }, known))
+}
+
+/// The delivery timeout must cover `linger.ms` and one request. A shorter timeout is an error if it was set
+/// explicitly, and is raised otherwise.
+fn check_delivery_timeout(config: &mut ProducerConfig, given: bool) -> Result<(), ConfigError> {
+    let one_attempt_ms = config.linger_ms.saturating_add(config.connection.request_timeout_ms);
+    let minimum_ms = one_attempt_ms.min(i32::MAX.into());
+    if config.delivery_timeout_ms >= minimum_ms {
+        return Ok(());
+    }
+
+    if given {
+        let message = "delivery.timeout.ms should be equal to or larger than linger.ms + request.timeout.ms".to_owned();
+        return Err(ConfigError::construction("producer", Exception::new("ConfigException", message)));
+    }
+    config.delivery_timeout_ms = minimum_ms;
+    Ok(())
 }
 
 fn compression(keys: &mut Reader<'_>) -> Result<Compression, ConfigError> {
@@ -168,6 +179,7 @@ fn compression(keys: &mut Reader<'_>) -> Result<Compression, ConfigError> {
     let gzip = keys.checked_int(Codec::Gzip.level_key(), default(Codec::Gzip), Check::GzipLevel)?;
     let lz4 = keys.int(Codec::Lz4.level_key(), default(Codec::Lz4), 1..=17)?;
     let zstd = keys.int(Codec::Zstd.level_key(), default(Codec::Zstd), -131_072..=22)?;
+
     let levels = [(Codec::Gzip, gzip), (Codec::Lz4, lz4), (Codec::Zstd, zstd)];
     let level = |key: &str| Some(levels.iter().find(|(codec, _)| codec.level_key() == key)?.1);
     Ok(Compression::named(&name, level).unwrap_or(Compression::NONE))
@@ -192,6 +204,7 @@ fn check_idempotence(config: &mut ProducerConfig, given: bool) -> Result<(), Con
     if !config.idempotence {
         return Ok(());
     }
+
     if config.retries == 0 {
         if given {
             let text = "Must set retries to non-zero when using the idempotent producer.";
@@ -199,6 +212,7 @@ fn check_idempotence(config: &mut ProducerConfig, given: bool) -> Result<(), Con
         }
         config.idempotence = false;
     }
+
     if config.acks != -1 {
         if given {
             let text = "Must set acks to all in order to use the idempotent producer. \
@@ -207,6 +221,7 @@ fn check_idempotence(config: &mut ProducerConfig, given: bool) -> Result<(), Con
         }
         config.idempotence = false;
     }
+
     // The broker keeps only a producer's last 5 batches per partition for duplicate detection.
     if config.max_in_flight > 5 {
         return Err(ConfigError::config(format!(

@@ -30,6 +30,7 @@ impl<'a> Reader<'a> {
         self.given.contains_key(name)
     }
 
+    /// Records the key as known, and returns its value if it was given.
     fn take(&mut self, name: &'static str, default: Option<String>) -> Option<&'a str> {
         self.known.push(KnownKey { name, default, acts: true });
         self.given.get(name).map(String::as_str)
@@ -89,7 +90,7 @@ impl<'a> Reader<'a> {
     /// An integer with a validator other than a range.
     pub fn checked_int(&mut self, name: &'static str, default: i32, check: Check) -> Result<i32, ConfigError> {
         let Some(value) = self.take(name, Some(default.to_string())) else { return Ok(default) };
-        check.of(name, value)?;
+        check.validate(name, value)?;
         int(name, value, i32::MIN..=i32::MAX)
     }
 
@@ -108,22 +109,24 @@ impl<'a> Reader<'a> {
             self.known
                 .push(KnownKey { name: key.name, default: key.default.map(str::to_owned), acts: false });
             if let Some(value) = self.given.get(key.name) {
-                key.check.of(key.name, value)?;
+                key.check.validate(key.name, value)?;
                 set.push(key.name);
             }
         }
+
         for key in self.given.keys() {
             if !self.known.iter().any(|known| known.name == key) {
                 let nearest = nearest_within(key, self.known.iter().map(|known| known.name), usize::MAX);
                 return Err(ConfigError::UnknownKey { key: key.clone(), nearest });
             }
         }
+
         Ok((set, self.known))
     }
 }
 
 impl Check {
-    fn of(self, name: &'static str, value: &str) -> Result<(), ConfigError> {
+    fn validate(self, name: &'static str, value: &str) -> Result<(), ConfigError> {
         match self {
             Check::Any => Ok(()),
             Check::Boolean => boolean(name, value).map(|_| ()),

@@ -47,6 +47,7 @@ impl ShareConsumerSettings {
             let keys = unsupported.join(", ");
             return Err(ConfigError::config(format!("{keys} cannot be set when using a share group.")));
         }
+
         let mut given = given.clone();
         let is_explicit = take_mode(&mut given, ACKNOWLEDGEMENT_MODE, ["implicit", "explicit"], str::eq)?;
         let is_record_limit =
@@ -54,6 +55,7 @@ impl ShareConsumerSettings {
         if given.get("group.id").is_some_and(|id| id.trim().is_empty()) {
             given.remove("group.id");
         }
+
         let ConsumerSettings { mut consumer, group, .. } =
             ConsumerSettings::parse(&given).map_err(|error| match error {
                 ConfigError::Thrown(Exception { cause: Some(cause), .. }) => construction_error(*cause),
@@ -63,6 +65,7 @@ impl ShareConsumerSettings {
             let message = "You must provide a valid group.id in the consumer configuration.".to_owned();
             return Err(construction_error(Exception::new("InvalidGroupIdException", message)));
         };
+
         consumer
             .no_effect
             .extend(UNUSED.into_iter().filter(|key| given.contains_key(*key)));
@@ -75,8 +78,11 @@ impl ShareConsumerSettings {
         let mut keys = ConsumerSettings::known_keys();
         keys.retain(|key| !UNSUPPORTED.contains(&key.name));
         for key in &mut keys {
-            key.acts |= [ACKNOWLEDGEMENT_MODE, ACQUIRE_MODE].contains(&key.name);
-            key.acts &= !UNUSED.contains(&key.name);
+            if [ACKNOWLEDGEMENT_MODE, ACQUIRE_MODE].contains(&key.name) {
+                key.acts = true;
+            } else if UNUSED.contains(&key.name) {
+                key.acts = false;
+            }
         }
         keys
     }
@@ -94,6 +100,7 @@ fn take_mode(
     if equals(value, default) || equals(value, other) {
         return Ok(equals(value, other));
     }
+
     let why =
         format!("Invalid value `{value}` for configuration {key}. The value must either be '{default}' or '{other}'.");
     Err(ConfigError::invalid(key, value, &why))

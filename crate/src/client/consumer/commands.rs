@@ -1,6 +1,6 @@
 //! The methods of KafkaConsumer: argument checks, and the calls that return at once.
 
-use super::group::{CommitKind, CommittedCall, Group};
+use super::group::{CommitKind, CommittedCall, Group, LeaveKind};
 use super::offsets::OffsetsCall;
 use super::positions::PositionCall;
 use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, Position};
@@ -58,12 +58,14 @@ impl Consumer {
             Command::CommitAsync { offsets } => {
                 self.commit(CommitKind::Async(call), self.offsets_to_commit(offsets), timeout_ms, outbox)
             }
-            Command::Committed { partitions } => self.committed(call, partitions, false, timeout_ms, outbox),
+            Command::Committed { partitions } => {
+                self.committed(CommittedCall { call, is_extended: false, timeout_ms }, partitions, outbox)
+            }
             Command::BeginningOffsets { partitions } => {
-                self.list_offsets(call, at(partitions, EARLIEST_TIMESTAMP), timeout_ms, outbox)
+                self.list_offsets(call, with_timestamp(partitions, EARLIEST_TIMESTAMP), timeout_ms, outbox)
             }
             Command::EndOffsets { partitions } => {
-                self.list_offsets(call, at(partitions, LATEST_TIMESTAMP), timeout_ms, outbox)
+                self.list_offsets(call, with_timestamp(partitions, LATEST_TIMESTAMP), timeout_ms, outbox)
             }
             Command::OffsetsForTimes { timestamps } => self.offsets_for_times(call, timestamps, timeout_ms, outbox),
             Command::PartitionsFor { topic } => {
@@ -82,7 +84,7 @@ impl Consumer {
         outbox.now_ms().saturating_add(self.config.default_api_timeout_ms)
     }
 
-    /// Only one `poll()`, `unsubscribe()` or `close()` runs at a time.
+    /// Fails if a `poll()`, `unsubscribe()` or `close()` is running. Only one of them runs at a time.
     fn check_idle(&self) -> Result<(), Exception> {
         if self.poll.is_some() || self.group().is_some_and(Group::is_leaving) {
             let message = "KafkaConsumer is not safe for multi-threaded access.".to_owned();
@@ -96,6 +98,7 @@ impl Consumer {
             return Err(illegal_state("Consumer is not subscribed to any topics or assigned any partitions"));
         }
         self.check_idle()?;
+
         let deadline_ms = outbox.now_ms().saturating_add(millis(timeout));
         self.poll = Some(Poll { call, deadline_ms, called_by: outbox.event() });
         Ok(None)
@@ -105,8 +108,8 @@ impl Consumer {
         if self.group().is_some() && to == SubscribeTo::Topics(Vec::new()) {
             return self.unsubscribe(call, outbox);
         }
-        self.with_group(outbox, |group, cx| group.subscribe(to, listener, cx))
-            .ok_or_else(no_group)??;
+        let subscribed = self.with_group(outbox, |group, cx| group.subscribe(to, listener, cx));
+        subscribed.unwrap_or_else(|| Err(no_group()))?;
         Ok(Some(Reply::Done))
     }
 
@@ -114,14 +117,17 @@ impl Consumer {
         if self.group().is_some() && partitions.is_empty() {
             return self.unsubscribe(call, outbox);
         }
-        self.with_group(outbox, |group, cx| group.before_manual_assignment(cx))
-            .transpose()?;
+
+        if let Some(Err(exception)) = self.with_group(outbox, |group, cx| group.before_manual_assignment(cx)) {
+            return Err(exception);
+        }
         self.set_assignment(partitions, outbox);
         Ok(Some(Reply::Done))
     }
 
     fn set_assignment(&mut self, partitions: Vec<TopicPartition>, outbox: &Outbox<'_>) {
         self.subscription.assign(partitions, outbox.event());
+
         let topics = self.subscription.topics();
         self.network.metadata.set_all_topics(false);
         self.network.metadata.retain(&topics);
@@ -131,31 +137,33 @@ impl Consumer {
     }
 
     fn unsubscribe(&mut self, call: CallId, outbox: &mut Outbox<'_>) -> Started {
-        self.leave(call, false, self.config.default_api_timeout_ms, outbox)
+        self.leave(call, LeaveKind::Unsubscribe, self.config.default_api_timeout_ms, outbox)
     }
 
     fn close(&mut self, call: CallId, timeout_ms: i64, outbox: &mut Outbox<'_>) -> Started {
         self.end_poll_empty(outbox);
-        self.leave(call, true, timeout_ms, outbox)
+        self.leave(call, LeaveKind::Close, timeout_ms, outbox)
     }
 
-    fn leave(&mut self, call: CallId, closes: bool, timeout_ms: i64, outbox: &mut Outbox<'_>) -> Started {
+    /// Starts an `unsubscribe()` or `close()`.
+    fn leave(&mut self, call: CallId, kind: LeaveKind, timeout_ms: i64, outbox: &mut Outbox<'_>) -> Started {
         self.check_idle()?;
-        if self
-            .with_group(outbox, |group, cx| group.begin_leave(call, closes, timeout_ms, cx))
-            .is_some()
-        {
+
+        if self.group().is_some() {
+            // The call returns once the consumer has left its group.
+            self.with_group(outbox, |group, cx| group.begin_leave(call, kind, timeout_ms, cx));
             return Ok(None);
         }
-        self.finish_leave(call, closes, outbox);
+
+        self.finish_leave(call, kind, outbox);
         Ok(Some(Reply::Done))
     }
 
     /// The end of `unsubscribe()` or `close()`, once the consumer is in no group.
-    pub(super) fn finish_leave(&mut self, call: CallId, closes: bool, outbox: &mut Outbox<'_>) {
+    pub(super) fn finish_leave(&mut self, call: CallId, kind: LeaveKind, outbox: &mut Outbox<'_>) {
         self.set_assignment(Vec::new(), outbox);
         self.buffer.clear();
-        if closes {
+        if kind == LeaveKind::Close {
             self.network.close(outbox);
             self.plugins.close(call, outbox);
             self.closed = true;
@@ -186,13 +194,10 @@ impl Consumer {
 
     pub(super) fn committed(
         &mut self,
-        call: CallId,
+        call: CommittedCall,
         partitions: Vec<TopicPartition>,
-        is_extended: bool,
-        timeout_ms: i64,
         outbox: &mut Outbox<'_>,
     ) -> Started {
-        let call = CommittedCall { call, is_extended, timeout_ms };
         self.with_group(outbox, |group, cx| group.committed(call, partitions, cx))
             .ok_or_else(no_group)?;
         Ok(None)
@@ -255,7 +260,7 @@ impl Consumer {
     }
 }
 
-fn at(partitions: Vec<TopicPartition>, timestamp: i64) -> Vec<(TopicPartition, i64)> {
+fn with_timestamp(partitions: Vec<TopicPartition>, timestamp: i64) -> Vec<(TopicPartition, i64)> {
     partitions
         .into_iter()
         .map(|partition| (partition, timestamp))

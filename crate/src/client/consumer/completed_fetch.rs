@@ -29,8 +29,9 @@ pub(super) struct CompletedFetch {
     pub initialized: bool,
     pub size: u64,
     batches: Batches,
-    /// The batch being read. `reported` is set once it has been added to a poll's result.
+    /// The batch being read.
     current: Option<Batch<Bytes>>,
+    /// Whether `current` has been added to a poll's result.
     reported: bool,
     records: VecDeque<ConsumerRecord>,
     failure: Option<Exception>,
@@ -55,6 +56,7 @@ impl CompletedFetch {
             let at = aborted.partition_point(|known| known.first_offset > transaction.first_offset);
             aborted.insert(at, transaction);
         }
+
         CompletedFetch {
             partition,
             error,
@@ -101,7 +103,9 @@ impl CompletedFetch {
         let mut taken = Vec::new();
         while taken.len() < max && !self.consumed {
             if let Some(record) = self.records.pop_front() {
-                if let (false, Some(batch)) = (self.reported, &self.current) {
+                if !self.reported
+                    && let Some(batch) = &self.current
+                {
                     batches.push(FetchedBatch { partition: self.partition.clone(), bytes: batch.bytes().clone() });
                     self.reported = true;
                 }
@@ -109,12 +113,14 @@ impl CompletedFetch {
                 taken.push(record);
                 continue;
             }
+
             match &self.failure {
                 None => self.failure = self.next_batch(config).err(),
                 Some(failure) if taken.is_empty() => return Err(failure.clone()),
                 Some(_) => break,
             }
         }
+
         Ok(taken)
     }
 
@@ -123,25 +129,30 @@ impl CompletedFetch {
         if let Some(batch) = self.current.take() {
             self.next_fetch_offset = self.next_fetch_offset.max(batch.next_offset());
         }
+
         let Some(batch) = self.batches.next() else {
             self.consumed = true;
             return Ok(());
         };
+
         let batch = batch.map_err(|_| self.unreadable())?;
         self.last_epoch = Some(batch.partition_leader_epoch()).filter(|epoch| *epoch != NO_PARTITION_LEADER_EPOCH);
         if let Err(cause) = check_crc(&batch, &self.partition, config) {
             return Err(self.unreadable().caused_by(Exception::new("KafkaException", cause)));
         }
+
         if self.should_skip(&batch, config) {
             self.next_fetch_offset = self.next_fetch_offset.max(batch.next_offset());
             return Ok(());
         }
+
         let is_readable = read_records(&batch, &self.partition, config, &mut |record| {
             // The broker returns whole batches, so the first one may start before the fetch offset.
             if record.offset >= self.next_fetch_offset {
                 self.records.push_back(record);
             }
         });
+
         self.current = Some(batch);
         self.reported = false;
         if is_readable { Ok(()) } else { Err(self.unreadable()) }
@@ -202,16 +213,14 @@ pub(super) fn read_records(
     config: &ConsumerConfig,
     visit: &mut dyn FnMut(ConsumerRecord),
 ) -> bool {
-    let limit = decompressed_bytes_max(
-        batch
-            .size_in_bytes()
-            .max(config.max_partition_fetch_bytes.unsigned_abs().into()),
-    );
+    let fetch_bytes_max = config.max_partition_fetch_bytes.unsigned_abs().into();
+    let limit = decompressed_bytes_max(batch.size_in_bytes().max(fetch_bytes_max));
     let bytes = match batch.decompressed_records(limit) {
         Ok(Cow::Borrowed(records)) => batch.bytes().slice_ref(records),
         Ok(Cow::Owned(records)) => records.into(),
         Err(_) => return false,
     };
+
     let owned = |slice: &[u8]| bytes.slice_ref(slice);
     for record in batch.records_in(&bytes) {
         let Ok(record) = record else { return false };

@@ -3,7 +3,7 @@
 use super::Consumer;
 use super::commands::{Started, millis, no_assignment, no_group};
 use super::completed_fetch::CompletedFetch;
-use super::group::{CommitKind, Group};
+use super::group::{CommitKind, CommittedCall, Group};
 use super::subscription::{FetchState, LATEST_TIMESTAMP};
 use crate::client::exceptions::{illegal_state, wakeup};
 use crate::client::outbox::Outbox;
@@ -29,10 +29,12 @@ impl Consumer {
                 Ok(None)
             }
             ExtendedCommand::SetPaused { partitions, paused } => {
-                let unassigned = partitions
-                    .iter()
-                    .find(|partition| !self.subscription.set_paused(partition, paused));
-                unassigned.map_or(Ok(Some(Reply::Done)), |partition| Err(no_assignment(partition)))
+                for partition in &partitions {
+                    if !self.subscription.set_paused(partition, paused) {
+                        return Err(no_assignment(partition));
+                    }
+                }
+                Ok(Some(Reply::Done))
             }
             ExtendedCommand::Paused => Ok(Some(Reply::Assignment(self.subscription.paused()))),
             ExtendedCommand::Subscription => {
@@ -50,7 +52,9 @@ impl Consumer {
                 let kind = if is_async { CommitKind::Async(call) } else { CommitKind::Sync(call) };
                 self.commit(kind, Ok(offsets.into_iter().collect()), timeout_ms, outbox)
             }
-            ExtendedCommand::Committed { partitions } => self.committed(call, partitions, true, timeout_ms, outbox),
+            ExtendedCommand::Committed { partitions } => {
+                self.committed(CommittedCall { call, is_extended: true, timeout_ms }, partitions, outbox)
+            }
             ExtendedCommand::WatchCommits => {
                 self.with_group(outbox, |group, _| group.watch_commits(call))
                     .ok_or_else(no_group)?;
@@ -58,10 +62,9 @@ impl Consumer {
             }
             ExtendedCommand::OffsetsForTimes { timestamps } => {
                 self.offsets_for_times(call, timestamps, timeout_ms, outbox)?;
-                self.offsets_calls
-                    .iter_mut()
-                    .filter(|query| query.call == call)
-                    .for_each(|q| q.is_extended = true);
+                for query in self.offsets_calls.iter_mut().filter(|query| query.call == call) {
+                    query.is_extended = true;
+                }
                 Ok(None)
             }
             ExtendedCommand::TopicMetadata { topic } => Ok(self.start_metadata_call(call, topic, timeout_ms, outbox)),
@@ -84,16 +87,18 @@ impl Consumer {
         }
     }
 
-    /// An unknown end offset is requested for a later call.
+    /// `currentLag()`. If the end offset is unknown, it requests the offset so that a later call can use it.
     fn current_lag(&mut self, partition: TopicPartition, timeout_ms: i64, outbox: &Outbox<'_>) -> Started {
-        let end = self
+        let assigned = self
             .subscription
             .get(&partition)
-            .ok_or_else(|| no_assignment(&partition))?
-            .end_offset;
+            .ok_or_else(|| no_assignment(&partition))?;
+        let end = assigned.end_offset;
+        let position = self.subscription.position(&partition);
         let lag = end
-            .zip(self.subscription.position(&partition))
-            .map(|(end, at)| end.saturating_sub(at.offset));
+            .zip(position)
+            .map(|(end, position)| end.saturating_sub(position.offset));
+
         let wanted = vec![(partition, LATEST_TIMESTAMP)];
         if end.is_none() && self.offsets_calls.iter().all(|query| query.timestamps != wanted) {
             self.list_offsets(CallId::NONE, wanted, timeout_ms, outbox)?;
@@ -101,27 +106,16 @@ impl Consumer {
         Ok(Some(lag.map_or(Reply::Done, Reply::Offset)))
     }
 
-    /// Returns whether the call was blocked. A request that has been sent still takes effect.
+    /// Cancels a blocked call, and returns whether there was one. A request that has been sent still takes effect.
     fn cancel(&mut self, call: CallId, outbox: &mut Outbox<'_>) -> bool {
         self.poll.take_if(|poll| poll.call == call).is_some()
-            || self
-                .offsets_calls
-                .extract_if(.., |waiting| waiting.call == call)
-                .next()
-                .is_some()
-            || self
-                .position_calls
-                .extract_if(.., |waiting| waiting.call == call)
-                .next()
-                .is_some()
-            || self
-                .metadata_calls
-                .extract_if(.., |waiting| waiting.call == call)
-                .next()
-                .is_some()
+            || remove_first(&mut self.offsets_calls, |waiting| waiting.call == call)
+            || remove_first(&mut self.position_calls, |waiting| waiting.call == call)
+            || remove_first(&mut self.metadata_calls, |waiting| waiting.call == call)
             || self.with_group(outbox, |group, _| group.cancel(call)) == Some(true)
     }
 
+    /// Moves each partition back to its position, and puts its batches at the front of the buffer again.
     fn unread(
         &mut self,
         positions: &[(TopicPartition, OffsetAndMetadata)],
@@ -139,4 +133,9 @@ impl Consumer {
         }
         Ok(Some(Reply::Done))
     }
+}
+
+/// Removes the first item that matches. Returns whether there was one.
+fn remove_first<T>(items: &mut Vec<T>, matches: impl FnMut(&mut T) -> bool) -> bool {
+    items.extract_if(.., matches).next().is_some()
 }

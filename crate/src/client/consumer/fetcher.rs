@@ -50,13 +50,14 @@ impl Consumer {
             .filter(|partition| !self.subscription.is_paused(partition))
             .filter_map(|partition| self.select_read_replica(partition, now_ms))
             .collect();
+
         let mut by_node: BTreeMap<i32, Vec<(TopicPartition, PartitionRequest)>> = BTreeMap::new();
         let mut lacks_leader = false;
         for partition in self.subscription.in_order() {
-            let is_wanted = !buffered.contains(partition) && !self.subscription.is_paused(partition);
-            let Some(position) = self.subscription.position(partition).filter(|_| is_wanted) else {
+            if buffered.contains(partition) || self.subscription.is_paused(partition) {
                 continue;
-            };
+            }
+            let Some(position) = self.subscription.position(partition) else { continue };
             let Some(node) = self.select_read_replica(partition, now_ms) else {
                 lacks_leader = true;
                 continue;
@@ -65,26 +66,15 @@ impl Consumer {
             if busy {
                 continue;
             }
-            let leader_epoch = self
-                .network
-                .metadata
-                .partition(partition)
-                .and_then(|known| known.leader_epoch);
-            let requested = PartitionRequest {
-                topic_id: self.network.metadata.topic_id(&partition.topic),
-                fetch: FetchPartition {
-                    partition: partition.partition,
-                    current_leader_epoch: leader_epoch.unwrap_or(-1),
-                    fetch_offset: position.offset,
-                    partition_max_bytes: self.config.max_partition_fetch_bytes,
-                    ..Default::default()
-                },
-            };
+
+            let requested = self.partition_request(partition, position);
             by_node.entry(node).or_default().push((partition.clone(), requested));
         }
+
         if lacks_leader {
             self.network.metadata.request_update();
         }
+
         let mut acted = false;
         for (node, requested) in by_node {
             if self.network.ready_or_wake(node, outbox) {
@@ -94,16 +84,29 @@ impl Consumer {
         acted
     }
 
+    fn partition_request(&self, partition: &TopicPartition, position: Position) -> PartitionRequest {
+        let metadata = &self.network.metadata;
+        let leader_epoch = metadata.partition(partition).and_then(|known| known.leader_epoch);
+        PartitionRequest {
+            topic_id: metadata.topic_id(&partition.topic),
+            fetch: FetchPartition {
+                partition: partition.partition,
+                current_leader_epoch: leader_epoch.unwrap_or(-1),
+                fetch_offset: position.offset,
+                partition_max_bytes: self.config.max_partition_fetch_bytes,
+                ..Default::default()
+            },
+        }
+    }
+
     /// The node to fetch from: the preferred read replica if there is one, else the leader.
     fn select_read_replica(&self, partition: &TopicPartition, now_ms: i64) -> Option<i32> {
         let metadata = &self.network.metadata;
         let leader = metadata.leader(partition)?;
-        let named = self.subscription.read_replica(partition, now_ms);
-        Some(
-            named
-                .filter(|replica| metadata.nodes().contains_key(replica))
-                .unwrap_or(leader),
-        )
+        match self.subscription.read_replica(partition, now_ms) {
+            Some(replica) if metadata.nodes().contains_key(&replica) => Some(replica),
+            _ => Some(leader),
+        }
     }
 
     fn send_fetch(
@@ -118,8 +121,10 @@ impl Consumer {
         let mut earlier: Vec<EventId> = assigned.map(|assigned| assigned.set_by).collect();
         earlier.push(self.network.metadata.changed_by);
         earlier.extend(self.poll.as_ref().map(|poll| poll.called_by));
+
         let next = self.sessions.entry(node).or_default().next(requested);
         let latest = if next.by_name { FETCH_TOPIC_IDS - 1 } else { i16::MAX };
+
         let config = &self.config;
         let build = |_| FetchRequest {
             max_wait_ms: config.fetch_max_wait_ms,
@@ -133,6 +138,7 @@ impl Consumer {
             rack_id: config.client_rack.clone(),
             ..Default::default()
         };
+
         let sent = Sent { latest, earlier: &earlier, ..Sent::to(node) };
         let is_sent = self.network.send(sent, Request::Fetch, build, outbox).is_ok();
         if is_sent {
@@ -152,9 +158,11 @@ impl Consumer {
                 _ => self.subscription.clear_read_replicas_on(done.node),
             };
         };
+
         self.network
             .throttle(done.node, response.throttle_time_ms, outbox.now_ms());
         let error = ErrorCode(response.error_code);
+
         let Some(session) = self.sessions.get_mut(&done.node) else { return };
         let mut partitions = Vec::new();
         for topic in response.responses {
@@ -162,23 +170,27 @@ impl Consumer {
                 partitions.push((session.partition(&topic.topic, topic.topic_id, data.partition_index), data));
             }
         }
+
         let named: Vec<Option<TopicPartition>> = partitions.iter().map(|(partition, _)| partition.clone()).collect();
         let fetch_offsets: Vec<Option<i64>> = named
             .iter()
             .map(|partition| session.fetch_offset(partition.as_ref()?))
             .collect();
+
         if !session.handle_response(error, response.session_id, &named) {
             if error == ErrorCode::FETCH_SESSION_TOPIC_ID_ERROR {
                 self.network.metadata.request_update();
             }
             return;
         }
+
         let mut new_leaders = Vec::new();
         for ((partition, data), fetch_offset) in partitions.into_iter().zip(fetch_offsets) {
             let (Some(partition), Some(fetch_offset)) = (partition, fetch_offset) else { continue };
             let error = ErrorCode(data.error_code);
             let current = &data.current_leader;
             new_leaders.extend(NewLeader::reported(error, &partition, current.leader_id, current.leader_epoch));
+
             let records = match data.records {
                 Some(Slice::Bytes(bytes)) => bytes,
                 // Decoding never yields a file slice.
@@ -192,6 +204,7 @@ impl Consumer {
             fetch.end_offset = if is_committed { data.last_stable_offset } else { data.high_watermark };
             self.buffer.push_back(fetch);
         }
+
         let nodes = response
             .node_endpoints
             .into_iter()
@@ -212,6 +225,7 @@ impl Consumer {
                 .iter()
                 .position(|fetch| !self.subscription.is_paused(&fetch.partition));
             let Some(mut fetch) = next.and_then(|index| self.buffer.remove(index)) else { break };
+
             match self.collect_from(&mut fetch, max - collected.records.len(), &mut collected, outbox) {
                 Ok(()) if fetch.is_consumed() => {
                     if fetch.size > 0 {
@@ -247,11 +261,13 @@ impl Consumer {
             fetch.drain();
             return Ok(());
         };
+
         if fetch.error.is_error() {
             fetch.drain();
             self.subscription.move_to_end(&fetch.partition);
             return self.fetch_failed(fetch, position, outbox);
         }
+
         if !fetch.initialized {
             if fetch.is_truncated() {
                 let at = format!("{}-{}", fetch.partition.topic, fetch.partition.partition);
@@ -262,6 +278,7 @@ impl Consumer {
                 );
                 return Err(Exception::new("KafkaException", message));
             }
+
             fetch.initialized = true;
             self.subscription.set_end_offset(&fetch.partition, fetch.end_offset);
             if let Some(replica) = fetch.read_replica {
@@ -272,11 +289,13 @@ impl Consumer {
                     .set_read_replica(&fetch.partition, replica, until_ms);
             }
         }
+
         let mut records = fetch.take(max, &self.config, &mut collected.batches)?;
         if !records.is_empty() {
             collected.causes.extend(fetch.causes);
         }
         collected.records.append(&mut records);
+
         if fetch.next_fetch_offset > position.offset {
             let position = Position { offset: fetch.next_fetch_offset, offset_epoch: fetch.last_epoch };
             self.subscription

@@ -46,7 +46,7 @@ use super::plugins::ConsumerPlugins;
 use crate::node::{CallId, Command, EventId, Exception, Input, Reply, Rng};
 use crate::ordered::{BTreeMap, BTreeSet};
 
-/// As in Kafka's consumer. The limit is generous because each kind of request waits for its previous response.
+/// The limit of Kafka's consumer. It is generous because each kind of request waits for its previous response.
 const MAX_IN_FLIGHT: i32 = 100;
 
 /// A `poll()` that has not returned.
@@ -93,7 +93,7 @@ pub(super) struct Consumer {
     metadata_calls: Vec<MetadataCall>,
     /// What the next `poll()` throws.
     failure: Option<Exception>,
-    /// Until its first poll, it uses the network only inside a call.
+    /// Whether the consumer uses the network only inside a call. The first `poll()` ends this.
     defers_network: bool,
     closed: bool,
 }
@@ -116,7 +116,10 @@ impl Driven for Consumer {
         if let Some(result) = self.start_call(call, command, outbox).transpose() {
             outbox.reply(&[], call, result.unwrap_or_else(Reply::Failed));
         }
-        self.defers_network &= self.poll.is_none();
+
+        if self.poll.is_some() {
+            self.defers_network = false;
+        }
         self.suspend_between_calls();
     }
 
@@ -137,6 +140,7 @@ impl Driven for Consumer {
         if self.advance_group(outbox) {
             return true;
         }
+
         let mut acted = self.advance_poll(outbox);
         self.finish_position_calls(outbox);
         acted |= self.send_offsets_calls(outbox);
@@ -165,6 +169,7 @@ impl Consumer {
             group: Group::new(&config, rng.fork("member").fork(name)),
             config: Arc::new(config),
         });
+
         let metadata = Metadata::new(&config.connection, None, config.allow_auto_create_topics, rng.fork("metadata"));
         let network = Network::new(client_id, &config.connection, MAX_IN_FLIGHT, metadata, rng.fork("network"));
         Consumer {
@@ -188,11 +193,12 @@ impl Consumer {
         }
     }
 
-    /// The group id, instance id and protocol stay as they are.
+    /// Applies new settings. The group id, instance id and protocol stay as they are.
     pub fn configure(&mut self, settings: ConsumerSettings) {
         self.network.configure(&settings.consumer.connection, MAX_IN_FLIGHT);
         self.config = Arc::new(settings.consumer);
         self.reset_by_duration_ms = settings.reset_by_duration_ms;
+
         if let (Some(parts), Some(new)) = (&mut self.group, settings.group) {
             let GroupConfig { group_id, instance_id, protocol, .. } = (*parts.config).clone();
             parts.config = Arc::new(GroupConfig { group_id, instance_id, protocol, ..new });
@@ -203,6 +209,7 @@ impl Consumer {
         if self.closed {
             return None;
         }
+
         let ends = self
             .offsets_calls
             .iter()
@@ -211,7 +218,7 @@ impl Consumer {
         ends.chain(partitions).chain(self.network.next_timeout_ms()).min()
     }
 
-    /// Subscribed or assigned.
+    /// The topics that are subscribed or assigned.
     fn topics(&self) -> BTreeSet<String> {
         let mut topics = self.subscription.topics();
         topics.extend(self.group().into_iter().flat_map(Group::topics).cloned());
@@ -220,10 +227,11 @@ impl Consumer {
 
     /// Whether Kafka's consumer would handle the input in the application's thread.
     pub fn handles_in_call(&self, input: &Input) -> bool {
-        self.group
+        let is_single_threaded = self
+            .group
             .as_ref()
-            .is_none_or(|parts| parts.config.protocol == GroupProtocol::Classic)
-            && (matches!(input, Input::Command(..)) || self.is_in_call())
+            .is_none_or(|parts| parts.config.protocol == GroupProtocol::Classic);
+        is_single_threaded && (matches!(input, Input::Command(..)) || self.is_in_call())
     }
 
     fn is_in_call(&self) -> bool {
@@ -240,7 +248,7 @@ impl Consumer {
         self.group.as_ref().map(|parts| &parts.group)
     }
 
-    /// Returns `None` without a `group.id`.
+    /// Runs `action` on the group, with the parts of the consumer that it needs. Returns `None` without a `group.id`.
     fn with_group<T>(
         &mut self,
         outbox: &mut Outbox<'_>,
@@ -254,38 +262,46 @@ impl Consumer {
         Some(action(group, &mut Context { config, consumer, coordinator, network, subscription, outbox, cause }))
     }
 
-    /// Returns whether an `unsubscribe()` or `close()` has returned.
+    /// Advances the group. Returns whether an `unsubscribe()` or `close()` has returned.
     fn advance_group(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let poll = self.poll.as_ref().map(|poll| poll.call);
         let Some(left) = self.with_group(outbox, |group, cx| group.advance(poll, cx)).flatten() else { return false };
-        self.finish_leave(left.call, left.closes, outbox);
+        self.finish_leave(left.call, left.kind, outbox);
         outbox.reply(&[left.called_by], left.call, Reply::Done);
         true
     }
 
     /// Returns an error of the group or of a topic's metadata, for the current call to throw.
-    fn check_failures(&mut self, outbox: &mut Outbox<'_>) -> Result<(), Exception> {
-        if let Some(failure) = self
-            .failure
-            .take()
-            .or_else(|| self.with_group(outbox, |group, _| group.failure.take())?)
+    fn check_failures(&mut self) -> Result<(), Exception> {
+        if let Some(failure) = self.failure.take() {
+            return Err(failure);
+        }
+        if let Some(parts) = &mut self.group
+            && let Some(failure) = parts.group.failure.take()
         {
             return Err(failure);
         }
-        self.topics()
-            .iter()
-            .find_map(|topic| self.network.metadata.exception(topic))
-            .map_or(Ok(()), Err)
+
+        for topic in &self.topics() {
+            if let Some(exception) = self.network.metadata.exception(topic) {
+                return Err(exception);
+            }
+        }
+        Ok(())
     }
 
     /// Continues the running `poll()`, if any. Returns whether something changed.
     fn advance_poll(&mut self, outbox: &mut Outbox<'_>) -> bool {
-        let in_listener = self.group().is_some_and(Group::in_listener);
-        let Some(poll) = self.poll.clone().filter(|_| !in_listener) else { return false };
+        if self.group().is_some_and(Group::in_listener) {
+            return false;
+        }
+        let Some(poll) = self.poll.clone() else { return false };
+
         let mut acted = match self.update_positions(outbox) {
             Ok(sent) => sent,
             Err(exception) => return self.fail_poll(&poll, exception, outbox),
         };
+
         let holds_records = self.group().is_some_and(Group::holds_records);
         let collected = if holds_records { Ok(Collected::default()) } else { self.collect(outbox) };
         match collected {
@@ -303,6 +319,7 @@ impl Consumer {
             }
             Ok(_) => acted |= self.send_fetches(outbox),
         }
+
         if self.network.reached(poll.deadline_ms, outbox) {
             self.end_poll_empty(outbox);
             return true;
@@ -326,6 +343,7 @@ impl Consumer {
         let now_ms = outbox.now_ms();
         let before = self.partitions_for.len();
         let metadata = &mut self.network.metadata;
+
         self.partitions_for.retain(|waiting| {
             let earlier = [waiting.called_by, metadata.changed_by];
             let reply = match (metadata.partition_count(&waiting.topic), metadata.exception(&waiting.topic)) {

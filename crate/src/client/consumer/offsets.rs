@@ -17,12 +17,15 @@ use crate::wire::messages::list_offsets::{
     ListOffsetsPartition, ListOffsetsRequest, ListOffsetsResponse, ListOffsetsTopic,
 };
 
+/// The result for a partition whose offset was not looked up.
+const NO_OFFSET: OffsetAndTimestamp = OffsetAndTimestamp { offset: -1, timestamp: -1, leader_epoch: None };
+
 /// A `beginningOffsets()`, `endOffsets()` or `offsetsForTimes()` that has not returned.
 #[derive(Debug, Clone)]
 pub(super) struct OffsetsCall {
     pub call: CallId,
     pub timestamps: Vec<(TopicPartition, i64)>,
-    /// The offset is −1 if no record is at or after the timestamp.
+    /// The results so far. An offset is −1 if no record is at or after the timestamp.
     pub found: BTreeMap<TopicPartition, OffsetAndTimestamp>,
     pub in_flight: BTreeSet<TopicPartition>,
     /// Whether the reply includes timestamps and leader epochs.
@@ -40,20 +43,51 @@ impl OffsetsCall {
         timeout_ms: i64,
         outbox: &Outbox<'_>,
     ) -> OffsetsCall {
-        let found = BTreeMap::new();
-        let in_flight = BTreeSet::new();
         let now_ms = outbox.now_ms();
         OffsetsCall {
             call,
             timestamps,
-            found,
-            in_flight,
+            found: BTreeMap::new(),
+            in_flight: BTreeSet::new(),
             is_extended: false,
             since_ms: now_ms,
             timeout_ms,
             not_before_ms: now_ms,
             called_by: outbox.event(),
         }
+    }
+
+    /// The partitions, with their timestamps, that have neither a result nor a request in flight.
+    fn unrequested(&self) -> Vec<(TopicPartition, i64)> {
+        let is_requested =
+            |partition: &TopicPartition| self.found.contains_key(partition) || self.in_flight.contains(partition);
+        self.timestamps
+            .iter()
+            .filter(|(partition, _)| !is_requested(partition))
+            .cloned()
+            .collect()
+    }
+
+    /// The call's reply, once every partition has a result.
+    fn reply(&self) -> Option<Reply> {
+        let mut results = Vec::new();
+        for (partition, _) in &self.timestamps {
+            let found = match self.found.get(partition) {
+                Some(found) => *found,
+                // Without any time to wait, Kafka returns no offsets and does not throw.
+                None if self.timeout_ms == 0 => NO_OFFSET,
+                None => return None,
+            };
+            results.push((partition.clone(), found));
+        }
+
+        if self.is_extended {
+            return Some(ExtendedReply::Timestamps(results).into());
+        }
+        let offsets = results
+            .into_iter()
+            .map(|(partition, found)| (partition, found.offset));
+        Some(Reply::Offsets(offsets.filter(|(_, offset)| *offset >= 0).collect()))
     }
 }
 
@@ -75,16 +109,14 @@ impl Consumer {
     pub(super) fn send_offsets_calls(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let mut acted = false;
-        for at in 0..self.offsets_calls.len() {
-            let Some(query) = self.offsets_calls.get(at) else { continue };
+        for index in 0..self.offsets_calls.len() {
+            let Some(query) = self.offsets_calls.get(index) else { continue };
             if query.not_before_ms > now_ms {
                 self.network.wake_at(Some(query.not_before_ms));
                 continue;
             }
-            let open = |(p, _): &&(TopicPartition, i64)| !query.found.contains_key(p) && !query.in_flight.contains(p);
-            let open = query.timestamps.iter().filter(open).cloned().collect();
-            let lookup = Lookup::Call(query.call);
-            acted |= self.look_up(open, lookup, outbox);
+
+            acted |= self.look_up(query.unrequested(), Lookup::Call(query.call), outbox);
         }
         acted
     }
@@ -97,6 +129,7 @@ impl Consumer {
                 None => self.network.metadata.request_update(),
             }
         }
+
         let mut acted = false;
         for (node, partitions) in by_node {
             if self.network.ready_or_wake(node, outbox) {
@@ -132,6 +165,7 @@ impl Consumer {
                     ..Default::default()
                 });
         }
+
         let committed = self.config.isolation_level == IsolationLevel::ReadCommitted;
         let timeout_ms = i32::try_from(self.config.connection.request_timeout_ms).unwrap_or(i32::MAX);
         let build = |_| ListOffsetsRequest {
@@ -144,9 +178,11 @@ impl Consumer {
             timeout_ms,
             ..Default::default()
         };
+
         let request = Request::ListOffsets { lookup: lookup.clone(), partitions: partitions.clone() };
         let sent = Sent { earlier: &earlier, ..Sent::to(node) };
         let is_sent = self.network.send(sent, request, build, outbox).is_ok();
+
         for (partition, timestamp) in partitions {
             match &lookup {
                 Lookup::Reset => {
@@ -191,18 +227,22 @@ impl Consumer {
                 Err(_) => drive::close_connection(self, done.node, outbox),
             }
         }
+
         for (partition, timestamp) in partitions {
             let result = results.get(&partition).copied();
             if let Some((ErrorCode::TOPIC_AUTHORIZATION_FAILED, ..)) = result {
                 self.lookup_failed(&lookup, topic_authorization(&partition.topic), outbox);
             }
+            // A search by time may find no record, which is a result for a call. A reset needs an offset.
+            let accepts_no_offset = timestamp >= 0 && lookup != Lookup::Reset;
             match result {
-                Some((ErrorCode::NONE, found)) if found.offset >= 0 || timestamp >= 0 && lookup != Lookup::Reset => {
+                Some((ErrorCode::NONE, found)) if found.offset >= 0 || accepts_no_offset => {
                     self.offset_found(&lookup, partition, timestamp, found, done.sent_by, outbox);
                 }
                 _ => self.retry_lookup(&lookup, &partition, timestamp, outbox),
             }
         }
+
         self.finish_offsets_calls(done.sent_by, outbox);
     }
 
@@ -228,10 +268,7 @@ impl Consumer {
         match lookup {
             Lookup::Reset => {
                 // Ignore the response if a seek has superseded this reset.
-                let waits = self.subscription.get(&partition).is_some_and(
-                    |assigned| matches!(assigned.state, FetchState::AwaitReset { timestamp: t, .. } if t == timestamp),
-                );
-                if waits {
+                if self.awaits_reset(&partition, timestamp) {
                     let position = Position { offset: found.offset, offset_epoch: found.leader_epoch };
                     self.subscription
                         .set(&partition, FetchState::Fetching(position), outbox.event());
@@ -253,16 +290,21 @@ impl Consumer {
         }
     }
 
+    fn awaits_reset(&self, partition: &TopicPartition, timestamp: i64) -> bool {
+        let state = self.subscription.get(partition).map(|assigned| assigned.state);
+        matches!(state, Some(FetchState::AwaitReset { timestamp: awaited, .. }) if awaited == timestamp)
+    }
+
     fn retry_lookup(&mut self, lookup: &Lookup, partition: &TopicPartition, timestamp: i64, outbox: &mut Outbox<'_>) {
         let not_before_ms = outbox
             .now_ms()
             .saturating_add(self.config.connection.retry_backoff_ms);
         self.network.metadata.request_update();
+
         match lookup {
             Lookup::Reset => {
                 let state = FetchState::AwaitReset { timestamp, not_before_ms, in_flight: false };
-                let waits = self.subscription.get(partition).map(|assigned| assigned.state);
-                if matches!(waits, Some(FetchState::AwaitReset { timestamp: t, .. }) if t == timestamp) {
+                if self.awaits_reset(partition, timestamp) {
                     self.subscription.set(partition, state, outbox.event());
                 }
             }
@@ -280,27 +322,11 @@ impl Consumer {
         let now_ms = outbox.now_ms();
         let before = self.offsets_calls.len();
         self.offsets_calls.retain(|query| {
-            let earlier = [query.called_by, sent_by];
-            // Without any time to wait, Kafka returns no offsets and does not throw.
-            let none = (query.timeout_ms == 0).then_some(&OffsetAndTimestamp {
-                offset: -1,
-                timestamp: -1,
-                leader_epoch: None,
-            });
-            let found = query
-                .timestamps
-                .iter()
-                .map(|(p, _)| Some((p.clone(), *query.found.get(p).or(none)?)));
-            if let Some(found) = found.collect::<Option<Vec<_>>>() {
-                let reply = if query.is_extended {
-                    ExtendedReply::Timestamps(found).into()
-                } else {
-                    let offsets = found.into_iter().map(|(partition, found)| (partition, found.offset));
-                    Reply::Offsets(offsets.filter(|(_, offset)| *offset >= 0).collect())
-                };
-                outbox.reply(&earlier, query.call, reply);
+            if let Some(reply) = query.reply() {
+                outbox.reply(&[query.called_by, sent_by], query.call, reply);
                 return false;
             }
+
             let elapsed_ms = now_ms - query.since_ms;
             if elapsed_ms >= query.timeout_ms {
                 let message = format!("Failed to get offsets by times in {elapsed_ms}ms");

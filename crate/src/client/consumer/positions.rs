@@ -22,15 +22,14 @@ pub(super) struct PositionCall {
 impl Consumer {
     /// Requests the missing positions. Returns whether a ListOffsets request was sent, or what the caller throws.
     pub(super) fn update_positions(&mut self, outbox: &mut Outbox<'_>) -> Result<bool, Exception> {
-        self.check_failures(outbox)?;
+        self.check_failures()?;
         let has_group = self
             .with_group(outbox, |group, cx| group.initialize_positions(cx))
             .is_some();
-        let missing = self.subscription.in_state(if has_group {
-            FetchState::NoCommittedOffset
-        } else {
-            FetchState::Initializing
-        });
+        // In a group, a partition is reset only once it is known to have no committed offset.
+        let needs_reset = if has_group { FetchState::NoCommittedOffset } else { FetchState::Initializing };
+        let missing = self.subscription.in_state(needs_reset);
+
         let timestamp = self.reset_timestamp(outbox);
         for partition in &missing {
             let set_by = self
@@ -40,11 +39,13 @@ impl Consumer {
             self.subscription
                 .set(partition, timestamp.map_or(FetchState::Initializing, FetchState::reset_to), set_by);
         }
+
         if timestamp.is_none() && !missing.is_empty() {
             let message =
                 format!("Undefined offset with no reset policy for partitions: {}", topics::display_all(&missing));
             return Err(Exception::new("NoOffsetForPartitionException", message));
         }
+
         Ok(self.reset_positions(outbox))
     }
 
@@ -60,11 +61,10 @@ impl Consumer {
 
     pub(super) fn finish_position_calls(&mut self, outbox: &mut Outbox<'_>) {
         for waiting in std::mem::take(&mut self.position_calls) {
-            match self.position(&waiting, outbox).transpose() {
-                Some(result) => {
-                    outbox.reply(&[waiting.called_by], waiting.call, result.map_or_else(Reply::Failed, Reply::Offset))
-                }
-                None => self.position_calls.push(waiting),
+            match self.position(&waiting, outbox) {
+                Ok(Some(offset)) => outbox.reply(&[waiting.called_by], waiting.call, Reply::Offset(offset)),
+                Ok(None) => self.position_calls.push(waiting),
+                Err(exception) => outbox.reply(&[waiting.called_by], waiting.call, Reply::Failed(exception)),
             }
         }
     }

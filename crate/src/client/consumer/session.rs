@@ -45,20 +45,20 @@ impl FetchSession {
         let by_name = requested.iter().any(|(_, requested)| requested.topic_id.is_zero());
         let mut forgotten = Vec::new();
         let mut send = requested.clone();
+
         self.topic_names.clear();
         for (partition, requested) in &requested {
             self.topic_names
                 .entry(requested.topic_id)
                 .or_insert_with(|| partition.topic.clone());
         }
+
         let requested: BTreeMap<TopicPartition, PartitionRequest> = requested.into_iter().collect();
         if !self.is_full() {
             for (partition, old) in &self.partitions {
                 // A recreated topic has a new id, so the old partition must be removed from the session.
-                if requested
-                    .get(partition)
-                    .is_none_or(|new| new.topic_id != old.topic_id)
-                {
+                let new = requested.get(partition);
+                if new.is_none_or(|new| new.topic_id != old.topic_id) {
                     forgotten.push(ForgottenTopic {
                         topic: partition.topic.clone(),
                         topic_id: old.topic_id,
@@ -69,6 +69,7 @@ impl FetchSession {
             }
             send.retain(|(partition, requested)| self.partitions.get(partition) != Some(requested));
         }
+
         self.partitions = requested;
         NextFetch { session_id: self.id, session_epoch: self.epoch, topics: by_topic(send), forgotten, by_name }
     }
@@ -96,6 +97,7 @@ impl FetchSession {
             self.epoch = INITIAL_EPOCH;
             return false;
         }
+
         let has_extra = returned.iter().any(Option::is_none);
         if self.is_full() {
             let omits = returned.len() != self.partitions.len();
@@ -110,10 +112,12 @@ impl FetchSession {
             }
             return true;
         }
+
         if has_extra {
             self.epoch = INITIAL_EPOCH;
             return false;
         }
+
         if session_id == INVALID_SESSION_ID {
             self.id = INVALID_SESSION_ID;
             self.epoch = INITIAL_EPOCH;
@@ -173,9 +177,11 @@ mod tests {
         assert_eq!((first.session_id, first.session_epoch, sent(&first)), (0, 0, vec![0, 1]));
         let both = [session.partition("", Uuid([7; 16]), 0), session.partition("", Uuid([7; 16]), 1)];
         assert!(session.handle_response(ErrorCode::NONE, 99, &both));
+
         let second = session.next(vec![requested(0, 5), requested(1, 0)]);
         assert_eq!((second.session_id, second.session_epoch, sent(&second)), (99, 1, vec![0]));
         assert!(session.handle_response(ErrorCode::NONE, 99, &[]));
+
         let third = session.next(vec![requested(1, 0)]);
         assert_eq!((third.session_epoch, sent(&third)), (2, vec![]));
         assert_eq!(
@@ -193,10 +199,12 @@ mod tests {
         let mut session = FetchSession::default();
         session.next(vec![requested(0, 0)]);
         assert!(session.handle_response(ErrorCode::NONE, 99, &[session.partition("", Uuid([7; 16]), 0)]));
+
         session.next(vec![requested(0, 0)]);
         session.failed();
         let closing = session.next(vec![requested(0, 0)]);
         assert_eq!((closing.session_id, closing.session_epoch, sent(&closing)), (99, 0, vec![0]));
+
         assert!(!session.handle_response(ErrorCode::FETCH_SESSION_ID_NOT_FOUND, 0, &[]));
         let fresh = session.next(vec![requested(0, 0)]);
         assert_eq!((fresh.session_id, fresh.session_epoch, sent(&fresh)), (0, 0, vec![0]));

@@ -8,21 +8,21 @@ use crate::node::TopicPartition;
 use crate::ordered::BTreeSet;
 
 pub(crate) struct ConsumerState {
-    /// Subscribed or assigned.
+    /// The topics that are subscribed or assigned.
     pub topics: BTreeSet<String>,
     pub pattern: Option<String>,
     /// Each assigned partition, with its position once that is known.
     pub positions: Vec<(TopicPartition, Option<i64>)>,
-    /// How many of them are paused.
+    /// How many of the assigned partitions are paused.
     pub paused: usize,
     pub group: Option<String>,
-    /// `Some` while it is subscribed. It is empty until it has joined.
+    /// The member id of a subscribed consumer. It is empty until the consumer has joined.
     pub member_id: Option<String>,
     pub is_read_committed: bool,
     /// `auto.offset.reset` is `latest`.
     pub starts_at_end: bool,
     pub fetch_min_bytes: i32,
-    /// `None` if it is off.
+    /// The timer of the periodic auto-commit, if that is enabled.
     pub auto_commit: Option<Timer>,
     pub metadata_refresh: Timer,
 }
@@ -30,13 +30,16 @@ pub(crate) struct ConsumerState {
 impl Consumer {
     pub fn state(&self) -> ConsumerState {
         let group = self.group().filter(|group| group.is_subscribed());
-        let position = |partition| (self.subscription.position(&partition).map(|at| at.offset), partition);
-        let positions = self.subscription.partitions().into_iter().map(position);
+        let positions = self.subscription.partitions().into_iter().map(|partition| {
+            let offset = self.subscription.position(&partition).map(|position| position.offset);
+            (partition, offset)
+        });
         let committing = self.group.as_ref().filter(|parts| parts.config.enable_auto_commit);
+
         ConsumerState {
             topics: self.topics(),
             pattern: group.and_then(Group::pattern),
-            positions: positions.map(|(offset, partition)| (partition, offset)).collect(),
+            positions: positions.collect(),
             paused: self.subscription.paused().len(),
             group: self.group.as_ref().map(|parts| parts.config.group_id.clone()),
             member_id: group.map(|group| group.metadata().member_id),

@@ -34,6 +34,7 @@ impl Position {
         };
         let epoch = metadata.partition(partition).and_then(|known| known.leader_epoch);
         let epoch = epoch.map_or("absent".to_owned(), |epoch| epoch.to_string());
+
         format!(
             "FetchPosition{{offset={}, offsetEpoch={}, currentLeader=LeaderAndEpoch{{leader={leader}, epoch={epoch}}}}}",
             self.offset,
@@ -94,23 +95,25 @@ impl Subscription {
     pub fn assign(&mut self, partitions: Vec<TopicPartition>, event: EventId) {
         let mut old = std::mem::take(&mut self.assigned);
         self.order.clear();
+
         for partition in partitions {
             let kept = old.remove(&partition);
             let fresh = Assigned { state: FetchState::Initializing, set_by: event, end_offset: None };
-            if self
+            let is_first_mention = self
                 .assigned
                 .insert(partition.clone(), kept.unwrap_or(fresh))
-                .is_none()
-            {
+                .is_none();
+            if is_first_mention {
                 self.order.push(partition);
             }
         }
+
         self.read_replicas
             .retain(|partition, _| self.assigned.contains_key(partition));
         self.paused.retain(|partition| self.assigned.contains_key(partition));
     }
 
-    /// False if the partition is not assigned.
+    /// Pauses or resumes a partition. Returns false if it is not assigned.
     pub fn set_paused(&mut self, partition: &TopicPartition, paused: bool) -> bool {
         let is_assigned = self.assigned.contains_key(partition);
         if paused && is_assigned {
@@ -176,7 +179,7 @@ impl Subscription {
         }
     }
 
-    /// False if the partition is not assigned.
+    /// Sets a partition's state. Returns false if the partition is not assigned.
     pub fn set(&mut self, partition: &TopicPartition, state: FetchState, event: EventId) -> bool {
         let Some(assigned) = self.assigned.get_mut(partition) else { return false };
         assigned.state = state;
@@ -184,9 +187,11 @@ impl Subscription {
         true
     }
 
-    /// A negative offset is unknown.
+    /// Records a partition's end offset. A negative offset means that it is unknown, and is ignored.
     pub fn set_end_offset(&mut self, partition: &TopicPartition, offset: i64) {
-        if let Some(assigned) = self.assigned.get_mut(partition).filter(|_| offset >= 0) {
+        if offset >= 0
+            && let Some(assigned) = self.assigned.get_mut(partition)
+        {
             assigned.end_offset = Some(offset);
         }
     }

@@ -12,7 +12,7 @@ use crate::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, Met
 #[derive(Debug, Clone)]
 pub(super) struct MetadataCall {
     pub call: CallId,
-    /// `None` for all topics.
+    /// The topic to describe, or `None` for all topics.
     topic: Option<String>,
     in_flight: bool,
     not_before_ms: i64,
@@ -21,7 +21,7 @@ pub(super) struct MetadataCall {
 }
 
 impl Consumer {
-    /// Returns the reply if the topic is in the cache.
+    /// Starts the call, or returns its reply at once if the topic is in the cache.
     pub(super) fn start_metadata_call(
         &mut self,
         call: CallId,
@@ -29,12 +29,12 @@ impl Consumer {
         timeout_ms: i64,
         outbox: &Outbox<'_>,
     ) -> Option<Reply> {
-        if topic
-            .as_ref()
-            .is_some_and(|topic| self.network.metadata.partition_count(topic).is_some())
+        if let Some(topic) = &topic
+            && self.network.metadata.partition_count(topic).is_some()
         {
             return Some(ExtendedReply::Metadata(self.network.metadata.describe()).into());
         }
+
         let deadline_ms = outbox.now_ms().saturating_add(timeout_ms);
         let called_by = outbox.event();
         let waiting = MetadataCall { call, topic, in_flight: false, not_before_ms: i64::MIN, deadline_ms, called_by };
@@ -42,7 +42,7 @@ impl Consumer {
         None
     }
 
-    /// Returns whether a request was sent.
+    /// Fails the calls that have timed out, and sends the requests that are due. Returns whether one was sent.
     pub(super) fn advance_metadata_calls(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let network = &mut self.network;
         let mut acted = false;
@@ -52,6 +52,7 @@ impl Consumer {
                 outbox.reply(&[waiting.called_by], waiting.call, Reply::Failed(failure));
                 return false;
             }
+
             if waiting.in_flight || !network.reached(waiting.not_before_ms, outbox) {
                 return true;
             }
@@ -77,14 +78,10 @@ impl Consumer {
     }
 
     pub(super) fn on_metadata_response(&mut self, call: CallId, done: &Completion, outbox: &mut Outbox<'_>) {
-        let Some(waiting) = self
-            .metadata_calls
-            .extract_if(.., |waiting| waiting.call == call)
-            .next()
-        else {
-            return;
-        };
-        match result(done) {
+        let Some(index) = self.metadata_calls.iter().position(|waiting| waiting.call == call) else { return };
+        let waiting = self.metadata_calls.remove(index);
+
+        match reply_for(done) {
             Some(reply) => outbox.reply(&[waiting.called_by, done.sent_by], call, reply),
             None => {
                 let not_before_ms = self.network.retry_at_ms(outbox);
@@ -95,12 +92,12 @@ impl Consumer {
     }
 }
 
-/// `None` if the request must be retried. An unknown topic is omitted.
-fn result(done: &Completion) -> Option<Reply> {
+/// The call's reply, or `None` if the request must be retried. An unknown topic is omitted.
+fn reply_for(done: &Completion) -> Option<Reply> {
     let response: MetadataResponse = done.response().ok()?;
     for topic in &response.topics {
         let name = topic.name.as_deref().unwrap_or_default();
-        return Some(Reply::Failed(match ErrorCode(topic.error_code) {
+        let failure = match ErrorCode(topic.error_code) {
             ErrorCode::NONE | ErrorCode::UNKNOWN_TOPIC_OR_PARTITION => continue,
             ErrorCode::TOPIC_AUTHORIZATION_FAILED => topic_authorization(name),
             ErrorCode::INVALID_TOPIC_EXCEPTION => {
@@ -109,7 +106,8 @@ fn result(done: &Completion) -> Option<Reply> {
             error if error.is_retriable() => return None,
             error => Exception::new("KafkaException", format!("Unexpected error fetching metadata for topic {name}"))
                 .caused_by(exception(error)),
-        }));
+        };
+        return Some(Reply::Failed(failure));
     }
     Some(ExtendedReply::Metadata(describe_response(&response)).into())
 }

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::{Completion, Network, Purpose, Sent, UnsupportedVersion};
+use super::{Completion, Network, Outcome, Purpose, Sent, UnsupportedVersion};
 use crate::client::connections::State;
 use crate::client::outbox::Outbox;
 use crate::network::peers::api_versions_request;
@@ -20,6 +20,7 @@ impl Network {
         if connection.state != State::Connecting(token) {
             return outbox.emit(&[], EffectKind::Close(conn));
         }
+
         let connect_event = connection.changed_by;
         connection.checking_api_versions(conn, &self.settings.backoffs, &mut self.rng);
         self.by_conn.insert(conn, node);
@@ -35,6 +36,7 @@ impl Network {
         let _ = self.send_frame(sent, Purpose::ApiVersions, version, &api_versions_request(), outbox);
     }
 
+    /// Completes the handshake, or repeats it with an older version. Returns `None` if the response is malformed.
     pub(super) fn on_api_versions_response(
         &mut self,
         node: i32,
@@ -43,12 +45,14 @@ impl Network {
         done: &mut Vec<Completion>,
         outbox: &mut Outbox<'_>,
     ) -> Option<()> {
-        // A broker that does not support the requested version responds with version 0.
+        // The error code follows the 4-byte correlation id. A broker that does not support the requested version
+        // responds with version 0.
         let error = ErrorCode(i16::from_be_bytes(*frame.get(4..)?.first_chunk()?));
         let version = if error == ErrorCode::UNSUPPORTED_VERSION { 0 } else { requested };
         let (_, response) = wire::decode_response::<ApiVersionsResponse>(frame, version).ok()?;
         let connection = self.connections.get_mut(&node)?;
         let conn = connection.conn()?;
+
         if error == ErrorCode::UNSUPPORTED_VERSION && requested > 0 {
             let named = response
                 .api_keys
@@ -59,10 +63,12 @@ impl Network {
             self.ask_api_versions(node, version, cause, outbox);
             return Some(());
         }
+
         if error.is_error() {
-            self.close_connection(node, false, done, outbox);
+            self.close_connection(node, Outcome::Disconnected, done, outbox);
             return Some(());
         }
+
         let feature = response
             .finalized_features
             .iter()
@@ -71,6 +77,7 @@ impl Network {
         self.transaction_version = self
             .transaction_version
             .max((response.finalized_features_epoch, level));
+
         connection.versions = response
             .api_keys
             .iter()

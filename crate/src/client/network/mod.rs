@@ -27,6 +27,7 @@ use crate::wire::{self, Message, RequestHeader};
 pub(super) enum Purpose {
     ApiVersions,
     Metadata(Update),
+    /// A request of the client that owns the network.
     Of(Request),
 }
 
@@ -204,15 +205,9 @@ impl Network {
     }
 
     fn connect(&mut self, node: i32, outbox: &mut Outbox<'_>) {
-        let Some(address) = self
-            .metadata
-            .nodes()
-            .get(&node)
-            .or(self.coordinators.get(&node))
-            .cloned()
-        else {
-            return;
-        };
+        let address = self.metadata.nodes().get(&node).or(self.coordinators.get(&node));
+        let Some(address) = address.cloned() else { return };
+
         let now_ms = outbox.now_ms();
         let backoffs = self.settings.backoffs;
         let rng = &mut self.rng;
@@ -226,6 +221,7 @@ impl Network {
             })
             .or_insert_with(|| Connection::new(address.clone(), now_ms, &backoffs, &mut self.rng));
         connection.address = address.clone();
+
         let token = ConnectToken(self.next_token);
         self.next_token += 1;
         connection.connecting(token, now_ms);
@@ -267,7 +263,7 @@ impl Network {
     /// Closes a connection. Its requests complete in the next `poll`.
     pub fn disconnect(&mut self, node: i32, outbox: &mut Outbox<'_>) {
         let mut failed = Vec::new();
-        self.close_connection(node, true, &mut failed, outbox);
+        self.close_connection(node, Outcome::TimedOut, &mut failed, outbox);
         self.failed.append(&mut failed);
         self.acted = true;
     }
@@ -284,7 +280,7 @@ impl Network {
         self.send_encoded(sent, purpose, M::SCHEMA.kind.key(), version, &encode, outbox)
     }
 
-    /// Not generic, so that it is compiled once rather than per message type.
+    /// Sends a frame and tracks it as in flight. It is not generic, so that it is compiled only once.
     fn send_encoded(
         &mut self,
         sent: Sent<'_>,
@@ -296,11 +292,13 @@ impl Network {
     ) -> Result<(), UnsupportedVersion> {
         let connection = self.connections.get_mut(&sent.node).ok_or(UnsupportedVersion)?;
         let conn = connection.conn().ok_or(UnsupportedVersion)?;
+
         let correlation_id = self.next_correlation_id;
         self.next_correlation_id = self.next_correlation_id.checked_add(1).unwrap_or(0);
         let header = RequestHeader::new(api_key, version, correlation_id, self.client_id.clone());
         // Encoding fails only for a value that this version cannot represent.
         let chunks = encode(&header).ok_or(UnsupportedVersion)?;
+
         connection.bytes_sent += Slice::total_size(&chunks);
         let now_ms = outbox.now_ms();
         connection.last_used_ms = now_ms;
@@ -315,6 +313,7 @@ impl Network {
             purpose,
             sent_by: outbox.event(),
         });
+
         let mut earlier = sent.earlier.to_vec();
         earlier.push(connection.changed_by);
         let batches = sent.batches.to_vec();
@@ -338,7 +337,7 @@ impl Network {
             Input::Closed { conn, .. } => {
                 if let Some(node) = self.by_conn.remove(&conn) {
                     outbox.note(&[], Note::Disconnected { conn });
-                    self.disconnected(node, false, done, outbox);
+                    self.disconnected(node, Outcome::Disconnected, done, outbox);
                     self.defers_update = true;
                 }
             }
@@ -349,28 +348,26 @@ impl Network {
     /// Handles the inputs that arrived during a suspension, if that has ended.
     pub fn handle_unread(&mut self, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         if !self.is_suspended {
-            std::mem::take(&mut self.unread)
-                .into_iter()
-                .for_each(|input| self.handle(input, done, outbox));
+            for input in std::mem::take(&mut self.unread) {
+                self.handle(input, done, outbox);
+            }
         }
     }
 
     fn written(&mut self, conn: ConnId, up_to: u64, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         let Some((node, connection)) = Self::of_conn(&self.by_conn, &mut self.connections, conn) else { return };
         connection.last_used_ms = outbox.now_ms();
-        for request in connection
-            .in_flight
-            .iter_mut()
-            .filter(|request| request.ends_at <= up_to)
-        {
-            request.written = true;
+
+        for request in &mut connection.in_flight {
+            if request.ends_at <= up_to {
+                request.written = true;
+            }
         }
-        while let Some(at) = connection
-            .in_flight
-            .iter()
-            .position(|r| r.written && !r.expects_response)
-        {
-            if let Some(request) = connection.in_flight.remove(at) {
+
+        // A request with acks=0 is complete once it is written.
+        let is_complete = |request: &InFlight| request.written && !request.expects_response;
+        while let Some(index) = connection.in_flight.iter().position(is_complete) {
+            if let Some(request) = connection.in_flight.remove(index) {
                 complete(node, request, Outcome::Written, done);
             }
         }
@@ -389,17 +386,19 @@ impl Network {
         let Some((_, connection)) = Self::of_conn(&self.by_conn, &mut self.connections, conn) else { return };
         connection.received.push(bytes);
         connection.last_used_ms = outbox.now_ms();
+
         // Look the connection up each time, because handling a frame may close it.
         while let Some((node, connection)) = Self::of_conn(&self.by_conn, &mut self.connections, conn) {
             match connection.received.next_frame() {
                 Ok(None) => return,
-                Ok(Some(frame)) => match self.frame(node, frame, done, outbox) {
-                    Some(()) => {}
-                    // An unexpected or malformed response.
-                    None => return self.close_connection(node, false, done, outbox),
-                },
+                Ok(Some(frame)) => {
+                    if self.frame(node, frame, done, outbox).is_none() {
+                        // An unexpected or malformed response.
+                        return self.close_connection(node, Outcome::Disconnected, done, outbox);
+                    }
+                }
                 // Not a Kafka peer.
-                Err(_) => return self.close_connection(node, false, done, outbox),
+                Err(_) => return self.close_connection(node, Outcome::Disconnected, done, outbox),
             }
         }
     }
@@ -412,6 +411,7 @@ impl Network {
         if connection.in_flight.front()?.correlation_id != correlation_id {
             return None;
         }
+
         let request = connection.in_flight.pop_front()?;
         match request.purpose {
             Purpose::ApiVersions => self.on_api_versions_response(node, &frame, request.version, done, outbox),
@@ -437,20 +437,21 @@ impl Network {
     }
 
     fn connect_failed(&mut self, node: i32, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
-        self.disconnected(node, false, done, outbox);
+        self.disconnected(node, Outcome::Disconnected, done, outbox);
         if let Some(connection) = self.connections.get(&node) {
             outbox.note(&[], Note::ConnectionFailed { node_id: node, attempts: connection.attempts() });
         }
     }
 
-    /// Fails the in-flight requests of a closed connection, oldest first, and requests a metadata update
+    /// Fails the in-flight requests of a closed connection with `outcome`, oldest first, and requests a metadata update
     /// (NetworkClient.processDisconnection).
-    fn disconnected(&mut self, node: i32, timed_out: bool, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
+    fn disconnected(&mut self, node: i32, outcome: Outcome, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         let now_ms = outbox.now_ms();
         let Some(connection) = self.connections.get_mut(&node) else { return };
         connection.disconnected(now_ms, &self.settings.backoffs, &mut self.rng);
         connection.changed_by = outbox.event();
         self.changed_by = outbox.event();
+
         for request in std::mem::take(&mut connection.in_flight) {
             match request.purpose {
                 Purpose::Metadata(_) => {
@@ -458,23 +459,21 @@ impl Network {
                     self.update_in_flight = false;
                 }
                 Purpose::ApiVersions => {}
-                Purpose::Of(_) => {
-                    let outcome = if timed_out { Outcome::TimedOut } else { Outcome::Disconnected };
-                    complete(node, request, outcome, done);
-                }
+                Purpose::Of(_) => complete(node, request, outcome.clone(), done),
             }
         }
+
         if self.is_update_due(now_ms) {
             self.metadata.failed_update(now_ms);
         }
         self.metadata.request_update();
     }
 
-    /// Closes a connection from the client side and fails its in-flight requests.
+    /// Closes a connection from the client side and fails its in-flight requests with `outcome`.
     pub fn close_connection(
         &mut self,
         node: i32,
-        timed_out: bool,
+        outcome: Outcome,
         done: &mut Vec<Completion>,
         outbox: &mut Outbox<'_>,
     ) {
@@ -491,7 +490,7 @@ impl Network {
                 outbox.note(&[cause], Note::Disconnected { conn });
             }
         }
-        self.disconnected(node, timed_out, done, outbox);
+        self.disconnected(node, outcome, done, outbox);
     }
 
     /// Runs time-driven work: metadata updates, connection and request timeouts, and rebootstrap. Returns true if the
@@ -501,6 +500,7 @@ impl Network {
         if self.is_suspended {
             return false;
         }
+
         let now_ms = outbox.now_ms();
         let defers = std::mem::take(&mut self.defers_update);
         if defers {
@@ -509,28 +509,42 @@ impl Network {
         let try_update = if first { !defers } else { self.update_retry_ms.is_none() };
         let mut acted = try_update && self.maybe_update_metadata(outbox);
         acted |= std::mem::take(&mut self.acted);
+
         let before = done.len();
         done.append(&mut self.failed);
+
         let max_idle_ms = self.settings.max_idle_ms;
         let late = self
             .connections
             .iter()
             .filter(|(_, c)| c.next_timeout_ms(max_idle_ms).is_some_and(|t| t <= now_ms));
         for node in late.map(|(node, _)| *node).collect::<Vec<_>>() {
-            self.close_connection(node, true, done, outbox);
+            self.close_connection(node, Outcome::TimedOut, done, outbox);
             acted = true;
         }
-        let since = self.update_attempt_since_ms;
-        if self.settings.rebootstraps
-            && since.is_some_and(|since| now_ms - since > self.settings.rebootstrap_trigger_ms)
-        {
+
+        if self.rebootstrap_at_ms().is_some_and(|at_ms| at_ms <= now_ms) {
             for node in self.metadata.nodes().keys().copied().collect::<Vec<_>>() {
-                self.close_connection(node, false, done, outbox);
+                self.close_connection(node, Outcome::Disconnected, done, outbox);
             }
             self.rebootstrap(outbox);
             acted = true;
         }
+
         acted || done.len() > before
+    }
+
+    /// When the client rebootstraps, if the current attempt to update the metadata has not succeeded by then.
+    fn rebootstrap_at_ms(&self) -> Option<i64> {
+        if !self.settings.rebootstraps {
+            return None;
+        }
+        let since_ms = self.update_attempt_since_ms?;
+        Some(
+            since_ms
+                .saturating_add(self.settings.rebootstrap_trigger_ms)
+                .saturating_add(1),
+        )
     }
 
     /// Applies a quota throttle: nothing is sent to the node for `throttle_time_ms` (KIP-219).
@@ -556,24 +570,19 @@ impl Network {
         if self.is_suspended {
             return self.wakeup_ms;
         }
+
         let connections = self
             .connections
             .values()
             .filter_map(|c| c.next_timeout_ms(self.settings.max_idle_ms));
-        let update = match (self.update_in_flight, self.update_retry_ms) {
-            (true, _) => None,
-            (false, Some(again)) => Some(again),
-            (false, None) => Some(self.metadata.next_update_ms()),
+        let update = if self.update_in_flight {
+            None
+        } else {
+            Some(self.update_retry_ms.unwrap_or_else(|| self.metadata.next_update_ms()))
         };
-        let rebootstrap = self.update_attempt_since_ms.filter(|_| self.settings.rebootstraps);
-        let rebootstrap = rebootstrap.map(|since| {
-            since
-                .saturating_add(self.settings.rebootstrap_trigger_ms)
-                .saturating_add(1)
-        });
         connections
             .chain(update)
-            .chain(rebootstrap)
+            .chain(self.rebootstrap_at_ms())
             .chain(self.wakeup_ms)
             .min()
     }

@@ -56,6 +56,7 @@ impl Network {
         if !self.is_update_due(now_ms) {
             return false;
         }
+
         self.update_attempt_since_ms.get_or_insert(now_ms);
         let mut acted = false;
         let mut least_loaded = self.least_loaded(now_ms);
@@ -65,14 +66,16 @@ impl Network {
             acted = true;
             least_loaded = self.least_loaded(now_ms);
         }
-        let again = Some(now_ms.saturating_add(self.settings.reconnect_backoff_ms.max(1)));
+
+        let retry_ms = Some(now_ms.saturating_add(self.settings.reconnect_backoff_ms.max(1)));
         let Some(node) = least_loaded.node else {
-            self.update_retry_ms = again;
+            self.update_retry_ms = retry_ms;
             return acted;
         };
         if self.can_send(node, now_ms) {
             return self.send_metadata_request(node, outbox) || acted;
         }
+
         let connecting = |node: &i32| {
             self.connections
                 .get(node)
@@ -82,7 +85,7 @@ impl Network {
             self.connect(node, outbox);
             acted = true;
         }
-        self.update_retry_ms = again;
+        self.update_retry_ms = retry_ms;
         acted
     }
 
@@ -93,6 +96,7 @@ impl Network {
         let result = self
             .version_for::<MetadataRequest>(node)
             .and_then(|version| self.send_frame(sent, Purpose::Metadata(update), version, &body, outbox));
+
         match result {
             Ok(()) => self.update_in_flight = true,
             Err(UnsupportedVersion) => self.metadata.failed_update(outbox.now_ms()),
@@ -105,6 +109,8 @@ impl Network {
         self.least_loaded(now_ms).node
     }
 
+    /// Prefers the ready node with the fewest requests in flight, then a node that is connecting, then the node whose
+    /// last connection attempt is the oldest. The search starts at a random node.
     fn least_loaded(&mut self, now_ms: i64) -> LeastLoaded {
         let nodes: Vec<i32> = self.metadata.nodes().keys().copied().collect();
         let offset = self.rng.below(nodes.len() as u64) as usize;
@@ -112,6 +118,7 @@ impl Network {
         let mut least = None;
         let mut connecting = None;
         let mut connectable: Option<(i64, i32)> = None;
+
         for node in nodes.iter().cycle().skip(offset).take(nodes.len()).copied() {
             let connection = self.connections.get(&node);
             any_ready |= connection.is_some_and(|c| c.is_ready(now_ms));
@@ -132,6 +139,7 @@ impl Network {
                 }
             }
         }
+
         let node = least
             .map(|(_, node)| node)
             .or(connecting)

@@ -19,7 +19,9 @@ impl Network {
     /// Whether `at_ms` has been reached. If not, the client is woken then.
     pub fn reached(&mut self, at_ms: i64, outbox: &Outbox<'_>) -> bool {
         let reached = at_ms <= outbox.now_ms();
-        self.wake_at((!reached).then_some(at_ms));
+        if !reached {
+            self.wake_at(Some(at_ms));
+        }
         reached
     }
 

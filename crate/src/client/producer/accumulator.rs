@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use super::batch::{BatchId, ProducerBatch, Waiter};
+use super::batch::{BatchId, ProducerBatch, Waiter, size_upper_bound};
 use super::buffer::BufferPool;
 use super::idempotence::Idempotence;
 use super::partitioner::StickyPartitioner;
@@ -15,9 +15,7 @@ use crate::client::config::{ConnectionConfig, ProducerConfig};
 use crate::client::metadata::{Metadata, TopicMetadata};
 use crate::node::{EventId, ProducerRecord, Rng, TopicPartition, earliest};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{
-    Batch, BatchBuilder, Compression, CompressionRatio, NO_SEQUENCE, ProducerIdentity, one_record_size_upper_bound,
-};
+use crate::record::{Batch, BatchBuilder, Compression, CompressionRatio, NO_SEQUENCE, ProducerIdentity};
 
 #[derive(Debug, Clone, Default)]
 struct TopicQueues {
@@ -73,7 +71,7 @@ pub(super) struct Accumulator {
     transactional: bool,
     pub closed: bool,
     pub flushing: bool,
-    /// Of the batch that was last sent for the first time.
+    /// How full the latest batch was when it was first drained.
     last_drained: Option<BatchFill>,
 }
 
@@ -154,6 +152,7 @@ impl Accumulator {
             if self.partition_changed(partition, &at, known) {
                 continue;
             }
+
             let last = self.queue(&at).back().copied();
             if let Some(batch) = last.and_then(|id| self.batches.get_mut(&id)) {
                 let before = batch.size_in_bytes();
@@ -161,16 +160,12 @@ impl Accumulator {
                     let id = batch.id;
                     let added = batch.size_in_bytes() - before;
                     self.memory.deallocate(buffer.unwrap_or(0));
-                    self.count(partition, &at, added, known);
+                    self.count_sticky_bytes(partition, &at, added, known);
                     return Appended::In { batch: id, partition: at, is_new: false };
                 }
             }
-            let headers = record
-                .headers
-                .iter()
-                .map(|(key, value)| (key.as_bytes(), value.as_deref()));
-            let one = one_record_size_upper_bound(record.key.as_deref(), record.value.as_deref(), headers) as u64;
-            let size = self.settings.batch_size.max(one);
+
+            let size = self.settings.batch_size.max(size_upper_bound(record));
             if buffer.is_none() {
                 if !self.memory.allocate(size) {
                     return Appended::NeedsMemory(size);
@@ -181,6 +176,7 @@ impl Accumulator {
             if self.partition_changed(partition, &at, known) {
                 continue;
             }
+
             let id = self.new_batch(at.clone(), size, now_ms, waiter.sent_by);
             let mut added = 0;
             if let Some(batch) = self.batches.get_mut(&id) {
@@ -189,7 +185,7 @@ impl Accumulator {
                 added = batch.size_in_bytes();
             }
             self.queue(&at).push_back(id);
-            self.count(partition, &at, added, known);
+            self.count_sticky_bytes(partition, &at, added, known);
             return Appended::In { batch: id, partition: at, is_new: true };
         }
     }
@@ -216,11 +212,14 @@ impl Accumulator {
             .is_none_or(ProducerBatch::is_full)
     }
 
+    /// Lets the sticky partitioner make a switch that it has deferred until the last batch is full. Returns whether it
+    /// switched. A record with an explicit `partition` never causes a switch.
     fn partition_changed(&mut self, partition: Option<i32>, at: &TopicPartition, known: &TopicMetadata) -> bool {
         partition.is_none() && self.all_batches_full(at) && self.produced(at, 0, true, known)
     }
 
-    fn count(&mut self, partition: Option<i32>, at: &TopicPartition, bytes: u64, known: &TopicMetadata) {
+    /// Counts appended bytes towards the next switch, if the sticky partitioner chose the record's partition.
+    fn count_sticky_bytes(&mut self, partition: Option<i32>, at: &TopicPartition, bytes: u64, known: &TopicMetadata) {
         if partition.is_none() {
             let enable_switch = self.all_batches_full(at);
             self.produced(at, bytes, enable_switch, known);
@@ -238,10 +237,13 @@ impl Accumulator {
     /// Finds the nodes that lead a partition with a sendable batch. `urgent` overrides linger.ms.
     pub fn ready(&mut self, metadata: &Metadata, urgent: bool, now_ms: i64) -> Ready {
         let mut ready = Ready::default();
-        let everything = urgent || self.closed || self.flushing;
+        let skips_linger = urgent || self.closed || self.flushing;
         for (topic, queues) in &mut self.topics {
             let partition_count = metadata.topics().get(topic).map_or(0, |known| known.partitions.len());
-            let mut loads = (self.settings.adaptive && queues.partitions.len() >= partition_count).then(Vec::new);
+            // Adaptive partitioning compares queue lengths, so it needs a queue for every partition.
+            let is_adaptive = self.settings.adaptive && queues.partitions.len() >= partition_count;
+            let mut loads = is_adaptive.then(Vec::new);
+
             for (index, queue) in &queues.partitions {
                 let partition = TopicPartition { topic: topic.clone(), partition: *index };
                 let leader = metadata.leader(&partition);
@@ -255,6 +257,7 @@ impl Accumulator {
                         loads.push((*index, queue.len() as u64));
                     }
                 }
+
                 let Some(batch) = front else { continue };
                 let Some(leader) = leader else {
                     ready.unknown_leader_topics.insert(topic.clone());
@@ -264,11 +267,12 @@ impl Accumulator {
                 if ready.nodes.contains(&leader) || self.muted.contains(&partition) {
                     continue;
                 }
+
                 let backing_off = batch.is_backing_off(now_ms);
                 let wait_ms = if backing_off { batch.retry_backoff_ms } else { self.settings.linger_ms };
                 let due_ms = batch.last_attempt_ms().saturating_add(wait_ms);
                 let full = queue.len() > 1 || batch.is_full();
-                if !backing_off && (full || everything || due_ms <= now_ms) {
+                if !backing_off && (full || skips_linger || due_ms <= now_ms) {
                     ready.nodes.insert(leader);
                 } else {
                     ready.next_check_ms = earliest(&[ready.next_check_ms, Some(due_ms)]);
@@ -303,25 +307,19 @@ impl Accumulator {
         mut idempotence: Option<&mut Idempotence>,
         now_ms: i64,
     ) -> Vec<BatchId> {
-        let of_node: Vec<TopicPartition> = metadata
-            .topics()
-            .iter()
-            .flat_map(|(topic, known)| {
-                known
-                    .partitions
-                    .iter()
-                    .map(move |(index, partition)| (topic, *index, partition))
-            })
-            .filter(|(_, _, partition)| partition.leader == Some(node))
-            .map(|(topic, index, _)| TopicPartition { topic: topic.clone(), partition: index })
-            .collect();
-        let start = self
-            .drain_index
-            .get(&node)
-            .copied()
-            .unwrap_or(0)
-            .checked_rem(of_node.len())
-            .unwrap_or(0);
+        let mut of_node = Vec::new();
+        for (topic, known) in metadata.topics() {
+            for (index, partition) in &known.partitions {
+                if partition.leader == Some(node) {
+                    of_node.push(TopicPartition { topic: topic.clone(), partition: *index });
+                }
+            }
+        }
+
+        // Resume where the last drain stopped, so that a full request does not always leave out the same partitions.
+        let last_index = self.drain_index.get(&node).copied().unwrap_or(0);
+        let start = last_index.checked_rem(of_node.len()).unwrap_or(0);
+
         let mut drained = Vec::new();
         let mut size = 0;
         for step in 0..of_node.len() {
@@ -331,12 +329,14 @@ impl Accumulator {
             if self.muted.contains(partition) {
                 continue;
             }
+
             let queue = self
                 .topics
                 .get_mut(&partition.topic)
                 .and_then(|topic| topic.partitions.get_mut(&partition.partition));
             let Some(queue) = queue else { continue };
             let Some(batch) = queue.front().and_then(|id| self.batches.get_mut(id)) else { continue };
+
             batch.update_leader_epoch(metadata.partition(partition).and_then(|known| known.leader_epoch));
             if batch.is_backing_off(now_ms) {
                 continue;
@@ -354,6 +354,7 @@ impl Accumulator {
                     idempotence.add_in_flight(batch);
                 }
             }
+
             queue.pop_front();
             let first_time = !batch.is_closed();
             size += batch.close().len() as u64;
@@ -392,9 +393,9 @@ impl Accumulator {
         if in_sequence {
             let topic = self.topics.get(&partition.topic);
             let queue = topic.and_then(|topic| topic.partitions.get(&partition.partition));
-            let own = sequence(&id);
+            let base_sequence = sequence(&id);
             // Several in-flight batches can fail in turn. Pushing each to the front would reverse their order.
-            let before = |other: &&BatchId| (0..own).contains(&sequence(other));
+            let before = |other: &&BatchId| (0..base_sequence).contains(&sequence(other));
             at = queue.map_or(0, |queue| queue.iter().take_while(before).count());
         }
         self.queue(partition).insert(at, id);
@@ -416,9 +417,11 @@ impl Accumulator {
         let bytes = big.close();
         big.done = true;
         let ratio = big.compression_ratio.at_least_one();
+
         if let Some(topic) = self.topics.get_mut(&partition.topic) {
             topic.estimated_ratio = ratio;
         }
+
         let mut parts: Vec<BatchId> = Vec::new();
         let batch = Batch::new(bytes);
         let batch = batch.as_ref().ok();
@@ -441,28 +444,17 @@ impl Accumulator {
             if last.is_some_and(|last| last.try_append(&record, waiter, created_ms)) {
                 continue;
             }
-            let headers = record
-                .headers
-                .iter()
-                .map(|(key, value)| (key.as_bytes(), value.as_deref()));
-            let one = one_record_size_upper_bound(record.key.as_deref(), record.value.as_deref(), headers) as u64;
-            let part = self.new_batch(partition.clone(), target.max(one), created_ms, event);
+
+            let part = self.new_batch(partition.clone(), target.max(size_upper_bound(&record)), created_ms, event);
             if let Some(batch) = self.batches.get_mut(&part) {
                 batch.is_split = true;
                 batch.try_append(&record, waiter, created_ms);
             }
             parts.push(part);
         }
-        // The parts reuse the sequence range of the original batch, so later batches keep valid sequences.
-        let mut sequence = producer.base_sequence;
-        for part in &parts {
-            let Some(batch) = self.batches.get_mut(part) else { continue };
-            batch.close_for_appends();
-            if sequence != NO_SEQUENCE {
-                batch.set_producer(ProducerIdentity { base_sequence: sequence, ..producer });
-                sequence = crate::record::add_to_sequence(sequence, batch.waiters.len() as i32);
-            }
-        }
+
+        self.close_parts(&parts, producer);
+
         for part in parts.iter().rev() {
             if let (Some(idempotence), Some(batch)) = (&mut idempotence, self.batches.get(part)) {
                 idempotence.add_in_flight(batch);
@@ -472,14 +464,27 @@ impl Accumulator {
         parts
     }
 
+    /// Closes the parts of a split batch. They reuse its sequence range, so later batches keep valid sequences.
+    fn close_parts(&mut self, parts: &[BatchId], producer: ProducerIdentity) {
+        let mut sequence = producer.base_sequence;
+        for part in parts {
+            let Some(batch) = self.batches.get_mut(part) else { continue };
+            batch.close_for_appends();
+            if sequence != NO_SEQUENCE {
+                batch.set_producer(ProducerIdentity { base_sequence: sequence, ..producer });
+                sequence = crate::record::add_to_sequence(sequence, batch.waiters.len() as i32);
+            }
+        }
+    }
+
     /// Dequeues the batches that have exceeded delivery.timeout.ms.
     pub fn take_expired(&mut self, now_ms: i64) -> Vec<BatchId> {
         let mut expired = Vec::new();
-        for queue in self
+        let queues = self
             .topics
             .values_mut()
-            .flat_map(|topic| topic.partitions.values_mut())
-        {
+            .flat_map(|topic| topic.partitions.values_mut());
+        for queue in queues {
             while let Some(batch) = queue.front().and_then(|id| self.batches.get_mut(id)) {
                 if !batch.has_reached_delivery_timeout(self.settings.delivery_timeout_ms, now_ms) {
                     break;

@@ -36,7 +36,7 @@ pub(super) struct ProducerBatch {
     pub moved_by: EventId,
     pub waiters: Vec<Waiter>,
     pub attempts: u32,
-    /// Of its last request.
+    /// The correlation id of the last request that carried the batch.
     pub correlation_id: i32,
     /// The backoff before the next attempt. Its jitter is chosen when an attempt fails.
     pub retry_backoff_ms: i64,
@@ -112,6 +112,7 @@ impl ProducerBatch {
             self.closed_for_appends = true;
             return false;
         }
+
         builder.append(waiter.timestamp, key, value, headers.clone());
         self.max_record_size = self
             .max_record_size
@@ -125,7 +126,7 @@ impl ProducerBatch {
         u32::try_from(self.waiters.len()).unwrap_or(u32::MAX)
     }
 
-    /// The size is an estimate while a compressed batch is still open.
+    /// The size of the batch. It is an estimate while a compressed batch is still open.
     pub fn size_in_bytes(&self) -> u64 {
         match &self.content {
             Content::Open(builder) => builder.size_in_bytes() as u64,
@@ -219,4 +220,13 @@ impl ProducerBatch {
         let leader_changed = self.attempts > 0 && self.attempts == self.attempts_when_leader_changed;
         self.attempts > 0 && !leader_changed && (now_ms - self.last_attempt_ms).max(0) < self.retry_backoff_ms
     }
+}
+
+/// An upper bound on the size of a batch that holds only this record.
+pub(super) fn size_upper_bound(record: &ProducerRecord) -> u64 {
+    let headers = record
+        .headers
+        .iter()
+        .map(|(key, value)| (key.as_bytes(), value.as_deref()));
+    one_record_size_upper_bound(record.key.as_deref(), record.value.as_deref(), headers) as u64
 }

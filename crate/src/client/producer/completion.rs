@@ -23,7 +23,7 @@ pub(super) struct PartitionResponse {
     base_offset: i64,
     log_append_time_ms: i64,
     log_start_offset: i64,
-    /// Keyed by the record's index in the batch.
+    /// The error messages of single records, keyed by the record's index in the batch.
     record_errors: BTreeMap<i32, Option<String>>,
 }
 
@@ -37,6 +37,26 @@ impl PartitionResponse {
             log_start_offset: -1,
             record_errors: BTreeMap::new(),
         }
+    }
+
+    /// The exception for the record at `index` of a batch that has failed with `of_batch`.
+    fn record_exception(&self, index: i32, of_batch: &Exception) -> Exception {
+        if self.record_errors.is_empty() {
+            return of_batch.clone();
+        }
+        let Some(record_message) = self.record_errors.get(&index) else {
+            // The odd wording is Kafka's.
+            let message = "Failed to append record because it was part of a batch which had one more more \
+                           invalid records";
+            return Exception::new("KafkaException", message.to_owned());
+        };
+
+        let message = record_message.as_deref().or(self.message.as_deref());
+        if self.record_errors.len() == 1 {
+            return exceptions::exception_with(self.error, message);
+        }
+        // The batch has one error code, which need not be that of each invalid record.
+        exceptions::exception_with(ErrorCode::INVALID_RECORD, Some(message.unwrap_or(self.error.message())))
     }
 }
 
@@ -106,7 +126,7 @@ impl Producer {
         sent_by: EventId,
         outbox: &mut Outbox<'_>,
     ) {
-        let request_error = match outcome {
+        let (error, message) = match outcome {
             Outcome::TimedOut => {
                 let message = format!("Disconnected from node {node} due to timeout");
                 (ErrorCode::REQUEST_TIMED_OUT, Some(message))
@@ -122,8 +142,9 @@ impl Producer {
                 }
             },
         };
+
         for id in ids {
-            self.complete_batch(id, PartitionResponse::of(request_error.0, request_error.1.clone()), sent_by, outbox);
+            self.complete_batch(id, PartitionResponse::of(error, message.clone()), sent_by, outbox);
         }
     }
 
@@ -137,31 +158,37 @@ impl Producer {
     ) {
         self.network
             .throttle(node, response.throttle_time_ms, outbox.now_ms());
+
         let mut new_leaders = Vec::new();
         for topic in response.responses {
-            let name = match topic.topic_id.is_zero() {
-                true => topic.name,
-                false => self
-                    .network
+            let name = if topic.topic_id.is_zero() {
+                topic.name
+            } else {
+                self.network
                     .metadata
                     .topic_name(topic.topic_id)
                     .unwrap_or_default()
-                    .to_owned(),
+                    .to_owned()
             };
             for partition in topic.partition_responses {
                 let at = TopicPartition { topic: name.clone(), partition: partition.index };
-                let batch = |id: &BatchId| self.accumulator.batch(*id).is_some_and(|batch| batch.partition == at);
-                let Some(id) = ids.iter().position(batch).map(|at| ids.remove(at)) else { continue };
+                let is_its_batch =
+                    |id: &BatchId| self.accumulator.batch(*id).is_some_and(|batch| batch.partition == at);
+                let Some(index) = ids.iter().position(is_its_batch) else { continue };
+                let id = ids.remove(index);
+
                 let error = ErrorCode(partition.error_code);
                 let leader = &partition.current_leader;
                 new_leaders.extend(NewLeader::reported(error, &at, leader.leader_id, leader.leader_epoch));
                 self.complete_batch(id, partition_response(partition), sent_by, outbox);
             }
         }
+
         // The topic id has left the metadata since the request was sent: the topic was deleted.
         for id in ids {
             self.complete_batch(id, PartitionResponse::of(ErrorCode::UNKNOWN_TOPIC_ID, None), sent_by, outbox);
         }
+
         let nodes = response
             .node_endpoints
             .into_iter()
@@ -184,6 +211,7 @@ impl Producer {
         batch.in_flight = false;
         let error = result.error;
         let partition = batch.partition.clone();
+
         if batch.done {
             // The batch expired or was aborted while in flight. Only its memory remains to be released.
             self.accumulator.remove(id);
@@ -191,7 +219,7 @@ impl Producer {
             self.log_retry(id, ("in", "splitting and retrying"), &result, outbox);
             self.split(id, outbox);
         } else if !error.is_error()
-            || error == ErrorCode::DUPLICATE_SEQUENCE_NUMBER && !self.can_retry(id, &result, now_ms)
+            || (error == ErrorCode::DUPLICATE_SEQUENCE_NUMBER && !self.can_retry(id, &result, now_ms))
         {
             // DUPLICATE_SEQUENCE_NUMBER means that an earlier attempt was written, so it counts as success.
             self.succeed(id, &result, sent_by, outbox);
@@ -207,6 +235,7 @@ impl Producer {
         } else {
             self.fail_with_error(id, &result, outbox);
         }
+
         if error.invalidates_metadata() {
             self.network.metadata.request_update();
         }
@@ -215,7 +244,7 @@ impl Producer {
         }
     }
 
-    /// Kafka's two lines differ in the words of `(preposition, action)`.
+    /// Logs a retry or a split. Kafka's two log lines differ only in the words `(preposition, action)`.
     fn log_retry(
         &self,
         id: BatchId,
@@ -239,15 +268,18 @@ impl Producer {
     fn can_retry(&mut self, id: BatchId, result: &PartitionResponse, now_ms: i64) -> bool {
         let Some(batch) = self.accumulator.batch(id) else { return false };
         let retries = u32::try_from(self.config.retries).unwrap_or(0);
-        !batch.has_reached_delivery_timeout(self.config.delivery_timeout_ms, now_ms)
-            && batch.attempts < retries
-            && match (&mut self.idempotence, &self.transactions) {
-                (None, _) => result.error.is_retriable(),
-                (Some(idempotence), Some(transactions)) => {
-                    idempotence.can_retry_in_transaction(batch, result.error, transactions.has_failed_send())
-                }
-                (Some(idempotence), None) => idempotence.can_retry(batch, result.error, result.log_start_offset),
+        let is_expired = batch.has_reached_delivery_timeout(self.config.delivery_timeout_ms, now_ms);
+        if is_expired || batch.attempts >= retries {
+            return false;
+        }
+
+        match (&mut self.idempotence, &self.transactions) {
+            (None, _) => result.error.is_retriable(),
+            (Some(idempotence), Some(transactions)) => {
+                idempotence.can_retry_in_transaction(batch, result.error, transactions.has_failed_send())
             }
+            (Some(idempotence), None) => idempotence.can_retry(batch, result.error, result.log_start_offset),
+        }
     }
 
     fn remove_in_flight(&mut self, id: BatchId, partition: &TopicPartition) {
@@ -266,18 +298,16 @@ impl Producer {
         if let Some(idempotence) = &mut self.idempotence {
             idempotence.remove_in_flight(batch);
         }
+
         let parts = self.accumulator.split(id, self.idempotence.as_mut(), outbox.event());
         for part in &parts {
             outbox.note(&[cause], Note::BatchCreated { batch: *part, partition: partition.clone() });
-            for waiter in self
-                .accumulator
-                .batch(*part)
-                .map(|batch| batch.waiters.clone())
-                .unwrap_or_default()
-            {
+            let Some(batch) = self.accumulator.batch(*part) else { continue };
+            for waiter in &batch.waiters {
                 outbox.note(&[waiter.sent_by], Note::RecordBatched { call: waiter.call, batch: *part });
             }
         }
+
         for flush in &mut self.flushes {
             if flush.batches.remove(&id) {
                 flush.batches.extend(parts.iter().copied());
@@ -296,6 +326,7 @@ impl Producer {
         self.last_success_ms = outbox.now_ms();
         let note = Note::BatchCompleted { batch: id, base_offset: result.base_offset };
         outbox.note(&[sent_by, batch.created_by], note);
+
         let last_call = batch.waiters.last().map(|waiter| waiter.call);
         for (index, waiter) in (0..).zip(&batch.waiters) {
             let metadata = RecordMetadata {
@@ -313,6 +344,7 @@ impl Producer {
             }
             outbox.reply(&[waiter.sent_by, sent_by], waiter.call, Reply::Acked(metadata));
         }
+
         self.finish(id, &partition, outbox);
         self.accumulator.remove(id);
     }
@@ -321,10 +353,11 @@ impl Producer {
     fn fail_with_error(&mut self, id: BatchId, result: &PartitionResponse, outbox: &mut Outbox<'_>) {
         let Some(batch) = self.accumulator.batch(id) else { return };
         let partition = batch.partition.clone();
-        let adjust = i64::from(batch.attempts) < i64::from(self.config.retries);
+        let adjust_sequences = i64::from(batch.attempts) < i64::from(self.config.retries);
         let error = result.error;
         outbox.note(&[batch.created_by, batch.moved_by], Note::BatchFailed { batch: id, error_code: error.0 });
-        let top = match error {
+
+        let failure = match error {
             ErrorCode::TOPIC_AUTHORIZATION_FAILED => exceptions::topic_authorization(&partition.topic),
             ErrorCode::CLUSTER_AUTHORIZATION_FAILED => Exception::new(
                 "ClusterAuthorizationException",
@@ -332,30 +365,8 @@ impl Producer {
             ),
             _ => exceptions::exception_with(error, result.message.as_deref()),
         };
-        let of_record = |index: i32| {
-            let Some(own) = result.record_errors.get(&index) else {
-                return match result.record_errors.is_empty() {
-                    true => top.clone(),
-                    // The odd wording is Kafka's.
-                    false => Exception::new(
-                        "KafkaException",
-                        "Failed to append record because it was part of a batch which had one more more \
-                                  invalid records"
-                            .to_owned(),
-                    ),
-                };
-            };
-            let text = own.as_deref().or(result.message.as_deref());
-            match result.record_errors.len() {
-                1 => exceptions::exception_with(error, text),
-                _ => exceptions::exception_with(
-                    ErrorCode::INVALID_RECORD,
-                    text.or(Some(&exceptions::exception(error).message)),
-                ),
-            }
-        };
-        self.fail_batch(id, &top, of_record, adjust, outbox);
-        self.fail_transaction(&top, outbox);
+        self.fail_batch(id, &failure, |index| result.record_exception(index, &failure), adjust_sequences, outbox);
+        self.fail_transaction(&failure, outbox);
         self.accumulator.remove(id);
     }
 
@@ -365,11 +376,12 @@ impl Producer {
         }
     }
 
-    /// Fires the callbacks with exceptions. The batch keeps its memory until `Accumulator::remove`.
+    /// Fires each record's callback with the exception that `of_record` gives for its index. `failure` is that of the
+    /// whole batch. The batch keeps its memory until `Accumulator::remove`.
     pub(super) fn fail_batch(
         &mut self,
         id: BatchId,
-        top: &Exception,
+        failure: &Exception,
         of_record: impl Fn(i32) -> Exception,
         adjust_sequences: bool,
         outbox: &mut Outbox<'_>,
@@ -380,22 +392,21 @@ impl Producer {
         let created_by = batch.created_by;
         let moved_by = batch.moved_by;
         let last_call = batch.waiters.last().map(|waiter| waiter.call);
+
         for (index, waiter) in (0..).zip(&batch.waiters) {
             let exception = of_record(index);
             self.plugins
                 .on_acknowledgement(&without_offset(&partition), Some(&exception), waiter.call, outbox);
             if self.prepared.is_some() {
                 let is_last = last_call == Some(waiter.call);
-                outbox.reply(
-                    &[],
-                    waiter.call,
-                    ExtendedReply::InBatch { partition: partition.partition, is_last }.into(),
-                );
+                let position = ExtendedReply::InBatch { partition: partition.partition, is_last };
+                outbox.reply(&[], waiter.call, position.into());
             }
             outbox.reply(&[waiter.sent_by, created_by, moved_by], waiter.call, Reply::Failed(exception));
         }
+
         if let (Some(idempotence), Some(batch)) = (&mut self.idempotence, self.accumulator.batch(id)) {
-            idempotence.failed(batch, top, adjust_sequences);
+            idempotence.failed(batch, failure, adjust_sequences);
         }
         self.finish(id, &partition, outbox);
     }
@@ -421,7 +432,8 @@ impl Producer {
         for id in ids {
             self.accumulator.unqueue(*id);
             let in_flight = self.accumulator.batch(*id).is_some_and(|batch| batch.in_flight);
-            self.fail_batch(*id, reason, |_| reason.clone(), false, outbox);
+            let adjust_sequences = false;
+            self.fail_batch(*id, reason, |_| reason.clone(), adjust_sequences, outbox);
             if !in_flight {
                 self.accumulator.remove(*id);
             }

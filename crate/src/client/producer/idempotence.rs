@@ -39,10 +39,10 @@ pub(super) enum State {
 struct PartitionEntry {
     id: ProducerIdAndEpoch,
     next_sequence: i32,
-    /// −1 until a batch is acknowledged.
+    /// The last sequence that was acknowledged, or −1 until there is one.
     last_acked_sequence: i32,
     last_acked_offset: i64,
-    /// Keyed by producer id, epoch and base sequence. Includes batches that are queued for a retry.
+    /// The unfinished batches, keyed by producer id, epoch and base sequence. Some may be queued for a retry.
     in_flight: BTreeMap<(ProducerIdAndEpoch, i32), BatchId>,
 }
 
@@ -99,7 +99,7 @@ impl Idempotence {
         }
     }
 
-    /// For a new epoch from the transaction coordinator.
+    /// Starts over with a new id and epoch from the transaction coordinator.
     pub fn with_id(id: ProducerIdAndEpoch) -> Idempotence {
         Idempotence { id, state: State::Ready, ..Idempotence::new() }
     }
@@ -119,11 +119,10 @@ impl Idempotence {
             .is_some_and(|entry| !entry.in_flight.is_empty())
     }
 
+    /// Whether the partition's sequences belong to another producer id or epoch than the current one.
     fn is_stale(&self, partition: &TopicPartition) -> bool {
-        self.partitions
-            .get(partition)
-            .map_or(ProducerIdAndEpoch::NONE, |entry| entry.id)
-            != self.id
+        let entry = self.partitions.get(partition);
+        entry.map_or(ProducerIdAndEpoch::NONE, |entry| entry.id) != self.id
     }
 
     /// Whether the first batch of a queue must not be drained yet
@@ -135,9 +134,10 @@ impl Idempotence {
         }
         if !batch.has_sequence() {
             // Assign no new sequence while batches of an old epoch are in flight, or while a sequence is unresolved.
-            return self.has_in_flight(partition) && self.is_stale(partition)
-                || self.unresolved.contains_key(partition);
+            let has_old_epoch_in_flight = self.has_in_flight(partition) && self.is_stale(partition);
+            return has_old_epoch_in_flight || self.unresolved.contains_key(partition);
         }
+
         // A retry waits until all lower sequences have completed, so retries are sent one at a time and in order.
         let first = self
             .partitions
@@ -156,6 +156,7 @@ impl Idempotence {
             entry.next_sequence = 0;
             entry.last_acked_sequence = -1;
         }
+
         let count = i32::try_from(batch.waiters.len()).unwrap_or(i32::MAX);
         let entry = self.entry(&batch.partition);
         let base_sequence = entry.next_sequence;
@@ -177,6 +178,7 @@ impl Idempotence {
         if !batch.has_sequence() {
             return;
         }
+
         let last_sequence = batch.last_sequence();
         let last_offset = base_offset.saturating_add(i64::from(batch.record_count())) - 1;
         let entry = self.entry(&batch.partition);
@@ -197,12 +199,11 @@ impl Idempotence {
         if matches!(self.state, State::Fatal(_)) {
             return;
         }
-        match exception.class {
-            "OutOfOrderSequenceException" => self.request_bump(&batch.partition),
-            // In Kafka this is a subclass of OutOfOrderSequenceException, so the same rule applies.
-            "UnknownProducerIdException" => self.request_bump(&batch.partition),
-            _ if adjust => self.request_bump(&batch.partition),
-            _ => {}
+
+        // In Kafka the second exception is a subclass of the first, so the same rule applies.
+        let is_out_of_order = matches!(exception.class, "OutOfOrderSequenceException" | "UnknownProducerIdException");
+        if is_out_of_order || adjust {
+            self.request_bump(&batch.partition);
         }
     }
 
@@ -245,12 +246,14 @@ impl Idempotence {
         if !std::mem::take(&mut self.bump_required) {
             return;
         }
+
         if self.id.epoch == i16::MAX {
             self.id = ProducerIdAndEpoch::NONE;
             self.state = State::NeedsId { not_before_ms: i64::MIN };
         } else {
             self.id.epoch += 1;
         }
+
         let id = self.id;
         for partition in std::mem::take(&mut self.to_rewrite) {
             let entry = self.entry(&partition);
@@ -266,6 +269,7 @@ impl Idempotence {
                 sequence = add_to_sequence(sequence, batch.waiters.len() as i32);
                 rewritten.insert(key(batch), batch_id);
             }
+
             entry.id = id;
             entry.next_sequence = sequence;
             entry.last_acked_sequence = -1;

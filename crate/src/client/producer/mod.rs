@@ -45,6 +45,9 @@ use crate::record::Record;
 
 const CLOSED: &str = "Cannot perform operation after producer has been closed";
 
+/// The timeout of a shutdown: unlimited in effect, yet it fits a `Duration` of microseconds.
+const SHUTDOWN_TIMEOUT_MS: u64 = u64::MAX / 2000;
+
 /// A `flush()` and the batches it waits for.
 #[derive(Debug, Clone)]
 struct Flush {
@@ -71,7 +74,8 @@ pub(super) struct Producer {
     /// Sent batches that have not completed, oldest first.
     in_flight: BTreeMap<TopicPartition, Vec<BatchId>>,
     blocked: VecDeque<BlockedCall>,
-    /// For each topic, how long `PrepareSend` has waited for the next `Send`. `None` before the first such command.
+    /// How long each topic's `PrepareSend` waited, which counts towards the `max.block.ms` of the next `Send`. It is
+    /// `None` before the first `PrepareSend`.
     prepared: Option<BTreeMap<String, i64>>,
     flushes: Vec<Flush>,
     closing: Option<Closing>,
@@ -106,13 +110,13 @@ impl Driven for Producer {
             }
             Command::Close { .. } if self.closed => outbox.reply(&[], call, Reply::Done),
             Command::Close { timeout } => self.close(call, timeout, outbox),
-            Command::Shutdown => self.close(call, Duration::from_ms(u64::MAX / 2000), outbox),
+            Command::Shutdown => self.close(call, Duration::from_ms(SHUTDOWN_TIMEOUT_MS), outbox),
             Command::Transaction(command) => {
                 let max_block_ms = self.config.max_block_ms;
-                if let Err(failure) = self
+                let result = self
                     .transactions()
-                    .and_then(|t| t.call(call, command, max_block_ms, outbox))
-                {
+                    .and_then(|transactions| transactions.call(call, command, max_block_ms, outbox));
+                if let Err(failure) = result {
                     outbox.reply(&[], call, Reply::Failed(failure));
                 }
             }
@@ -120,7 +124,7 @@ impl Driven for Producer {
                 let max_block_ms = self.config.max_block_ms;
                 let result = self
                     .transactions()
-                    .and_then(|t| t.send_offsets(call, offsets, group, max_block_ms, outbox));
+                    .and_then(|transactions| transactions.send_offsets(call, offsets, group, max_block_ms, outbox));
                 if let Err(failure) = result {
                     outbox.reply(&[], call, Reply::Failed(failure));
                 }
@@ -163,6 +167,7 @@ impl Producer {
         if config.round_robin && plugins.partitioner.is_none() {
             plugins.partitioner = Some(Box::new(RoundRobinPartitioner::default()));
         }
+
         let metadata = Metadata::new(&config.connection, Some(config.metadata_max_idle_ms), true, rng.fork("metadata"));
         let network = Network::new(client_id, &config.connection, config.max_in_flight, metadata, rng.fork("network"));
         Producer {
@@ -241,6 +246,7 @@ impl Producer {
         let deadline_ms = outbox.now_ms().saturating_add(wait_ms);
         self.closing = Some(Closing { call, deadline_ms, called_by: outbox.event() });
         self.accumulator.closed = true;
+
         for blocked in std::mem::take(&mut self.blocked) {
             let message = match blocked.waiting {
                 Waiting::Metadata { .. } => "Producer closed while send in progress",
@@ -261,6 +267,7 @@ impl Producer {
         if !idle && !late {
             return;
         }
+
         let reason = Exception::new("KafkaException", "Producer is closed forcefully.".to_owned());
         self.abort_batches(&reason, outbox);
         if let Some(transactions) = &mut self.transactions {
@@ -268,6 +275,7 @@ impl Producer {
                 .fail_fatally(Exception::new("KafkaException", "The producer closed forcefully".to_owned()), outbox);
             transactions.reply(&mut self.network, outbox);
         }
+
         self.network.close(outbox);
         self.closed = true;
         self.closing = None;

@@ -80,6 +80,7 @@ impl StickyPartitioner {
                 .find(|(sum, _)| random < *sum)
                 .map_or(0, |(_, partition)| *partition);
         }
+
         let available: Vec<i32> = topic
             .partitions
             .iter()
@@ -104,8 +105,9 @@ impl StickyPartitioner {
         rng: &mut Rng,
     ) -> bool {
         self.produced_bytes += bytes;
-        let switches =
-            self.produced_bytes >= batch_size && enable_switch || self.produced_bytes >= batch_size.saturating_mul(2);
+        let is_due = enable_switch && self.produced_bytes >= batch_size;
+        let is_overdue = self.produced_bytes >= batch_size.saturating_mul(2);
+        let switches = is_due || is_overdue;
         if switches {
             self.switch(topic, rng);
         }
@@ -115,26 +117,26 @@ impl StickyPartitioner {
     /// Updates the weights from the queue length of each partition with a leader: shorter queues are chosen more often.
     /// The choice is uniform if `queues` is `None` or all `partition_count` queues are equally long.
     pub fn update_load(&mut self, queues: Option<&[(i32, u64)]>, partition_count: usize) {
-        self.load = queues.and_then(|queues| {
-            if queues.is_empty() || partition_count < 2 {
-                return None;
-            }
-            let longest = queues.iter().map(|(_, length)| *length).max()?;
-            if queues.len() == partition_count && queues.iter().all(|(_, length)| *length == longest) {
-                return None;
-            }
-            let mut sum = 0;
-            Some(
-                queues
-                    .iter()
-                    .map(|(partition, length)| {
-                        sum += longest + 1 - length;
-                        (sum, *partition)
-                    })
-                    .collect(),
-            )
-        });
+        self.load = queues.and_then(|queues| cumulative_weights(queues, partition_count));
     }
+}
+
+/// The running sum of the weights, each with its partition, or `None` if the choice is uniform. The longest queue has
+/// the weight 1, and a queue that is n batches shorter has n + 1.
+fn cumulative_weights(queues: &[(i32, u64)], partition_count: usize) -> Option<Vec<(u64, i32)>> {
+    let longest = queues.iter().map(|(_, length)| *length).max()?;
+    let is_even = queues.len() == partition_count && queues.iter().all(|(_, length)| *length == longest);
+    if partition_count < 2 || is_even {
+        return None;
+    }
+
+    let mut sum = 0;
+    let mut weights = Vec::with_capacity(queues.len());
+    for (partition, length) in queues {
+        sum += longest + 1 - length;
+        weights.push((sum, *partition));
+    }
+    Some(weights)
 }
 
 #[cfg(test)]

@@ -23,11 +23,11 @@ impl Partitioner for RoundRobinPartitioner {
         let counter = self.counters.entry(record.topic.clone()).or_default();
         let next = super::partitioner::to_positive(*counter);
         *counter = counter.wrapping_add(1);
-        let available = i32::try_from(partitions.available.len()).unwrap_or(i32::MAX);
-        let at = next
-            .checked_rem(available)
-            .and_then(|at| partitions.available.get(usize::try_from(at).ok()?));
-        at.copied().unwrap_or_else(|| next % partitions.count.max(1))
+
+        if partitions.available.is_empty() {
+            return next % partitions.count.max(1);
+        }
+        partitions.available[next as usize % partitions.available.len()]
     }
 
     fn boxed(&self) -> Box<dyn Partitioner> {

@@ -2,7 +2,7 @@
 //! (KafkaProducer.doSend).
 
 use super::accumulator::Appended;
-use super::batch::Waiter;
+use super::batch::{Waiter, size_upper_bound};
 use super::partitioner::partition_for_key;
 use super::{Producer, completion, round_robin};
 use crate::client::exceptions;
@@ -10,7 +10,6 @@ use crate::client::metadata::TopicMetadata;
 use crate::client::outbox::Outbox;
 use crate::client::plugins::Partitions;
 use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, ProducerRecord, Reply, TopicPartition};
-use crate::record::one_record_size_upper_bound;
 
 /// What a blocked caller waits for.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -67,6 +66,7 @@ impl Producer {
         if let Some(exception) = validate_record(&record) {
             return outbox.reply(&[], call, Reply::Threw(exception));
         }
+
         let what = Blocked::Send(self.plugins.on_send(record, call, outbox));
         if !self.is_closing() {
             return self.call(call, what, outbox);
@@ -87,23 +87,23 @@ impl Producer {
         let now_ms = outbox.now_ms();
         let mut blocked = self.blocked_call(call, what, outbox);
         let topic = blocked.what.topic().to_owned();
-        if let Some(exception) = self
-            .network
-            .metadata
-            .exception(&topic)
-            .filter(|e| e.class == "InvalidTopicException")
+
+        if let Some(exception) = self.network.metadata.exception(&topic)
+            && exception.class == "InvalidTopicException"
         {
             // Here Kafka's message is only the topic name; elsewhere it is a list of topics.
             return self.fail_call(&blocked, Exception { message: topic, ..exception }, outbox);
         }
+
         self.network.metadata.add(&topic, now_ms);
-        let prepared = self
-            .prepared
-            .as_mut()
-            .filter(|_| matches!(blocked.what, Blocked::Send(_)));
-        let waited_ms = prepared.and_then(|prepared| prepared.remove(&topic));
+        // A send continues the wait of the `PrepareSend` before it.
+        let waited_ms = match (&blocked.what, &mut self.prepared) {
+            (Blocked::Send(_), Some(prepared)) => prepared.remove(&topic),
+            _ => None,
+        };
         blocked.since_ms -= waited_ms.unwrap_or(0);
         let is_prepared = waited_ms.is_some() && self.network.metadata.partition_count(&topic).is_some();
+
         if is_prepared || self.is_known(&blocked.what) {
             return self.proceed(blocked, outbox);
         }
@@ -120,6 +120,7 @@ impl Producer {
         self.network.metadata.add(&topic, outbox.now_ms());
         let version = self.network.metadata.request_update_for_topic(&topic);
         blocked.waiting = Waiting::Metadata { version };
+
         if self.config.max_block_ms <= outbox.now_ms() - blocked.since_ms {
             let exception = self.metadata_timeout(&blocked.what);
             return self.fail_call(&blocked, exception, outbox);
@@ -138,15 +139,14 @@ impl Producer {
             ),
             _ => format!("Topic {topic} not present in metadata after {max_ms} ms."),
         };
-        // Scripts keep the exception without a cause, which their traces contain.
+
+        // Only the extended commands get a cause. The traces of scripts contain the exception without one.
         let is_extended = matches!(what, Blocked::TopicMetadata { .. } | Blocked::PrepareSend { .. });
-        let cause = self
-            .network
-            .metadata
-            .error(topic)
-            .filter(|_| is_extended)
-            .map(exceptions::exception);
-        Exception { cause: cause.map(Box::new), ..exceptions::timeout(message) }
+        let failure = exceptions::timeout(message);
+        match self.network.metadata.error(topic) {
+            Some(error) if is_extended => failure.caused_by(exceptions::exception(error)),
+            _ => failure,
+        }
     }
 
     /// Fails a call as KafkaProducer.doSend does. An ApiException is passed to the callback, before the interceptors
@@ -161,6 +161,7 @@ impl Producer {
             }
             return outbox.reply(&earlier, blocked.call, Reply::Failed(exception));
         };
+
         let partition = blocked.partition.or(record.partition).unwrap_or(-1);
         let metadata = completion::without_offset(&TopicPartition { topic: record.topic.clone(), partition });
         let use_callback = exceptions::is_api_exception(&exception);
@@ -170,6 +171,7 @@ impl Producer {
                 transactions.on_record_rejected(&exception, outbox);
             }
         }
+
         self.plugins
             .on_acknowledgement(&metadata, Some(&exception), blocked.call, outbox);
         let last = if use_callback { Reply::Returned } else { Reply::Threw(exception) };
@@ -279,25 +281,24 @@ impl Producer {
             (None, None, Some(key)) if !self.config.ignore_keys => Some(partition_for_key(key, count)),
             (None, None, _) => None,
         };
-        self.too_large(record).map_or(Ok(partition), Err)
+
+        self.check_size(record)?;
+        Ok(partition)
     }
 
-    fn too_large(&self, record: &ProducerRecord) -> Option<Exception> {
-        let headers = record
-            .headers
-            .iter()
-            .map(|(key, value)| (key.as_bytes(), value.as_deref()));
-        let size = one_record_size_upper_bound(record.key.as_deref(), record.value.as_deref(), headers) as u64;
+    fn check_size(&self, record: &ProducerRecord) -> Result<(), Exception> {
+        let size = size_upper_bound(record);
+
         let max_request_size = self.config.max_request_size;
         let limit = if size > u64::try_from(max_request_size).unwrap_or(0) {
             format!("{max_request_size}, which is the value of the max.request.size configuration")
         } else if size > u64::try_from(self.config.buffer_memory).unwrap_or(0) {
             "the total memory buffer you have configured with the buffer.memory configuration".to_owned()
         } else {
-            return None;
+            return Ok(());
         };
         let message = format!("The message is {size} bytes when serialized which is larger than {limit}.");
-        Some(Exception::new("RecordTooLargeException", message))
+        Err(Exception::new("RecordTooLargeException", message))
     }
 
     fn append(&mut self, mut blocked: BlockedCall, granted: Option<u64>, outbox: &mut Outbox<'_>) {
@@ -308,6 +309,7 @@ impl Producer {
             self.accumulator.memory.deallocate(granted.unwrap_or(0));
             return self.fail_call(&blocked, failure, outbox);
         }
+
         let topics = self.network.metadata.topics();
         let known = topics
             .get(&record.topic)
@@ -315,15 +317,17 @@ impl Producer {
             .unwrap_or_else(TopicMetadata::unknown);
         let timestamp = record.timestamp.unwrap_or(outbox.at.now.wall_ms);
         let waiter = Waiter { call: blocked.call, timestamp, sent_by: blocked.called_by };
-        match self
+
+        let appended = self
             .accumulator
-            .append(record, blocked.partition, &known, waiter, granted, outbox.now_ms())
-        {
+            .append(record, blocked.partition, &known, waiter, granted, outbox.now_ms());
+        match appended {
             Appended::In { batch, partition, is_new } => {
                 let earlier = [blocked.called_by];
                 if let Some(transactions) = &mut self.transactions {
                     transactions.add_partition(&partition, blocked.called_by);
                 }
+
                 if is_new {
                     outbox.note(&earlier, Note::BatchCreated { batch, partition });
                 }

@@ -26,15 +26,17 @@ impl Producer {
     pub(super) fn run_sender(&mut self, outbox: &mut Outbox<'_>) -> bool {
         self.sender_wakeup_ms = None;
         if self.network.is_suspended {
-            // Their callers still time out.
-            self.transactions
-                .iter_mut()
-                .for_each(|transactions| transactions.reply(&mut self.network, outbox));
+            // Transactional calls still time out.
+            if let Some(transactions) = &mut self.transactions {
+                transactions.reply(&mut self.network, outbox);
+            }
             return false;
         }
+
         if self.transactions.is_some() {
             return self.run_transactional_sender(outbox);
         }
+
         if let Some(idempotence) = &mut self.idempotence {
             idempotence.resolve();
             if let State::Fatal(exception) = &idempotence.state {
@@ -49,6 +51,7 @@ impl Producer {
                 State::Ready | State::Fatal(_) => {}
             }
         }
+
         self.send_producer_data(outbox)
     }
 
@@ -56,11 +59,13 @@ impl Producer {
         let discarded = self.discard_batches(outbox);
         let has_batches = !self.accumulator.incomplete().is_empty();
         let Some(transactions) = &mut self.transactions else { return false };
+
         if self.closing.is_some() && !has_batches {
             transactions.abort_on_close();
         }
         transactions.send_request(has_batches, &mut self.network, outbox);
         transactions.reply(&mut self.network, outbox);
+
         if !transactions.holds_batches() {
             return self.send_producer_data(outbox) || discarded;
         }
@@ -86,6 +91,7 @@ impl Producer {
             self.sender_wakeup_ms = Some(not_before_ms);
             return false;
         }
+
         let retry_at_ms = now_ms.saturating_add(self.config.connection.retry_backoff_ms.max(1));
         let node = self.network.least_loaded_node(now_ms);
         let Some(node) = node.filter(|node| self.network.ready(*node, outbox)) else {
@@ -96,6 +102,7 @@ impl Producer {
             self.sender_wakeup_ms = Some(retry_at_ms);
             return false;
         };
+
         let earlier = [self.network.metadata.changed_by];
         let sent = Sent { latest: INIT_PRODUCER_ID_LATEST, earlier: &earlier, ..Sent::to(node) };
         let build = |_| InitProducerIdRequest {
@@ -103,6 +110,7 @@ impl Producer {
             transaction_timeout_ms: i32::MAX,
             ..Default::default()
         };
+
         match self.network.send(sent, Request::InitProducerId, build, outbox) {
             Ok(()) => self.set_state(State::AwaitingId),
             Err(UnsupportedVersion) => {
@@ -133,6 +141,7 @@ impl Producer {
             }
             self.network.metadata.request_update();
         }
+
         let mut drained = Vec::new();
         for node in ready.nodes {
             let can_drain = self.network.ready(node, outbox);
@@ -150,6 +159,7 @@ impl Producer {
                 drained.push((node, batches));
             }
         }
+
         for id in drained.iter().flat_map(|(_, batches)| batches) {
             let Some(partition) = self.accumulator.batch(*id).map(|batch| batch.partition.clone()) else { continue };
             self.in_flight.entry(partition.clone()).or_default().push(*id);
@@ -157,6 +167,7 @@ impl Producer {
                 self.accumulator.mute(partition);
             }
         }
+
         let acted = self.expire(now_ms, outbox) || !drained.is_empty();
         for (node, batches) in drained {
             self.send_produce_request(node, batches, outbox);
@@ -165,8 +176,8 @@ impl Producer {
         acted
     }
 
-    /// With max.in.flight.requests.per.connection=1, a partition is muted while it has a batch in flight, so retries
-    /// cannot reorder records.
+    /// Whether max.in.flight.requests.per.connection is 1. A partition is then muted while it has a batch in flight, so
+    /// retries cannot reorder records.
     pub(super) fn guarantees_order(&self) -> bool {
         self.config.max_in_flight == 1
     }
@@ -195,40 +206,46 @@ impl Producer {
                 sent.push(ids.remove(0));
             }
         }
+
         self.in_flight.retain(|_, ids| !ids.is_empty());
         let queued = self.accumulator.take_expired(now_ms);
         let acted = !queued.is_empty() || !sent.is_empty();
-        for (id, is_queued) in queued
-            .into_iter()
-            .map(|id| (id, true))
-            .chain(sent.into_iter().map(|id| (id, false)))
-        {
-            let Some(batch) = self.accumulator.batch(id) else { continue };
-            let age_ms = now_ms - batch.created_ms;
-            let records = batch.record_count();
-            let partition = &batch.partition;
-            let message = format!(
-                "Expiring {records} record(s) for {}-{}:{age_ms} ms has passed since batch creation. The request has \
-                 not been sent, or no server response has been received yet.",
-                partition.topic, partition.partition
-            );
-            let in_retry = batch.in_retry();
-            outbox.note(&[batch.created_by, batch.moved_by], Note::BatchExpired { batch: id, records, age_ms });
-            let expired = exceptions::timeout(message);
-            self.fail_batch(id, &expired, |_| expired.clone(), false, outbox);
-            self.fail_transaction(&expired, outbox);
-            // An earlier attempt may have been written, so the broker's next expected sequence is unknown.
-            if let (true, Some(idempotence), Some(batch)) =
-                (in_retry, &mut self.idempotence, self.accumulator.batch(id))
-            {
-                idempotence.mark_unresolved(batch);
-            }
-            // An in-flight batch keeps its memory until its request completes.
-            if is_queued {
-                self.accumulator.remove(id);
-            }
+        for id in queued {
+            self.fail_expired(id, now_ms, outbox);
+            self.accumulator.remove(id);
+        }
+        // An in-flight batch keeps its memory until its request completes.
+        for id in sent {
+            self.fail_expired(id, now_ms, outbox);
         }
         acted
+    }
+
+    fn fail_expired(&mut self, id: BatchId, now_ms: i64, outbox: &mut Outbox<'_>) {
+        let Some(batch) = self.accumulator.batch(id) else { return };
+        let age_ms = now_ms - batch.created_ms;
+        let records = batch.record_count();
+        let partition = &batch.partition;
+        let message = format!(
+            "Expiring {records} record(s) for {}-{}:{age_ms} ms has passed since batch creation. The request has \
+             not been sent, or no server response has been received yet.",
+            partition.topic, partition.partition
+        );
+        let in_retry = batch.in_retry();
+        outbox.note(&[batch.created_by, batch.moved_by], Note::BatchExpired { batch: id, records, age_ms });
+
+        let expired = exceptions::timeout(message);
+        let adjust_sequences = false;
+        self.fail_batch(id, &expired, |_| expired.clone(), adjust_sequences, outbox);
+        self.fail_transaction(&expired, outbox);
+
+        // An earlier attempt may have been written, so the broker's next expected sequence is unknown.
+        if in_retry
+            && let Some(idempotence) = &mut self.idempotence
+            && let Some(batch) = self.accumulator.batch(id)
+        {
+            idempotence.mark_unresolved(batch);
+        }
     }
 
     fn send_produce_request(&mut self, node: i32, ids: Vec<BatchId>, outbox: &mut Outbox<'_>) {
@@ -248,9 +265,11 @@ impl Producer {
             let data = PartitionProduceData { index: batch.partition.partition, records, ..Default::default() };
             by_topic.entry(batch.partition.topic.clone()).or_default().push(data);
         }
+
         if by_topic.is_empty() {
             return;
         }
+
         let metadata = &self.network.metadata;
         let topic_data: Vec<TopicProduceData> = by_topic
             .into_iter()
@@ -261,11 +280,13 @@ impl Producer {
                 ..Default::default()
             })
             .collect();
+
         // If a topic id is unknown, use a version that identifies topics by name.
         let has_ids = topic_data.iter().all(|topic| !topic.topic_id.is_zero());
         let latest = if has_ids { i16::MAX } else { PRODUCE_TOPIC_IDS - 1 };
         let transactions = self.transactions.as_ref();
         let latest = latest.min(transactions.map_or(i16::MAX, Transactions::latest_produce_version));
+
         let acks = self.config.acks;
         let timeout_ms = self.config.connection.request_timeout_ms;
         let build = |_| ProduceRequest {
@@ -279,12 +300,8 @@ impl Producer {
         let request = Request::Produce(ids.clone());
         if self.network.send(sent, request, build, outbox).is_err() {
             for id in ids {
-                self.complete_batch(
-                    id,
-                    PartitionResponse::of(ErrorCode::UNSUPPORTED_VERSION, None),
-                    outbox.event(),
-                    outbox,
-                );
+                let result = PartitionResponse::of(ErrorCode::UNSUPPORTED_VERSION, None);
+                self.complete_batch(id, result, outbox.event(), outbox);
             }
         }
     }

@@ -7,7 +7,7 @@ use crate::node::TopicPartition;
 /// A shorter wait is normal, for example while a topic is created.
 const STALL_MS_MIN: i64 = 1_000;
 
-/// Each `limit_ms` is the setting that ends the wait.
+/// What a producer's sends wait for. Each `limit_ms` is the setting that ends the wait.
 pub(crate) enum Stall<'a> {
     /// The sender is running a callback.
     Callback,
@@ -33,7 +33,7 @@ pub(crate) enum Stall<'a> {
     },
     Unacknowledged {
         partition: &'a TopicPartition,
-        /// Of its topic, if a partitioner has chosen one that does not exist.
+        /// The topic's last partition, if a partitioner has chosen one that does not exist.
         last_partition: Option<i32>,
         limit_ms: i64,
     },
@@ -50,6 +50,7 @@ impl Producer {
             .blocked
             .front()
             .filter(|call| now_ms - call.since_ms >= STALL_MS_MIN)?;
+
         let topic = call.what.topic();
         let metadata = &self.network.metadata;
         let limit_ms = self.config.max_block_ms;

@@ -19,12 +19,12 @@ impl BatchFill {
     }
 }
 
-/// With regard to one topic.
+/// A producer's state, as it concerns the sends to one topic.
 pub(crate) struct ProducerState<'a> {
     pub config: &'a ProducerConfig,
-    /// Of any topic.
+    /// The oldest unsent batch of any topic, or else the last batch that was sent.
     pub batch: Option<BatchFill>,
-    /// As far as its metadata knows.
+    /// The topic's partition count in the producer's metadata.
     pub partition_count: Option<i32>,
     pub metadata_refresh: Timer,
     /// The partition for records without a key, and the bytes that it has got.
@@ -32,7 +32,7 @@ pub(crate) struct ProducerState<'a> {
 }
 
 impl Producer {
-    /// `None` until it has got them.
+    /// The producer id and epoch, once the producer has received them.
     pub fn id_and_epoch(&self) -> Option<(i64, i16)> {
         let id = self.idempotence.as_ref()?.id;
         (id != ProducerIdAndEpoch::NONE).then_some((id.producer_id, id.epoch))

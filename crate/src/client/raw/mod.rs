@@ -59,7 +59,7 @@ pub(super) struct Raw {
     request_timeout_ms: i64,
     state: State,
     received: FrameSplitter,
-    /// The first call is the active one.
+    /// The calls that have not returned. Only the first is active.
     calls: VecDeque<Call>,
     next_correlation_id: i32,
     next_token: u64,
@@ -101,6 +101,7 @@ impl Raw {
             }
             _ => {}
         }
+
         self.advance(outbox);
     }
 
@@ -129,6 +130,7 @@ impl Raw {
                 return outbox.reply(&[], call, Reply::Failed(exception));
             }
         };
+
         let deadline_ms = outbox.now_ms().saturating_add(self.request_timeout_ms);
         self.calls
             .push_back(Call { call, what, called_by: outbox.event(), deadline_ms, pending_id: None });
@@ -140,9 +142,11 @@ impl Raw {
         if self.calls.front().is_some_and(|first| first.deadline_ms <= now_ms) {
             self.on_timeout(outbox);
         }
+
         if self.calls.is_empty() || self.not_before_ms > now_ms {
             return;
         }
+
         match (self.state, &self.address) {
             (State::Down, Some(address)) => {
                 let token = ConnectToken(self.next_token);
@@ -160,6 +164,7 @@ impl Raw {
         let wall_ms = outbox.at.now.wall_ms;
         let Some(first) = self.calls.front().filter(|first| first.pending_id.is_none()) else { return };
         let earlier = [first.called_by];
+
         match first.what.clone() {
             CallKind::Partitions(topic) => {
                 let topic = MetadataRequestTopic { name: Some(topic), ..Default::default() };
@@ -179,6 +184,7 @@ impl Raw {
                 }
             }
         }
+
         let pending_id = self.next_correlation_id - 1;
         if let Some(first) = self.calls.front_mut() {
             first.pending_id = Some(pending_id);
@@ -224,13 +230,11 @@ impl Raw {
         self.received.push(bytes);
         while let Ok(Some(frame)) = self.received.next_frame() {
             let id = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
-            let Some(first) = self
-                .calls
-                .front()
-                .filter(|first| first.pending_id.is_some() && first.pending_id == id)
-            else {
+            let Some(first) = self.calls.front() else { continue };
+            if first.pending_id.is_none() || first.pending_id != id {
                 continue;
-            };
+            }
+
             match &first.what {
                 CallKind::Partitions(_) => match partitions(&frame) {
                     Some(count) => self.finish(Reply::Partitions(count), outbox),
@@ -285,6 +289,7 @@ impl Raw {
         if was_sent {
             return self.on_disconnect(RawResponse::Silent, outbox);
         }
+
         self.state = State::Down;
         let message = format!("No node responded within {} ms.", self.request_timeout_ms);
         self.finish(Reply::Failed(Exception::new("TimeoutException", message)), outbox);

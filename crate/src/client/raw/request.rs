@@ -23,6 +23,9 @@ const TIMEOUT_MS: i32 = 3000;
 /// An id that matches no topic. The raw client does not look up topic ids.
 const NO_TOPIC_ID: Uuid = Uuid([0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 7]);
 
+/// The API version's position in a frame, after the size and the API key.
+const API_VERSION: std::ops::Range<usize> = 6..8;
+
 /// The offset and width in bytes of each batch header field.
 const HEADER: [(RawField, usize, usize); 10] = [
     (RawField::BaseOffset, 0, 8),
@@ -60,18 +63,21 @@ pub(super) fn frame(produce: &RawProduce, client_id: &str, correlation_id: i32, 
     // request without reading the body.
     let written = version.clamp(FIRST_VERSION, LAST_VERSION);
     let header = RequestHeader::new(ApiKey::PRODUCE.0, written, correlation_id, client_id.to_owned());
+
     let index = produce
         .get(RawField::Partition)
         .and_then(|index| i32::try_from(index).ok());
     let records = records(produce, wall_ms).map(Slice::Bytes);
     let data =
         PartitionProduceData { index: index.unwrap_or(produce.partition.partition), records, ..Default::default() };
+
     let mut topic = TopicProduceData { partition_data: vec![data], ..Default::default() };
     if written >= FIRST_BY_ID {
         topic.topic_id = NO_TOPIC_ID;
     } else {
         topic.name = produce.partition.topic.clone();
     }
+
     let body =
         ProduceRequest { acks: acks(produce), timeout_ms: TIMEOUT_MS, topic_data: vec![topic], ..Default::default() };
     // Encoding cannot fail: the field table limits each value's range.
@@ -80,7 +86,7 @@ pub(super) fn frame(produce: &RawProduce, client_id: &str, correlation_id: i32, 
     for chunk in chunks.iter().filter_map(|chunk| chunk.to_bytes().ok()) {
         frame.extend_from_slice(&chunk);
     }
-    put(&mut frame, 6, 2, version.into());
+    put(&mut frame, API_VERSION.start, API_VERSION.len(), version.into());
     frame.into()
 }
 
@@ -108,6 +114,7 @@ fn batch(produce: &RawProduce, wall_ms: i64) -> Vec<u8> {
     let size = get(RawField::Size)
         .and_then(|size| usize::try_from(size).ok())
         .unwrap_or(0);
+
     let mut builder = BatchBuilder::new();
     for n in 0..get(RawField::Count).unwrap_or(1) {
         let mut value = format!("raw{n}").into_bytes();
@@ -116,22 +123,23 @@ fn batch(produce: &RawProduce, wall_ms: i64) -> Vec<u8> {
         }
         builder.append(timestamp, key, Some(&value), std::iter::empty());
     }
+
     let mut batch = builder.build(ProducerIdentity::NONE).to_vec();
-    // If a producer id is given, the epoch and the sequence default to 0.
-    let begins = |field| {
-        get(RawField::Pid)
-            .filter(|_| matches!(field, RawField::Epoch | RawField::Sequence))
-            .map(|_| 0)
-    };
+    let has_producer_id = get(RawField::Pid).is_some();
     for (field, at, width) in HEADER {
-        if let Some(value) = get(field).or_else(|| begins(field)) {
+        // If a producer id is given, the epoch and the sequence default to 0.
+        let defaults_to_zero = has_producer_id && matches!(field, RawField::Epoch | RawField::Sequence);
+        let default = defaults_to_zero.then_some(0);
+        if let Some(value) = get(field).or(default) {
             put(&mut batch, at, width, value);
         }
     }
+
     if let Some(more) = get(RawField::LengthPlus) {
         let length = batch.len() as i64 - LENGTH.end as i64;
         put(&mut batch, LENGTH.start, LENGTH.len(), length.wrapping_add(more));
     }
+
     let crc = crc32c(batch.get(CRC.end..).unwrap_or_default());
     let wrong = get(RawField::Crc).unwrap_or(0);
     put(&mut batch, CRC.start, CRC.len(), i64::from(crc) ^ wrong);

@@ -31,6 +31,7 @@ type Racks = BTreeSet<String>;
 /// The partitions of every topic that some member subscribes to.
 pub(super) type Partitions = BTreeMap<TopicPartition, Racks>;
 
+/// The index of the member that each partition is assigned to.
 type Owners<'a> = BTreeMap<&'a TopicPartition, usize>;
 
 /// The sorted partitions of each member.
@@ -41,6 +42,7 @@ pub(super) fn assign(assignor: Assignor, members: &[Member], partitions: &Partit
         Assignor::Sticky => sticky::assign(members, partitions),
         Assignor::CooperativeSticky => sticky::assign_cooperatively(members, partitions),
     };
+
     let mut assignments = vec![Vec::new(); members.len()];
     for (partition, owner) in owners {
         assignments[owner].push(partition.clone());
@@ -50,11 +52,14 @@ pub(super) fn assign(assignor: Assignor, members: &[Member], partitions: &Partit
 
 fn round_robin<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a> {
     let mut turns = static_members_first(members).into_iter().cycle();
-    let owners = partitions.keys().filter_map(|partition| {
+    let mut owners = Owners::new();
+    for partition in partitions.keys() {
         let subscribes = |member: &usize| members[*member].topics.contains(&partition.topic);
-        Some((partition, turns.by_ref().take(members.len()).find(subscribes)?))
-    });
-    owners.collect()
+        if let Some(member) = turns.by_ref().take(members.len()).find(subscribes) {
+            owners.insert(partition, member);
+        }
+    }
+    owners
 }
 
 /// Sorting by instance id keeps a static member's partitions when its member id changes (KIP-345).

@@ -10,7 +10,9 @@ struct Topic<'a> {
     partitions: Vec<(&'a TopicPartition, &'a Racks)>,
     rack_aware: bool,
     owners: Owners<'a>,
+    /// The number of partitions that each member has so far.
     counts: Vec<usize>,
+    /// The number of partitions that every subscriber gets at least.
     quota: usize,
     /// How many more members may exceed the quota by one.
     extras: usize,
@@ -19,6 +21,7 @@ struct Topic<'a> {
 pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a> {
     let order = static_members_first(members);
     let partitions: Vec<_> = partitions.iter().collect();
+
     // Topics with the same subscribers and partition count stay co-partitioned.
     let mut groups: BTreeMap<(Vec<usize>, usize), Vec<Topic<'a>>> = BTreeMap::new();
     for of_topic in partitions.chunk_by(|(a, _), (b, _)| a.topic == b.topic) {
@@ -28,6 +31,7 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
             .or_default()
             .push(topic);
     }
+
     let rack_aware = groups.values().flatten().any(|topic| topic.rack_aware);
     let mut owners = Owners::new();
     for ((subscribers, count), mut topics) in groups {
@@ -42,10 +46,13 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
     owners
 }
 
+/// Assigns the partitions that have a replica in a subscriber's rack. Co-partitioned topics are assigned together:
+/// one member gets the partition with the same index in all of them.
 fn assign_by_rack(topics: &mut [Topic<'_>], subscribers: &[usize], partition_count: usize, members: &[Member]) {
     if let [topic] = topics {
         return topic.assign_ranges(|member, racks| members[member].matches(racks));
     }
+
     for index in 0..partition_count {
         let fits = |member: &usize| {
             topics
@@ -66,6 +73,7 @@ impl<'a> Topic<'a> {
             .copied()
             .filter(|member| members[*member].topics.contains(name))
             .collect();
+
         let racks = partitions.iter().map(|(_, racks)| *racks);
         Topic {
             rack_aware: is_rack_aware(subscribers.iter().map(|member| &members[*member]), racks),
@@ -79,13 +87,16 @@ impl<'a> Topic<'a> {
     }
 
     fn has_room(&self, member: usize) -> bool {
-        self.counts[member] < self.quota + usize::from(self.extras > 0)
+        let limit = if self.extras > 0 { self.quota + 1 } else { self.quota };
+        self.counts[member] < limit
     }
 
     fn assign(&mut self, index: usize, member: usize) {
         self.owners.insert(self.partitions[index].0, member);
         self.counts[member] += 1;
-        self.extras -= usize::from(self.counts[member] > self.quota);
+        if self.counts[member] > self.quota {
+            self.extras -= 1;
+        }
     }
 
     fn assign_ranges(&mut self, allowed: impl Fn(usize, &Racks) -> bool) {

@@ -14,6 +14,7 @@ const INITIAL_MASK: u32 = 15;
 
 pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a> {
     let Some(first) = members.first() else { return Owners::new() };
+
     let claims = claims(members);
     let previous = partitions
         .keys()
@@ -22,6 +23,7 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
     if members.iter().any(|member| member.topics != first.topics) {
         return sticky_general::assign(members, partitions, previous.collect(), rack_aware);
     }
+
     let mut quotas = Quotas::new(members.len(), partitions.len());
     let in_rack = |(partition, owner): &(&TopicPartition, usize)| {
         !rack_aware
@@ -30,12 +32,14 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
                 .is_some_and(|racks| members[*owner].matches(racks))
     };
     quotas.keep(members, previous.filter(in_rack).collect());
+
     let mut unassigned: Vec<_> = partitions
         .iter()
         .filter(|(partition, _)| !quotas.owners.contains_key(partition))
         .collect();
     // The partitions with the fewest local members choose first.
     unassigned.shared_sort_by_key(|(_, racks)| members.iter().filter(|member| member.is_in(racks)).count());
+
     if rack_aware {
         quotas.deal(&mut unassigned, |member, racks| members[member].is_in(racks));
     }
@@ -49,12 +53,13 @@ pub(super) fn assign_cooperatively<'a>(members: &[Member], partitions: &'a Parti
     let is_free_for = |(partition, owner): &(&'a TopicPartition, usize)| {
         claims.get(*partition).is_none_or(|claim| claim.owner == Some(*owner))
     };
+
     assign(members, partitions).into_iter().filter(is_free_for).collect()
 }
 
 struct Claim {
     generation: i32,
-    /// `None` if several members of that generation claim the partition.
+    /// The member that claims the partition, or `None` if several members of that generation do.
     owner: Option<usize>,
 }
 
@@ -63,10 +68,10 @@ fn claims(members: &[Member]) -> BTreeMap<&TopicPartition, Claim> {
     let mut claims = BTreeMap::new();
     for (index, member) in members.iter().enumerate() {
         for partition in &member.owned {
-            let own = || Claim { generation: member.generation, owner: Some(index) };
-            let claim = claims.entry(partition).or_insert_with(own);
+            let new_claim = || Claim { generation: member.generation, owner: Some(index) };
+            let claim = claims.entry(partition).or_insert_with(new_claim);
             if member.generation > claim.generation {
-                *claim = own();
+                *claim = new_claim();
             } else if member.generation == claim.generation && claim.owner != Some(index) {
                 claim.owner = None;
             }
@@ -100,7 +105,9 @@ impl<'a> Quotas<'a> {
     fn assign(&mut self, partition: &'a TopicPartition, member: usize) {
         self.owners.insert(partition, member);
         self.counts[member] += 1;
-        self.extras -= usize::from(self.counts[member] > self.quota);
+        if self.counts[member] > self.quota {
+            self.extras -= 1;
+        }
     }
 
     /// Members keep their previous partitions up to the quota. Kafka grants the extras in HashMap order.
@@ -108,11 +115,14 @@ impl<'a> Quotas<'a> {
         let mask = java_hash::mask(members.len()).max(INITIAL_MASK);
         let bucket = |member: usize| java_hash::bucket(java_hash::of_string(&members[member].id), mask);
         previous.shared_sort_by_key(|(partition, owner)| (bucket(*owner), *owner, partition.partition));
+
         for (partition, owner) in previous {
-            if self.counts[owner] < self.quota + usize::from(self.extras > 0) {
+            let limit = if self.extras > 0 { self.quota + 1 } else { self.quota };
+            if self.counts[owner] < limit {
                 self.assign(partition, owner);
             }
         }
+
         let mut by_id: Vec<usize> = (0..members.len()).collect();
         by_id.shared_sort_by_key(|member| &members[*member].id);
         self.below_quota = by_id
@@ -142,6 +152,7 @@ impl<'a> Quotas<'a> {
                 }
                 return false;
             }
+
             let turn = self
                 .at_quota
                 .iter()

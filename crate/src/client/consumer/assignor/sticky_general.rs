@@ -28,6 +28,7 @@ pub(super) fn assign<'a>(
                 .get(partition)
                 .is_some_and(|racks| members[member].matches(racks))
     };
+
     let mut balancer =
         Balancer { members, owners: Owners::new(), counts: vec![0; members.len()], moved_from: BTreeMap::new() };
     for (partition, owner) in &previous {
@@ -36,6 +37,7 @@ pub(super) fn assign<'a>(
         }
     }
     let all_kept = balancer.owners.len() == previous.len();
+
     // The partitions with the fewest subscribers choose first.
     let mut all: Vec<&TopicPartition> = partitions.keys().collect();
     all.shared_sort_by_key(|partition| balancer.subscribers(partition).count());
@@ -44,8 +46,10 @@ pub(super) fn assign<'a>(
         .copied()
         .filter(|partition| !balancer.owners.contains_key(partition))
         .collect();
+
     balancer.place(&unowned, in_rack);
     balancer.place(&unowned, |_, _| true);
+
     if all_kept {
         // Moving only unowned partitions may be enough, and revokes nothing.
         balancer.balance(&unowned);
@@ -71,22 +75,26 @@ impl<'a> Balancer<'a, '_> {
         }
     }
 
+    /// Assigns each partition that has no owner to the least loaded subscriber that is `allowed` to take it.
     fn place(&mut self, partitions: &[&'a TopicPartition], allowed: impl Fn(&TopicPartition, usize) -> bool) {
         for partition in partitions {
-            let member = self.least_loaded(
-                self.subscribers(partition)
-                    .filter(|member| allowed(partition, *member)),
-            );
-            if let Some(member) = member.filter(|_| !self.owners.contains_key(partition)) {
+            if self.owners.contains_key(partition) {
+                continue;
+            }
+            let candidates = self
+                .subscribers(partition)
+                .filter(|member| allowed(partition, *member));
+            if let Some(member) = self.least_loaded(candidates) {
                 self.assign(partition, member);
             }
         }
     }
 
-    /// Terminates because every move lowers the sum of the squared counts.
+    /// Moves partitions until none has a better owner. This ends, as every move lowers the sum of the squared counts.
     fn balance(&mut self, partitions: &[&'a TopicPartition]) {
         let mut moved = true;
-        while std::mem::take(&mut moved) {
+        while moved {
+            moved = false;
             for partition in partitions {
                 let Some(owner) = self.owners.get(partition).copied() else { continue };
                 let Some(target) = self.better_owner(partition, owner) else { continue };
@@ -100,17 +108,20 @@ impl<'a> Balancer<'a, '_> {
         }
     }
 
-    /// Prefers a member that owned the partition in an older generation.
+    /// A subscriber with at least two partitions fewer than `owner`. It prefers one that owned the partition in an
+    /// older generation.
     fn better_owner(&self, partition: &TopicPartition, owner: usize) -> Option<usize> {
         let candidates = || {
             self.subscribers(partition)
                 .filter(|member| self.counts[*member] + 1 < self.counts[owner])
         };
+
         let newest = self.members.iter().map(|member| member.generation).max()?;
         let owned_earlier = |member: &usize| {
             let member = &self.members[*member];
             member.generation < newest && member.owned.contains(partition)
         };
+
         let earlier = candidates()
             .filter(owned_earlier)
             .min_by_key(|member| Reverse(self.members[*member].generation));

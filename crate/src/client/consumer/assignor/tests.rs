@@ -1,3 +1,5 @@
+//! Compares the assignors with results recorded from Kafka's, and checks them on random groups.
+
 use serde_json::Value;
 
 use super::*;
@@ -5,6 +7,7 @@ use crate::client::topics::display;
 use crate::node::Rng;
 
 const ALL: [Assignor; 4] = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky, Assignor::CooperativeSticky];
+const TOPICS: [&str; 3] = ["a", "b", "c"];
 
 fn strings(list: &Value) -> Vec<String> {
     list.as_array()
@@ -27,9 +30,22 @@ fn partitions(topics: &Value, racks: &[String], members: &[Member]) -> Partition
     partitions
 }
 
+/// A member of a recorded round, before it owns any partition.
+fn recorded_member(id: &str, given: &Value) -> Member {
+    Member {
+        id: id.to_owned(),
+        instance_id: given["instance"].as_str().map(str::to_owned),
+        rack: given["rack"].as_str().map(str::to_owned),
+        topics: strings(&given["topics"]).into_iter().collect(),
+        owned: Vec::new(),
+        generation: -1,
+    }
+}
+
 /// Replays the rounds of a recorded case. Returns the number of assignments compared.
 fn replay(case: &Value, assignor: Assignor) -> usize {
     let Some(results) = case["result"][assignor.name()].as_array() else { return 0 };
+
     let mut topics = &case["topics"];
     let mut owned: BTreeMap<String, Vec<TopicPartition>> = BTreeMap::new();
     let mut generation = 0;
@@ -37,28 +53,25 @@ fn replay(case: &Value, assignor: Assignor) -> usize {
         topics = round.get("topics").unwrap_or(topics);
         for expected in result["rebalances"].as_array().unwrap_or(&vec![result.clone()]) {
             let member = |(id, given): (&String, &Value)| {
-                let topics: BTreeSet<String> = strings(&given["topics"]).into_iter().collect();
-                let reported =
-                    |partition: &&TopicPartition| assignor == Assignor::Sticky || topics.contains(&partition.topic);
-                Member {
-                    id: id.clone(),
-                    instance_id: given["instance"].as_str().map(str::to_owned),
-                    rack: given["rack"].as_str().map(str::to_owned),
-                    owned: owned
-                        .get(id)
-                        .into_iter()
-                        .flatten()
-                        .filter(reported)
-                        .cloned()
-                        .collect(),
-                    generation: if owned.contains_key(id) { generation } else { -1 },
-                    topics,
+                let mut member = recorded_member(id, given);
+                if let Some(previous) = owned.get(id) {
+                    member.generation = generation;
+                    member.owned = previous.clone();
                 }
+                // Only StickyAssignor reports partitions of topics that the member no longer subscribes to.
+                if assignor != Assignor::Sticky {
+                    member
+                        .owned
+                        .retain(|partition| member.topics.contains(&partition.topic));
+                }
+                member
             };
             let members: Vec<Member> = round["members"].as_object().unwrap().iter().map(member).collect();
+
             let assigned = assign(assignor, &members, &partitions(topics, &strings(&case["racks"]), &members));
             generation += 1;
             owned = members.into_iter().map(|member| member.id).zip(assigned).collect();
+
             for (id, ours) in &owned {
                 let ours: BTreeSet<String> = ours.iter().map(display).collect();
                 let kafkas: BTreeSet<String> = strings(&expected["assignment"][id]).into_iter().collect();
@@ -74,11 +87,22 @@ fn assignments_equal_those_recorded_from_kafkas_assignors() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/client/assignors.json.gz");
     let cases: Vec<Value> =
         serde_json::from_reader(flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())).unwrap();
+
     let compared: usize = cases
         .iter()
         .flat_map(|case| ALL.map(|assignor| replay(case, assignor)))
         .sum();
     assert_eq!((cases.len(), compared), (26, 182));
+}
+
+fn random_topics(rng: &mut Rng) -> BTreeSet<String> {
+    let mut topics = BTreeSet::new();
+    for topic in TOPICS {
+        if rng.below(2) == 0 {
+            topics.insert(topic.to_owned());
+        }
+    }
+    topics
 }
 
 #[test]
@@ -88,22 +112,21 @@ fn every_partition_gets_one_subscribed_owner_whatever_members_claim() {
         let mut rng = Rng::new(seed);
         let topics = serde_json::json!({ "a": rng.below(7), "b": rng.below(7), "c": 4 });
         let count = 1 + rng.below(5);
+
         let member = |id: u64| Member {
             id: id.to_string(),
             instance_id: None,
             rack: racks.get(rng.below(5) as usize).cloned(),
-            topics: ["a", "b", "c"]
-                .into_iter()
-                .filter(|_| seed % 2 == 0 || rng.below(2) == 0)
-                .map(str::to_owned)
-                .collect(),
+            topics: if seed % 2 == 0 { TOPICS.map(str::to_owned).into() } else { random_topics(&mut rng) },
             owned: (0..4)
                 .map(|_| TopicPartition { topic: "a".to_owned(), partition: rng.below(9) as i32 })
                 .collect(),
             generation: rng.below(3) as i32 - 1,
         };
+
         let members: Vec<Member> = (0..count).map(member).collect();
         let partitions = partitions(&topics, &racks, &members);
+
         for assignor in [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky] {
             let assigned = assign(assignor, &members, &partitions);
             for (member, assigned) in members.iter().zip(&assigned) {
@@ -114,6 +137,7 @@ fn every_partition_gets_one_subscribed_owner_whatever_members_claim() {
                     "seed {seed}"
                 );
             }
+
             let mut all = assigned.concat();
             all.sort();
             assert!(all.iter().eq(partitions.keys()), "seed {seed}, {assignor:?}");

@@ -37,7 +37,7 @@ const ALREADY_REBALANCED: &str = "Commit cannot be completed since the group has
     processing. You can address this either by increasing max.poll.interval.ms or by reducing the maximum size of \
     batches returned in poll() with max.poll.records.";
 
-/// Where the member stands with the coordinator.
+/// The member's progress in joining the group.
 #[derive(Debug, Clone)]
 enum State {
     Unjoined,
@@ -82,7 +82,7 @@ pub(super) struct ClassicMember {
     metadata: GroupMetadata,
     /// Set while the member has to join.
     rejoin_reason: Option<String>,
-    /// Some reasons are longer in the log than in the request.
+    /// The reason to rejoin, until it has been logged. Some reasons are longer in the log than in the request.
     unlogged_reason: Option<String>,
     joined_topics: BTreeSet<String>,
     /// The partition counts that the leader's assignment was based on. Empty on other members.
@@ -139,10 +139,12 @@ impl Membership for ClassicMember {
     fn leave(&mut self, reason: &str, cx: &Context<'_, '_>) -> Option<LeaveRequest> {
         let member_id = std::mem::take(&mut self.member_id);
         self.reset("consumer pro-actively leaving the group");
+
         // A static member keeps its partitions until its session expires (KIP-345).
         if member_id.is_empty() || cx.config.instance_id.is_some() {
             return None;
         }
+
         let members = vec![MemberIdentity { member_id, reason: Some(reason.to_owned()), ..Default::default() }];
         Some(LeaveRequest::Classic(LeaveGroupRequest {
             group_id: cx.config.group_id.clone(),
@@ -246,23 +248,28 @@ impl ClassicMember {
         if self.generation == NO_GENERATION {
             return Step::release_if_any(RebalanceEvent::Lost, owned);
         }
+
         if cx.config.assignors != [Assignor::CooperativeSticky] {
             return Step::Release(RebalanceEvent::Revoked, owned);
         }
+
         owned.retain(|partition| !subscribed.topics.contains(&partition.topic));
         Step::release_if_any(RebalanceEvent::Revoked, owned)
     }
 
+    /// Takes an assignment from SyncGroup. Returns the next phase, and the step that revokes the partitions that moved.
     fn accept(&mut self, assignment: LastAssignment, subscribed: &Subscribed, cx: &Context<'_, '_>) -> (Phase, Step) {
         self.metadata = self.current_metadata();
         let partitions = assignment.partitions.clone();
-        if !partitions
+
+        if partitions
             .iter()
-            .all(|partition| subscribed.includes(&partition.topic))
+            .any(|partition| !subscribed.includes(&partition.topic))
         {
             self.request_rejoin("received assignment does not match the current subscription");
             return (Phase::Idle, Step::Continue);
         }
+
         self.last_assignment = Some(assignment);
         let revoked = cx.subscription.partitions_except(&partitions);
         if !revoked.is_empty() {
@@ -281,6 +288,7 @@ impl ClassicMember {
             return Ok(());
         }
         let Some(node) = cx.coordinator_from(self.next_join_ms) else { return Ok(()) };
+
         let member = Member {
             rack: cx.rack(),
             topics: subscribed.topics.clone(),
@@ -292,6 +300,7 @@ impl ClassicMember {
             let metadata = protocol::encode_subscription(*assignor, &member, self.last_assignment.as_ref())?;
             Ok(JoinGroupRequestProtocol { name: assignor.name().to_owned(), metadata, ..Default::default() })
         });
+
         let body = JoinGroupRequest {
             group_id: cx.config.group_id.clone(),
             session_timeout_ms: cx.config.session_timeout_ms,
@@ -303,10 +312,12 @@ impl ClassicMember {
             reason: self.rejoin_reason.clone(),
             ..Default::default()
         };
+
         Logger::COORDINATOR.info(cx.outbox, format_args!("(Re-)joining group"));
         self.joined_topics = member.topics;
         self.state = State::Joining;
         self.round += 1;
+
         let min_timeout_ms = i64::from(cx.config.max_poll_interval_ms) + JOIN_TIMEOUT_MARGIN_MS;
         let sent = Sent { min_timeout_ms, earlier: &[cx.cause], ..Sent::to(node) };
         cx.send(sent, GroupRequest::Membership(self.round), body);
@@ -327,22 +338,21 @@ impl ClassicMember {
             }
             error => return self.on_rebalance_error(error, "JOIN_GROUP", done.node, cx),
         }
+
         self.member_id = response.member_id;
         self.generation = response.generation_id;
+
         let name = response.protocol_name.unwrap_or_default();
-        let Some(assignor) = cx
-            .config
-            .assignors
-            .iter()
-            .copied()
-            .find(|assignor| assignor.name() == name)
-        else {
+        let mut assignors = cx.config.assignors.iter().copied();
+        let Some(assignor) = assignors.find(|assignor| assignor.name() == name) else {
             return Err(illegal_state(format!("Coordinator selected invalid assignment protocol: {name}")));
         };
+
         Logger::COORDINATOR.info(cx.outbox, format_args!(
             "Successfully joined group with generation Generation{{generationId={}, memberId='{}', protocol='{name}'}}",
             self.generation, self.member_id
         ));
+
         let members = response
             .members
             .into_iter()
@@ -357,23 +367,23 @@ impl ClassicMember {
 
     fn send_sync(&mut self, cx: &mut Context<'_, '_>) -> Result<(), WireError> {
         let State::Joined { assignor, members, skip_assignment } = &self.state else { return Ok(()) };
+        // The leader needs current metadata to assign the partitions.
         if !members.is_empty() && !cx.network.metadata.is_current() {
             return Ok(());
         }
         let Some(node) = cx.coordinator_from(i64::MIN) else { return Ok(()) };
+
         let metadata = &cx.network.metadata;
         let topics = members.iter().flat_map(|member| &member.topics);
         self.assigned_counts = topics
             .map(|topic| (topic.clone(), metadata.partition_count(topic)))
             .collect();
+
         let mut assignments = Vec::new();
         // A static leader that restarts keeps the group's assignment (KIP-814).
         if !skip_assignment {
-            let partitions: Partitions = self
-                .assigned_counts
-                .keys()
-                .flat_map(|topic| metadata.replica_racks(topic))
-                .collect();
+            let topics = self.assigned_counts.keys();
+            let partitions: Partitions = topics.flat_map(|topic| metadata.replica_racks(topic)).collect();
             for (member, assigned) in members.iter().zip(assignor::assign(*assignor, members, &partitions)) {
                 let assignment = protocol::encode_assignment(&assigned)?;
                 assignments.push(SyncGroupRequestAssignment {
@@ -383,6 +393,7 @@ impl ClassicMember {
                 });
             }
         }
+
         let body = SyncGroupRequest {
             group_id: cx.config.group_id.clone(),
             generation_id: self.generation,
@@ -393,6 +404,7 @@ impl ClassicMember {
             assignments,
             ..Default::default()
         };
+
         self.state = State::Syncing { assignor: *assignor };
         cx.send(Sent { earlier: &[cx.cause], ..Sent::to(node) }, GroupRequest::Membership(self.round), body);
         Ok(())
@@ -407,6 +419,7 @@ impl ClassicMember {
             Ok(response) => protocol::decode_assignment(&response.assignment).map_err(malformed)?,
             Err(error) => return self.on_rebalance_error(error, "SYNC_GROUP", done.node, cx),
         };
+
         self.state = State::Stable { heartbeat_in_flight: false };
         self.phase = Phase::RevokeMoved(LastAssignment { assignor, generation: self.generation, partitions });
         self.rejoin_reason = None;
@@ -426,6 +439,7 @@ impl ClassicMember {
         let Exception { class, message, .. } = exception(error);
         self.request_rejoin(&format!("rebalance failed due to {class}"));
         self.unlogged_reason = Some(format!("rebalance failed due to '{message}' ({class})"));
+
         match error {
             ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION => self.reset_after(error, api),
             ErrorCode::REBALANCE_IN_PROGRESS => {}
@@ -447,10 +461,12 @@ impl ClassicMember {
             cx.coordinator.disconnect(cx.network, cx.outbox);
             self.session_deadline_ms = cx.after(cx.config.session_timeout_ms);
         }
+
         if heartbeat_in_flight {
             return;
         }
         let Some(node) = cx.coordinator_from(self.next_heartbeat_ms) else { return };
+
         let body = HeartbeatRequest {
             group_id: cx.config.group_id.clone(),
             generation_id: self.generation,
@@ -458,6 +474,7 @@ impl ClassicMember {
             group_instance_id: cx.config.instance_id.clone(),
             ..Default::default()
         };
+
         self.state = State::Stable { heartbeat_in_flight: true };
         self.next_heartbeat_ms = cx.after(cx.config.heartbeat_interval_ms);
         cx.send(Sent::to(node), GroupRequest::Membership(self.round), body);
@@ -465,10 +482,10 @@ impl ClassicMember {
 
     fn on_heartbeat(&mut self, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
         self.state = State::Stable { heartbeat_in_flight: false };
-        match done
+        let result = done
             .response()
-            .and_then(|response: HeartbeatResponse| check(response.error_code))
-        {
+            .and_then(|response: HeartbeatResponse| check(response.error_code));
+        match result {
             Ok(()) => {}
             Err(ErrorCode::REBALANCE_IN_PROGRESS) => self.request_rejoin("group is already rebalancing"),
             Err(error @ (ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION)) => {
@@ -484,6 +501,7 @@ impl ClassicMember {
                 return Ok(());
             }
         }
+
         self.session_deadline_ms = cx.after(cx.config.session_timeout_ms);
         Ok(())
     }

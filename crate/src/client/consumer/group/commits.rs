@@ -25,10 +25,10 @@ pub(in crate::client::consumer) enum CommitKind {
 struct Commit {
     kind: CommitKind,
     offsets: Offsets,
-    /// Set while the request is in flight.
+    /// The generation in which the request was sent. It is set while the request is in flight.
     sent_generation: Option<i32>,
     not_before_ms: i64,
-    /// For the message of a `commitSync()` that times out.
+    /// The timeout to name in the exception if a `commitSync()` times out.
     timeout_ms: i64,
     deadline_ms: i64,
     called_by: EventId,
@@ -88,7 +88,7 @@ impl Commits {
         self.next_periodic_ms = cx.after(cx.config.auto_commit_interval_ms);
     }
 
-    /// Returns whether the interval had elapsed.
+    /// Starts the periodic auto-commit if its interval has elapsed, and returns whether it had.
     pub fn auto_commit_if_due(&mut self, cx: &mut Context<'_, '_>) -> bool {
         let due = cx.config.enable_auto_commit && !self.has(CommitKind::Periodic) && cx.reached(self.next_periodic_ms);
         if due {
@@ -104,7 +104,8 @@ impl Commits {
         }
     }
 
-    /// `member` is absent for a consumer with a manual assignment.
+    /// Sends the pending commits in order, and finishes those that are empty or have timed out. A commit that cannot be
+    /// sent yet blocks the later ones. `member` is absent for a consumer with a manual assignment.
     pub fn send(&mut self, member: Option<&dyn Membership>, cx: &mut Context<'_, '_>) {
         let mut blocked = false;
         for id in self.pending.keys().copied().collect::<Vec<_>>() {
@@ -128,6 +129,7 @@ impl Commits {
     pub fn on_response(&mut self, id: u64, done: &Completion, member: &mut dyn Membership, cx: &mut Context<'_, '_>) {
         let Err(error) = group_offsets::commit_result(done) else { return self.finish(id, Ok(()), cx.outbox) };
         cx.coordinator.on_error(done.node, error);
+
         let Some(commit) = self.pending.get_mut(&id) else { return };
         let sent_generation = commit.sent_generation.take().unwrap_or(-1);
         let retry = match (commit.kind, error) {
@@ -142,9 +144,11 @@ impl Commits {
             commit.not_before_ms = cx.retry_at_ms();
             return;
         }
+
         if commit.kind == CommitKind::Periodic && error.is_retriable() {
             self.next_periodic_ms = cx.retry_at_ms();
         }
+
         let failure = match member.on_commit_error(error, sent_generation) {
             Some(failure) => failure,
             None if error.is_retriable() => retriable(exception(error)),
@@ -161,12 +165,17 @@ impl Commits {
 
     fn finish(&mut self, id: u64, result: Result<(), Exception>, outbox: &mut Outbox<'_>) {
         let Some(commit) = self.pending.remove(&id) else { return };
+
         // Kafka's `commitSync()` without offsets returns before it calls the interceptors.
         let is_skipped = commit.offsets.is_empty() && matches!(commit.kind, CommitKind::Sync(_));
-        if let Some(watcher) = self.watcher.filter(|_| result.is_ok() && !is_skipped) {
+        if result.is_ok()
+            && !is_skipped
+            && let Some(watcher) = self.watcher
+        {
             let offsets = commit.offsets.clone().into_iter().collect();
             outbox.reply(&[commit.called_by], watcher, ExtendedReply::Offsets(offsets).into());
         }
+
         let reply = result.map_or_else(Reply::Failed, |()| group_offsets::reply(commit.offsets));
         match commit.kind {
             CommitKind::Sync(call) => {
@@ -194,6 +203,7 @@ impl Commit {
         if !matches!(self.kind, CommitKind::Sync(_)) {
             return retriable(exception(ErrorCode::REQUEST_TIMED_OUT));
         }
+
         let offsets = self.offsets.iter().map(|(partition, position)| {
             let partition = topics::display(partition);
             let offset = position.offset;
@@ -203,6 +213,7 @@ impl Commit {
                 .map_or("null".to_owned(), |epoch| epoch.to_string());
             format!("{partition}=OffsetAndMetadata{{offset={offset}, leaderEpoch={epoch}, metadata='{metadata}'}}")
         });
+
         let offsets = offsets.collect::<Vec<_>>().join(", ");
         let timeout_ms = self.timeout_ms;
         timeout(format!("Timeout of {timeout_ms}ms expired before successfully committing offsets {{{offsets}}}"))

@@ -25,7 +25,7 @@ pub(in crate::client::consumer) struct CommittedCall {
 
 #[derive(Debug, Clone)]
 struct OffsetFetch {
-    /// `None` if the result initializes positions.
+    /// The `committed()` that waits for the offsets, or `None` if they initialize positions.
     call: Option<CommittedCall>,
     partitions: Vec<TopicPartition>,
     in_flight: bool,
@@ -69,11 +69,12 @@ impl OffsetFetches {
         }
     }
 
-    /// A response to an earlier request may predate the last commit of a partition's previous owner.
+    /// Drops the requests for positions: their responses may predate the last commit of a partition's previous owner.
     pub fn on_assignment_changed(&mut self) {
         self.pending.retain(|_, fetch| fetch.call.is_some());
     }
 
+    /// Fails the calls that have timed out, and sends the requests that are due.
     pub fn send(&mut self, cx: &mut Context<'_, '_>) {
         self.pending.retain(|id, fetch| {
             if let Some(CommittedCall { call, timeout_ms, .. }) = fetch.call
@@ -87,6 +88,7 @@ impl OffsetFetches {
                 cx.outbox.reply(&[fetch.called_by], call, Reply::Failed(timeout(message)));
                 return false;
             }
+
             if !fetch.in_flight
                 && let Some(node) = cx.coordinator_from(fetch.not_before_ms)
             {
@@ -99,9 +101,10 @@ impl OffsetFetches {
         });
     }
 
-    /// The next `poll()` throws the error.
+    /// Handles an OffsetFetch response. If it returns an error, the next `poll()` throws it.
     pub fn on_response(&mut self, id: u64, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
         let Some(fetch) = self.pending.remove(&id) else { return Ok(()) };
+
         match (group_offsets::fetch_result(done), fetch.call) {
             (Err(error), _) if error.is_retriable() => {
                 cx.coordinator.on_error(done.node, error);
@@ -122,10 +125,8 @@ impl OffsetFetches {
     }
 
     pub fn fail_all(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
-        for call in std::mem::take(&mut self.pending)
-            .into_values()
-            .filter_map(|fetch| fetch.call)
-        {
+        let pending = std::mem::take(&mut self.pending);
+        for call in pending.into_values().filter_map(|fetch| fetch.call) {
             outbox.reply(&[], call.call, Reply::Failed(failure.clone()));
         }
     }
@@ -134,13 +135,11 @@ impl OffsetFetches {
 fn set_positions(partitions: Vec<TopicPartition>, committed: &Offsets, sent_by: EventId, cx: &mut Context<'_, '_>) {
     for partition in partitions {
         // A seek in the meantime takes precedence.
-        if cx
-            .subscription
-            .get(&partition)
-            .is_none_or(|assigned| assigned.state != FetchState::Initializing)
-        {
+        let assigned = cx.subscription.get(&partition);
+        if assigned.is_none_or(|assigned| assigned.state != FetchState::Initializing) {
             continue;
         }
+
         let position = committed.get(&partition).map(Position::from);
         let state = position.map_or(FetchState::NoCommittedOffset, FetchState::Fetching);
         cx.subscription.set(&partition, state, cx.outbox.event());

@@ -65,7 +65,7 @@ pub(super) struct ConsumerMember {
     state: State,
     /// Increases with each session. Responses of earlier rounds are ignored.
     round: u64,
-    /// Chosen by the client and kept for its lifetime (KIP-1082).
+    /// The member id, which the client chooses and keeps for its lifetime (KIP-1082).
     member_id: String,
     metadata: GroupMetadata,
     session: Session,
@@ -105,9 +105,11 @@ impl Membership for ConsumerMember {
         if round != self.round {
             return Ok(());
         }
+
         self.session.in_flight = false;
         let failed = |error: ErrorCode| ConsumerGroupHeartbeatResponse { error_code: error.0, ..Default::default() };
         let response = response.unwrap_or_else(failed);
+
         match ErrorCode(response.error_code) {
             ErrorCode::NONE => self.on_heartbeat(response, cx),
             ErrorCode::FENCED_MEMBER_EPOCH | ErrorCode::UNKNOWN_MEMBER_ID => self.end_session(State::Unjoined),
@@ -143,6 +145,7 @@ impl Membership for ConsumerMember {
         if !self.is_active() {
             return None;
         }
+
         self.end_session(State::Unjoined);
         let epoch = if cx.config.instance_id.is_some() { STATIC_LEAVE_EPOCH } else { LEAVE_EPOCH };
         Some(LeaveRequest::Consumer(self.bare_heartbeat(epoch)))
@@ -179,6 +182,7 @@ impl ConsumerMember {
                 break id.to_string();
             }
         };
+
         ConsumerMember {
             state: State::Unjoined,
             round: 0,
@@ -195,6 +199,7 @@ impl ConsumerMember {
         self.session = Session::default();
     }
 
+    /// A heartbeat with only the fields that identify the member.
     fn bare_heartbeat(&self, member_epoch: i32) -> ConsumerGroupHeartbeatRequest {
         ConsumerGroupHeartbeatRequest {
             group_id: self.metadata.group_id.clone(),
@@ -207,16 +212,12 @@ impl ConsumerMember {
 
     fn next_heartbeat(&mut self, subscribed: &Subscribed, cx: &Context<'_, '_>) -> ConsumerGroupHeartbeatRequest {
         let bare = self.bare_heartbeat(self.session.epoch);
-        let owned = self
-            .session
-            .current
-            .iter()
-            .flatten()
-            .map(|(topic_id, (_, partitions))| TopicPartitions {
-                topic_id: *topic_id,
-                partitions: partitions.clone(),
-                ..Default::default()
-            });
+        let current = self.session.current.iter().flatten();
+        let owned = current.map(|(topic_id, (_, partitions))| TopicPartitions {
+            topic_id: *topic_id,
+            partitions: partitions.clone(),
+            ..Default::default()
+        });
         let full = ConsumerGroupHeartbeatRequest {
             rack_id: cx.rack(),
             rebalance_timeout_ms: cx.config.max_poll_interval_ms,
@@ -226,6 +227,7 @@ impl ConsumerMember {
             topic_partitions: Some(owned.collect()),
             ..bare.clone()
         };
+
         let acknowledges = std::mem::take(&mut self.session.must_acknowledge);
         let Some(sent) = self.session.sent.replace(full.clone()) else { return full };
         // The coordinator sends a new assignment once, possibly in response to the abandoned heartbeat, and repeats it
@@ -233,10 +235,11 @@ impl ConsumerMember {
         if self.has_abandoned_heartbeat && self.session.reconciling.is_none() && !self.session.target_pending {
             return full;
         }
+
         ConsumerGroupHeartbeatRequest {
             subscribed_topic_names: if_changed(full.subscribed_topic_names, sent.subscribed_topic_names),
             subscribed_topic_regex: if_changed(full.subscribed_topic_regex, sent.subscribed_topic_regex),
-            topic_partitions: full.topic_partitions.filter(|_| acknowledges),
+            topic_partitions: if acknowledges { full.topic_partitions } else { None },
             ..bare
         }
     }
@@ -246,6 +249,7 @@ impl ConsumerMember {
         self.session.next_heartbeat_ms = cx.after(response.heartbeat_interval_ms);
         self.metadata.generation_id = response.member_epoch;
         self.metadata.member_id.clone_from(&self.member_id);
+
         let Some(assignment) = response.assignment else { return };
         let topics = assignment.topic_partitions.into_iter().map(|mut topic| {
             topic.partitions.shared_sort();
@@ -259,17 +263,8 @@ impl ConsumerMember {
 
 impl Session {
     fn reconcile(&mut self, cx: &mut Context<'_, '_>) -> Option<Step> {
-        let Some((phase, assignment)) = self.reconciling.take() else {
-            let resolved = self.resolve_target(&mut cx.network.metadata)?;
-            let is_new_target = std::mem::take(&mut self.target_pending);
-            if self.current.as_ref() == Some(&resolved) {
-                // The coordinator may be waiting for the revocation of partitions that were never taken.
-                self.must_acknowledge |= is_new_target;
-                return is_new_target.then_some(Step::Continue);
-            }
-            self.reconciling = Some((Phase::Revoke, resolved));
-            return Some(Step::AutoCommit);
-        };
+        let Some((phase, assignment)) = self.reconciling.take() else { return self.begin_reconciliation(cx) };
+
         let partitions: Vec<TopicPartition> = topics::flatten(assignment.values().cloned());
         Some(match phase {
             Phase::Revoke => {
@@ -288,15 +283,30 @@ impl Session {
         })
     }
 
+    /// Starts to reconcile the target, unless it equals the current assignment.
+    fn begin_reconciliation(&mut self, cx: &mut Context<'_, '_>) -> Option<Step> {
+        let resolved = self.resolve_target(&mut cx.network.metadata)?;
+        let is_new_target = std::mem::take(&mut self.target_pending);
+
+        if self.current.as_ref() != Some(&resolved) {
+            self.reconciling = Some((Phase::Revoke, resolved));
+            return Some(Step::AutoCommit);
+        }
+        if is_new_target {
+            // The coordinator may be waiting for the revocation of partitions that were never taken.
+            self.must_acknowledge = true;
+            return Some(Step::Continue);
+        }
+        None
+    }
+
     /// The part of the target whose topic names are known. Requests metadata for the rest.
     fn resolve_target(&self, metadata: &mut Metadata) -> Option<Assignment> {
         let mut resolved = Assignment::new();
         for (id, partitions) in self.target.as_ref()? {
             let owned = self.current.as_ref().and_then(|current| current.get(id));
-            match owned
-                .map(|(name, _)| name.as_str())
-                .or_else(|| metadata.topic_name(*id))
-            {
+            let owned_name = owned.map(|(name, _)| name.as_str());
+            match owned_name.or_else(|| metadata.topic_name(*id)) {
                 Some(name) => {
                     resolved.insert(*id, (name.to_owned(), partitions.clone()));
                 }

@@ -21,7 +21,7 @@ pub(in crate::client::consumer) struct Context<'a, 'o> {
 }
 
 impl Context<'_, '_> {
-    /// An instant in the future, even for an interval of zero.
+    /// The time `interval_ms` from now. It is in the future even for an interval of zero.
     pub fn after(&self, interval_ms: impl Into<i64>) -> i64 {
         self.outbox.now_ms().saturating_add(interval_ms.into().max(1))
     }

@@ -22,6 +22,7 @@ pub(super) fn send(
     if cx.config.protocol != GroupProtocol::Share {
         return cx.send(sent, request, body);
     }
+
     let body = ShareGroupHeartbeatRequest {
         group_id: body.group_id,
         member_id: body.member_id,
@@ -37,6 +38,7 @@ pub(super) fn response(done: &Completion, cx: &Context<'_, '_>) -> Result<Consum
     if cx.config.protocol != GroupProtocol::Share {
         return done.response();
     }
+
     let unsupported = |message: &str| ConsumerGroupHeartbeatResponse {
         error_code: ErrorCode::UNSUPPORTED_VERSION.0,
         error_message: Some(message.to_owned()),

@@ -44,11 +44,18 @@ pub(in crate::client) enum GroupRequest {
     FetchOffsets(u64),
 }
 
+/// The call with which a consumer leaves its group.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum LeaveKind {
+    Unsubscribe,
+    Close,
+}
+
 /// An `unsubscribe()` or `close()` in progress.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Leaving {
     pub call: CallId,
-    pub closes: bool,
+    pub kind: LeaveKind,
     pub called_by: EventId,
     deadline_ms: i64,
 }
@@ -128,7 +135,8 @@ impl Group {
         self.listener.is_some()
     }
 
-    /// Positions must not advance between the commit before a rebalance and the revocation.
+    /// Whether `poll()` must return no records: positions must not advance between the commit before a rebalance and
+    /// the revocation.
     pub fn holds_records(&self) -> bool {
         self.commits.has(CommitKind::BeforeRelease)
     }
@@ -158,11 +166,13 @@ impl Group {
             Some(old) if old.topics == new.topics => {}
             _ => cx.network.metadata.retain(&new.topics),
         }
+
         for topic in &new.topics {
             cx.network.metadata.add(topic, cx.outbox.now_ms());
         }
         new.refresh(&cx.network.metadata, cx.config.exclude_internal_topics);
         cx.network.metadata.set_all_topics(new.pattern.is_some());
+
         self.subscribed = Some(new);
         self.changed_by = cx.outbox.event();
         Ok(())
@@ -183,6 +193,7 @@ impl Group {
             CommitKind::Sync(_) => sync_timeout_ms,
             _ => cx.consumer.connection.request_timeout_ms,
         };
+
         self.commits.run_callbacks(cx.outbox);
         self.commits
             .add(kind, offsets, timeout_ms, cx.after(timeout_ms), cx.outbox);
@@ -222,15 +233,16 @@ impl Group {
         }
     }
 
-    /// `close()` auto-commits first; `unsubscribe()` does not.
-    pub fn begin_leave(&mut self, call: CallId, closes: bool, timeout_ms: i64, cx: &mut Context<'_, '_>) {
+    /// Starts an `unsubscribe()` or `close()`. Only `close()` auto-commits first.
+    pub fn begin_leave(&mut self, call: CallId, kind: LeaveKind, timeout_ms: i64, cx: &mut Context<'_, '_>) {
         let deadline_ms = cx.after(timeout_ms.min(cx.consumer.connection.request_timeout_ms));
         self.listener_returned(cx);
-        if closes {
+        if kind == LeaveKind::Close {
             self.commits.auto_commit(CommitKind::BeforeRelease, deadline_ms, cx);
         }
+
         self.changed_by = cx.outbox.event();
-        self.leaving = Some(Leaving { call, closes, called_by: cx.outbox.event(), deadline_ms });
+        self.leaving = Some(Leaving { call, kind, called_by: cx.outbox.event(), deadline_ms });
     }
 
     pub fn on_response(&mut self, done: &Completion, cx: &mut Context<'_, '_>) {
@@ -248,17 +260,21 @@ impl Group {
                 self.leaves_in_flight -= 1;
                 Ok(())
             }
-            _ => cx
-                .coordinator
-                .on_lookup(done, cx.network, cx.outbox)
-                .inspect_err(|failure| {
-                    self.commits.fail_all(failure, cx.outbox);
-                    self.fetches.fail_all(failure, cx.outbox);
-                }),
+            _ => self.on_coordinator_lookup(done, cx),
         };
+
         if let Err(failure) = result {
             self.failure = Some(failure);
         }
+    }
+
+    fn on_coordinator_lookup(&mut self, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        let result = cx.coordinator.on_lookup(done, cx.network, cx.outbox);
+        if let Err(failure) = &result {
+            self.commits.fail_all(failure, cx.outbox);
+            self.fetches.fail_all(failure, cx.outbox);
+        }
+        result
     }
 
     /// Does all that is possible now. `poll` is the running `poll()`. Returns an `unsubscribe()` or `close()` that has
@@ -267,6 +283,7 @@ impl Group {
         if poll.is_some() && !self.in_listener() {
             self.poll_deadline_ms = cx.after(cx.config.max_poll_interval_ms);
         }
+
         loop {
             self.send_requests(cx);
             let progressed = match (self.leaving, poll) {
@@ -289,23 +306,33 @@ impl Group {
             self.unsent_leave = self.member.leave(POLL_TIMEOUT_REASON, cx);
             self.changed_by = cx.outbox.event();
         }
-        self.commits
-            .send(self.subscribed.is_some().then_some(&*self.member), cx);
+
+        let member = if self.is_subscribed() { Some(&*self.member) } else { None };
+        self.commits.send(member, cx);
         self.send_leave(cx);
+
         if let Some(subscribed) = &self.subscribed
             && let Err(failure) = self.member.send_requests(subscribed, cx)
         {
             self.failure = Some(failure);
         }
+
         self.fetches.send(cx);
     }
 
+    /// Sends the pending request to leave the group. Without a known coordinator, the request is dropped.
     fn send_leave(&mut self, cx: &mut Context<'_, '_>) {
-        let Some(request) = self.unsent_leave.take().filter(|_| cx.coordinator.is_known()) else { return };
+        let Some(request) = self.unsent_leave.take() else { return };
+        if !cx.coordinator.is_known() {
+            return;
+        }
         let Some(node) = cx.coordinator_from(i64::MIN) else {
-            self.unsent_leave = cx.coordinator.is_known().then_some(request);
+            if cx.coordinator.is_known() {
+                self.unsent_leave = Some(request);
+            }
             return;
         };
+
         self.leaves_in_flight += 1;
         let sent = Sent { earlier: &[self.changed_by], ..Sent::to(node) };
         match request {
@@ -314,16 +341,20 @@ impl Group {
         }
     }
 
-    /// Returns whether it made progress.
+    /// Takes the next step of a rebalance or auto-commit inside `poll()`. Returns whether it made progress.
     fn poll_step(&mut self, call: CallId, cx: &mut Context<'_, '_>) -> bool {
         self.commits.run_callbacks(cx.outbox);
         if self.failure.is_some() || self.holds_records() {
             return false;
         }
-        let step = self.subscribed.as_mut().map_or(Ok(None), |subscribed| {
-            subscribed.refresh(&cx.network.metadata, cx.config.exclude_internal_topics);
-            self.member.next_step(subscribed, cx)
-        });
+
+        let step = match &mut self.subscribed {
+            Some(subscribed) => {
+                subscribed.refresh(&cx.network.metadata, cx.config.exclude_internal_topics);
+                self.member.next_step(subscribed, cx)
+            }
+            None => Ok(None),
+        };
         match step {
             Ok(Some(step)) => self.run(step, call, cx),
             Ok(None) => return self.commits.auto_commit_if_due(cx),
@@ -336,11 +367,8 @@ impl Group {
         let (event, partitions, released) = match step {
             Step::Continue => return,
             Step::AutoCommit => {
-                return self.commits.auto_commit(
-                    CommitKind::BeforeRelease,
-                    cx.after(cx.config.max_poll_interval_ms),
-                    cx,
-                );
+                let deadline_ms = cx.after(cx.config.max_poll_interval_ms);
+                return self.commits.auto_commit(CommitKind::BeforeRelease, deadline_ms, cx);
             }
             Step::Release(event, partitions) => (event, partitions.clone(), partitions),
             Step::Assign(partitions) => {
@@ -354,6 +382,7 @@ impl Group {
                 (RebalanceEvent::Assigned, added, Vec::new())
             }
         };
+
         self.listener = Some(released);
         let has_listener = self
             .subscribed
@@ -362,6 +391,7 @@ impl Group {
         if has_listener || cx.config.protocol == GroupProtocol::Classic {
             log_rebalance(event, &partitions, cx);
         }
+
         if has_listener {
             cx.outbox
                 .reply(&[self.changed_by], call, Reply::Rebalance { event, partitions });
@@ -375,9 +405,10 @@ impl Group {
         if !self.is_subscribed() || !(self.commits.is_empty() || cx.reached(leaving.deadline_ms)) {
             return false;
         }
+
         if cx.subscription.is_empty() {
             self.abandon_commits(cx);
-            let reason = if leaving.closes {
+            let reason = if leaving.kind == LeaveKind::Close {
                 "the consumer is being closed"
             } else {
                 "the consumer unsubscribed from all topics"
@@ -393,8 +424,8 @@ impl Group {
 
     fn has_left(&self, leaving: Leaving, cx: &mut Context<'_, '_>) -> bool {
         // A classic `unsubscribe()` does not wait for the response.
-        let awaits_response =
-            self.leaves_in_flight > 0 && (leaving.closes || cx.config.protocol != GroupProtocol::Classic);
+        let awaits_response = self.leaves_in_flight > 0
+            && (leaving.kind == LeaveKind::Close || cx.config.protocol != GroupProtocol::Classic);
         let idle = self.commits.is_empty() && self.unsent_leave.is_none() && !awaits_response;
         !self.is_subscribed() && (idle || cx.reached(leaving.deadline_ms))
     }
@@ -419,6 +450,7 @@ fn log_poll_timeout(cx: &mut Context<'_, '_>) {
         GroupProtocol::Consumer => (Logger::HEARTBEAT, "Consumer"),
         GroupProtocol::Share => (Logger::SHARE_HEARTBEAT, "Consumer"),
     };
+
     let advice = "This means the time between subsequent calls to poll() was longer than the configured \
         max.poll.interval.ms, which typically implies that the poll loop is spending too much time processing \
         messages. You can address this either by increasing max.poll.interval.ms or by reducing the maximum size of \

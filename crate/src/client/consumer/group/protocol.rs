@@ -36,6 +36,7 @@ pub(super) fn encode_subscription(
         }
         _ => None,
     };
+
     let owned = |topic, partitions| consumer_protocol::TopicPartition { topic, partitions, ..Default::default() };
     let subscription = ConsumerProtocolSubscription {
         topics: member.topics.iter().cloned().collect(),
@@ -48,10 +49,11 @@ pub(super) fn encode_subscription(
     encode_versioned(&subscription, VERSION)
 }
 
-/// Malformed user data counts as none, as in Kafka.
+/// Decodes a member of a JoinGroup response. Malformed user data counts as none, as in Kafka.
 pub(super) fn decode_subscription(assignor: Assignor, member: JoinGroupResponseMember) -> Result<Member, WireError> {
     let subscription: ConsumerProtocolSubscription = decode_versioned(&member.metadata)?;
     let user_data = subscription.user_data.unwrap_or_default();
+
     let (owned, generation) = if assignor == Assignor::Sticky {
         decode_sticky_data(&user_data).unwrap_or((Vec::new(), -1))
     } else {
@@ -60,16 +62,11 @@ pub(super) fn decode_subscription(assignor: Assignor, member: JoinGroupResponseM
             Some(bytes) if subscription.generation_id < 0 => i32::from_be_bytes(*bytes),
             _ => subscription.generation_id,
         };
-        (
-            flatten(
-                subscription
-                    .owned_partitions
-                    .into_iter()
-                    .map(|owned| (owned.topic, owned.partitions)),
-            ),
-            generation,
-        )
+        let topics = subscription.owned_partitions.into_iter();
+        let owned = flatten(topics.map(|owned| (owned.topic, owned.partitions)));
+        (owned, generation)
     };
+
     Ok(Member {
         id: member.member_id,
         instance_id: member.group_instance_id,
@@ -84,13 +81,16 @@ pub(super) fn decode_subscription(assignor: Assignor, member: JoinGroupResponseM
 /// data: `[topic, [partition]], generation`.
 fn encode_sticky_data(last: &LastAssignment) -> Option<Bytes> {
     let topics = indexes_by_topic(&last.partitions, |name, indexes| (name, indexes));
+
     let mut data = Vec::new();
     data.put_i32(topics.len().try_into().ok()?);
     for (name, indexes) in topics {
         data.put_i16(name.len().try_into().ok()?);
         data.put_slice(name.as_bytes());
         data.put_i32(indexes.len().try_into().ok()?);
-        indexes.into_iter().for_each(|index| data.put_i32(index));
+        for index in indexes {
+            data.put_i32(index);
+        }
     }
     data.put_i32(last.generation);
     Some(data.into())
@@ -102,7 +102,8 @@ fn decode_sticky_data(mut data: &[u8]) -> Option<(Vec<TopicPartition>, i32)> {
         let length = usize::from(data.try_get_u16().ok()?);
         let name = String::from_utf8(data.split_off(..length)?.to_vec()).ok()?;
         let count = data.try_get_i32().ok()?;
-        topics.push((name, (0..count).map(|_| data.try_get_i32().ok()).collect::<Option<_>>()?));
+        let indexes = (0..count).map(|_| data.try_get_i32().ok()).collect::<Option<_>>()?;
+        topics.push((name, indexes));
     }
     // Version 0 has no generation.
     Some((flatten(topics), data.try_get_i32().unwrap_or(-1)))
@@ -114,11 +115,12 @@ pub(super) fn encode_assignment(partitions: &[TopicPartition]) -> Result<Bytes, 
     encode_versioned(&ConsumerProtocolAssignment { assigned_partitions, ..Default::default() }, VERSION)
 }
 
-/// The coordinator sends no bytes to a member that the leader left out.
+/// Decodes a member's assignment. It has no bytes if the leader left the member out.
 pub(crate) fn decode_assignment(bytes: &Bytes) -> Result<Vec<TopicPartition>, WireError> {
     if bytes.is_empty() {
         return Ok(Vec::new());
     }
+
     let topics = decode_versioned::<ConsumerProtocolAssignment>(bytes)?.assigned_partitions;
     Ok(flatten(
         topics

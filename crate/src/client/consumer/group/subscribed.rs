@@ -14,8 +14,9 @@ pub(super) struct Subscribed {
     /// The named topics, or those that matched `regex` in the last metadata.
     pub topics: BTreeSet<String>,
     pub pattern: Option<String>,
-    /// Absent if the coordinator evaluates the pattern.
+    /// The compiled pattern. It is absent if the coordinator evaluates the pattern.
     regex: Option<Regex>,
+    /// The version of the metadata that `regex` was last matched against.
     matched_version: Option<u32>,
     pub has_listener: bool,
 }
@@ -33,34 +34,41 @@ impl Subscribed {
             SubscribeTo::Topics(topics) => (topics.into_iter().collect(), None),
             SubscribeTo::Pattern(pattern) | SubscribeTo::ClientPattern(pattern) => (BTreeSet::new(), Some(pattern)),
         };
+
         if config.assignors.is_empty() {
             return Err(illegal_state(
                 "Must configure at least one partition assigner class name to partition.assignment.strategy \
                  configuration property",
             ));
         }
-        let regex = pattern.as_deref().filter(|_| is_local).map(compile).transpose()?;
+
+        let regex = match &pattern {
+            Some(pattern) if is_local => Some(compile(pattern)?),
+            _ => None,
+        };
         Ok(Subscribed { topics, pattern, regex, matched_version: None, has_listener })
     }
 
     /// Matches the pattern again if the metadata has changed.
     pub fn refresh(&mut self, metadata: &Metadata, exclude_internal: bool) {
-        let Some(regex) = self.regex.as_ref().filter(|_| metadata.is_current()) else { return };
-        if self.matched_version.replace(metadata.update_version()) != Some(metadata.update_version()) {
-            let visible = metadata
-                .topics()
-                .iter()
-                .filter(|(_, topic)| !(exclude_internal && topic.is_internal));
-            self.topics = visible
-                .map(|(name, _)| name)
-                .filter(|name| regex.is_match(name))
-                .cloned()
-                .collect();
+        let Some(regex) = &self.regex else { return };
+        let version = Some(metadata.update_version());
+        if !metadata.is_current() || self.matched_version == version {
+            return;
+        }
+
+        self.matched_version = version;
+        self.topics.clear();
+        for (name, topic) in metadata.topics() {
+            let is_excluded = exclude_internal && topic.is_internal;
+            if !is_excluded && regex.is_match(name) {
+                self.topics.insert(name.clone());
+            }
         }
     }
 
     pub fn pattern_for_coordinator(&self) -> Option<String> {
-        self.pattern.clone().filter(|_| self.regex.is_none())
+        if self.regex.is_some() { None } else { self.pattern.clone() }
     }
 
     pub fn includes(&self, topic: &str) -> bool {

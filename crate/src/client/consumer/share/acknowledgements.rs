@@ -17,7 +17,7 @@ const DISCONNECTED: ErrorCode = ErrorCode::UNKNOWN_SERVER_ERROR;
 /// How acknowledgements are sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum CommitKind {
-    /// In the next ShareFetch, without retries.
+    /// They go in the next ShareFetch, and are not retried.
     WithFetch,
     Async,
     Sync(CallId),
@@ -70,28 +70,33 @@ impl ShareConsumer {
     pub(super) fn queue_acknowledged(&mut self, kind: CommitKind, outbox: &Outbox<'_>) {
         let deadline_ms = self.consumer.api_deadline_ms(outbox);
         let queued_by = outbox.event();
+
         for polled in &mut self.polled {
             let mut acquisition = polled.take_acknowledged();
+            if acquisition.is_empty() {
+                continue;
+            }
+
             let mut unsent = self
                 .pending
                 .iter_mut()
                 .filter(|pending| !pending.in_flight && pending.kind == kind);
-            if !acquisition.is_empty() && !unsent.any(|pending| pending.acquisition.try_append(&mut acquisition)) {
+            let is_merged = unsent.any(|pending| pending.acquisition.try_append(&mut acquisition));
+            if !is_merged {
                 self.pending
                     .push(Pending { acquisition, kind, in_flight: false, deadline_ms, queued_by });
             }
         }
+
         self.polled.retain(|polled| !polled.is_empty());
     }
 
     /// Makes the acknowledgements that wait for a ShareFetch use a ShareAcknowledge.
     pub(super) fn send_without_fetch(&mut self) {
-        for pending in self
-            .pending
-            .iter_mut()
-            .filter(|pending| !pending.in_flight && !pending.needs_own_request())
-        {
-            pending.kind = CommitKind::Async;
+        for pending in &mut self.pending {
+            if !pending.in_flight && pending.kind == CommitKind::WithFetch {
+                pending.kind = CommitKind::Async;
+            }
         }
     }
 
@@ -114,12 +119,11 @@ impl ShareConsumer {
     fn check_sendable(&mut self, pending: &Pending, outbox: &Outbox<'_>) -> Result<(), ErrorCode> {
         let source = &pending.acquisition.source;
         let network = &mut self.consumer.network;
-        let has_moved = !network.metadata.nodes().contains_key(&source.node)
-            || network
-                .metadata
-                .leader(&source.partition)
-                .is_some_and(|leader| leader != source.node);
+        let leader = network.metadata.leader(&source.partition);
+        let has_moved =
+            !network.metadata.nodes().contains_key(&source.node) || leader.is_some_and(|leader| leader != source.node);
         let session = session_with(&mut self.sessions, source.node);
+
         if pending.in_flight {
             Ok(())
         } else if has_moved || !(session.is_open() || session.in_flight) {
@@ -135,9 +139,9 @@ impl ShareConsumer {
 
     pub(super) fn report_acknowledgements(&mut self, outbox: &mut Outbox<'_>) {
         if let Some((watcher, results)) = &mut self.watcher {
-            results
-                .drain(..)
-                .for_each(|result| outbox.reply(&[], *watcher, result));
+            for result in results.drain(..) {
+                outbox.reply(&[], *watcher, result);
+            }
         }
     }
 
@@ -145,12 +149,11 @@ impl ShareConsumer {
         if let Some((_, results)) = &mut self.watcher {
             results.push(pending.result(error));
         }
+
         if !error.is_error() {
             self.renewed.extend(pending.acquisition.into_renewed(outbox.event()));
-        } else if let Some(commit) = self
-            .commit
-            .as_mut()
-            .filter(|commit| pending.kind == CommitKind::Sync(commit.call))
+        } else if let Some(commit) = &mut self.commit
+            && pending.kind == CommitKind::Sync(commit.call)
         {
             commit.failure.get_or_insert_with(|| exception(error));
         }
@@ -186,14 +189,17 @@ impl ShareConsumer {
 
     fn send_acknowledge(&mut self, node: i32, outbox: &mut Outbox<'_>) {
         let Outgoing { topics, has_renewals, mut causes } = self.take_unsent(node);
-        let close = self.close.as_ref().filter(|_| !self.has_unsent(node));
+        // Only the last request to the node ends the session.
+        let close = if self.has_unsent(node) { None } else { self.close.as_ref() };
         let (group_id, member_id) = self.identity();
+
         let session = session_with(&mut self.sessions, node);
         session.in_flight = true;
         if let Some(close) = close {
             session.epoch = FINAL_EPOCH;
             causes.push(close.called_by);
         }
+
         let body = ShareAcknowledgeRequest {
             group_id,
             member_id,
@@ -211,6 +217,7 @@ impl ShareConsumer {
     pub(super) fn on_acknowledge_response(&mut self, done: &Completion, outbox: &Outbox<'_>) {
         let failed = |error: ErrorCode| ShareAcknowledgeResponse { error_code: error.0, ..Default::default() };
         let response = done.response().unwrap_or_else(failed);
+
         for topic in &response.responses {
             for data in &topic.partitions {
                 let error = ErrorCode(data.error_code);
@@ -220,6 +227,7 @@ impl ShareConsumer {
                 }
             }
         }
+
         self.end_request(done.node, ErrorCode(response.error_code), response.throttle_time_ms, outbox);
     }
 
@@ -229,6 +237,7 @@ impl ShareConsumer {
             .network
             .throttle(node, throttle_time_ms, outbox.now_ms());
         session_with(&mut self.sessions, node).on_response(error);
+
         let error = match error {
             ErrorCode::NONE => ErrorCode::INVALID_RECORD_STATE,
             ErrorCode::NETWORK_EXCEPTION => DISCONNECTED,
@@ -248,6 +257,7 @@ impl ShareConsumer {
                     | ErrorCode::UNKNOWN_TOPIC_OR_PARTITION
                     | ErrorCode::UNKNOWN_TOPIC_ID
             );
+
         for pending in std::mem::take(&mut self.pending) {
             let source = &pending.acquisition.source;
             let matches = source.node == node && only.is_none_or(|(id, index)| source.is_partition(id, index));

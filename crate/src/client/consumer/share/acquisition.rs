@@ -9,7 +9,7 @@ use crate::client::config::ConsumerConfig;
 use crate::client::consumer::completed_fetch::{check_crc, read_records};
 use crate::client::topics;
 use crate::node::{AcknowledgeType, ConsumerRecord, EventId, Exception, FetchedBatch, TopicPartition};
-use crate::record::Batches;
+use crate::record::{Batch, Batches};
 use crate::wire::Uuid;
 use crate::wire::messages::share::fetch::{AcknowledgementBatch, AcquiredRecords};
 
@@ -59,7 +59,7 @@ impl Acquisition {
         Acquisition { source: source.clone(), entries: Vec::new(), batches: Vec::new(), failure: None, acquired_by }
     }
 
-    /// One acquisition for each batch, because `poll()` never splits a batch.
+    /// Reads a partition's data into one acquisition for each batch, because `poll()` never splits a batch.
     pub fn read_all(
         source: &Source,
         batches: Bytes,
@@ -69,6 +69,7 @@ impl Acquisition {
     ) -> Vec<Acquisition> {
         let mut unread = VecDeque::from(acquired);
         let mut all = Vec::new();
+
         for batch in Batches::new(batches) {
             let mut next = Acquisition::new(source, event);
             let Ok(batch) = batch else {
@@ -76,29 +77,47 @@ impl Acquisition {
                 all.push(next);
                 break;
             };
-            next.skip(&mut unread, batch.base_offset(), GAP);
-            if let Err(message) = check_crc(&batch, &source.partition, config) {
-                next.skip(&mut unread, batch.next_offset(), AcknowledgeType::Reject as i8);
-                next.failure = Some(Exception::new("CorruptRecordException", message));
-            } else if !batch.is_control_batch()
-                && !read_records(&batch, &source.partition, config, &mut |record| next.add(&mut unread, record))
-            {
-                next.entries
-                    .iter_mut()
-                    .filter(|entry| entry.delivery.is_some())
-                    .for_each(Entry::release);
-                next.release_unreadable(&mut unread, batch.next_offset());
-            } else if next.deliveries().next().is_some() {
-                next.batches
-                    .push(FetchedBatch { partition: source.partition.clone(), bytes: batch.bytes().clone() });
-            }
+
+            next.read_batch(&batch, &source.partition, &mut unread, config);
             all.push(next);
         }
+
         let mut rest = Acquisition::new(source, event);
         rest.skip(&mut unread, i64::MAX, GAP);
         all.push(rest);
         all.retain(|acquisition| !acquisition.is_empty());
         all
+    }
+
+    /// Adds the acquired records of a batch. It rejects a corrupt batch, and releases an unreadable one.
+    fn read_batch(
+        &mut self,
+        batch: &Batch<Bytes>,
+        partition: &TopicPartition,
+        unread: &mut VecDeque<AcquiredRecords>,
+        config: &ConsumerConfig,
+    ) {
+        self.skip(unread, batch.base_offset(), GAP);
+
+        if let Err(message) = check_crc(batch, partition, config) {
+            self.skip(unread, batch.next_offset(), AcknowledgeType::Reject as i8);
+            self.failure = Some(Exception::new("CorruptRecordException", message));
+            return;
+        }
+        if batch.is_control_batch() {
+            return;
+        }
+
+        let is_readable = read_records(batch, partition, config, &mut |record| self.add(unread, record));
+        if !is_readable {
+            for entry in self.entries.iter_mut().filter(|entry| entry.delivery.is_some()) {
+                entry.release();
+            }
+            self.release_unreadable(unread, batch.next_offset());
+        } else if self.deliveries().next().is_some() {
+            self.batches
+                .push(FetchedBatch { partition: partition.clone(), bytes: batch.bytes().clone() });
+        }
     }
 
     /// Acknowledges the unread offsets below `end`.
@@ -108,7 +127,7 @@ impl Acquisition {
         }
     }
 
-    /// The broker returns whole batches, so a record may belong to another member.
+    /// Adds a record if the member has acquired it. The broker returns whole batches, so it may belong to another.
     fn add(&mut self, unread: &mut VecDeque<AcquiredRecords>, record: ConsumerRecord) {
         self.skip(unread, record.offset, GAP);
         if let Some(range) = take_below(unread, record.offset.saturating_add(1)) {
@@ -122,7 +141,8 @@ impl Acquisition {
             .push(Entry { first_offset, last_offset, delivery, acknowledge_type });
     }
 
-    /// Another member may be able to read them, for example with a higher limit for decompression.
+    /// Releases the unread offsets below `end`. Another member may be able to read them, for example with a higher
+    /// limit for decompression.
     fn release_unreadable(&mut self, unread: &mut VecDeque<AcquiredRecords>, end: i64) {
         self.skip(unread, end, AcknowledgeType::Release as i8);
         let partition = topics::display(&self.source.partition);

@@ -4,7 +4,7 @@ use super::ShareConsumer;
 use super::acknowledgements::CommitKind;
 use super::acquisition::Acquisition;
 use crate::client::consumer::commands::{Started, millis};
-use crate::client::consumer::group::Group;
+use crate::client::consumer::group::{Group, LeaveKind};
 use crate::client::exceptions::{exception, illegal_state, wakeup};
 use crate::client::outbox::Outbox;
 use crate::node::{
@@ -17,7 +17,7 @@ use crate::wire::ErrorCode;
 pub(super) struct BlockingCall {
     pub call: CallId,
     pub called_by: EventId,
-    /// Of the first partition whose acknowledgements failed.
+    /// The error of the first partition whose acknowledgements failed.
     pub failure: Option<Exception>,
     deadline_ms: i64,
 }
@@ -36,6 +36,7 @@ impl ShareConsumer {
             Command::Extended(ExtendedCommand::WithTimeout { timeout, command }) => (*command, millis(timeout)),
             command => (command, self.consumer.config.default_api_timeout_ms),
         };
+
         match command {
             _ if self.consumer.closed => self.consumer.start_call(call, command, outbox),
             Command::Close { timeout } if !is_leaving => self.start_close(call, millis(timeout), outbox),
@@ -84,6 +85,7 @@ impl ShareConsumer {
         if !self.is_explicit {
             return Err(illegal_state("Implicit acknowledgement of delivery is being used."));
         }
+
         let polled = self
             .polled
             .iter_mut()
@@ -95,14 +97,16 @@ impl ShareConsumer {
     }
 
     fn start_poll(&mut self, call: CallId, timeout: Duration, outbox: &mut Outbox<'_>) -> Started {
-        self.consumer.check_failures(outbox)?;
+        self.consumer.check_failures()?;
         self.accept_if_implicit();
+
         if !self.polled.iter().all(Acquisition::is_acknowledged) {
             return Err(illegal_state("All records must be acknowledged in explicit acknowledgement mode."));
         }
         if !self.consumer.group().is_some_and(Group::is_subscribed) {
             return Err(illegal_state("Consumer is not subscribed to any topics."));
         }
+
         self.queue_acknowledged(CommitKind::WithFetch, outbox);
         if self.buffer.is_empty() && self.renewed.is_empty() {
             self.needs_records = true;
@@ -114,10 +118,11 @@ impl ShareConsumer {
 
     pub(super) fn advance_poll(&mut self, outbox: &mut Outbox<'_>) {
         let Some(poll) = self.consumer.poll.clone() else { return };
-        let collected = self.consumer.check_failures(outbox).and_then(|()| self.collect());
+        let collected = self.consumer.check_failures().and_then(|()| self.collect());
         if collected == Ok(true) {
             return self.end_poll(outbox);
         }
+
         // There is no record to return, but there may be gaps or an unreadable batch to acknowledge.
         self.queue_acknowledged(CommitKind::Async, outbox);
         self.needs_records |= self.buffer.is_empty() && !self.is_renewing();
@@ -135,35 +140,49 @@ impl ShareConsumer {
     /// Moves whole batches to `polled` until it has `max.poll.records`, and returns whether it has any record. New
     /// records wait while others are being renewed.
     fn collect(&mut self) -> Result<bool, Exception> {
-        let (queue, max) = match self.is_renewing() {
-            true => (&mut self.renewed, usize::MAX),
-            false => (&mut self.buffer, usize::try_from(self.consumer.config.max_poll_records).unwrap_or(1)),
+        let (queue, max) = if self.is_renewing() {
+            (&mut self.renewed, usize::MAX)
+        } else {
+            (&mut self.buffer, usize::try_from(self.consumer.config.max_poll_records).unwrap_or(1))
         };
+
         let mut count = 0;
         while let Some(mut next) = queue.pop_front() {
             let records = next.deliveries().count();
             let is_for_next_poll = (count >= max && records > 0) || (count > 0 && next.failure.is_some());
-            // A partition can be buffered twice, after a lock has expired or the leader has changed.
-            let same = self
-                .polled
-                .iter_mut()
-                .rfind(|polled| polled.source.partition == next.source.partition);
-            if is_for_next_poll || (same.is_some_and(|same| !same.try_append(&mut next)) && count > 0) {
+            if is_for_next_poll {
                 queue.push_front(next);
                 break;
             }
+
+            // A partition can be buffered twice, after a lock has expired or the leader has changed.
+            let same_partition = self
+                .polled
+                .iter_mut()
+                .rfind(|polled| polled.source.partition == next.source.partition);
+            if let Some(polled) = same_partition {
+                let is_merged = polled.try_append(&mut next);
+                if !is_merged && count > 0 {
+                    queue.push_front(next);
+                    break;
+                }
+            }
+
             count += records;
             let failure = next.failure.take();
             if !next.is_empty() {
                 self.polled.push(next);
             }
-            failure.map_or(Ok(()), Err)?;
+            if let Some(failure) = failure {
+                return Err(failure);
+            }
         }
         Ok(count > 0)
     }
 
     fn end_poll(&mut self, outbox: &mut Outbox<'_>) {
         let Some(poll) = self.consumer.poll.take() else { return };
+
         let (records, delivery_counts) = self.polled.iter().flat_map(Acquisition::deliveries).cloned().unzip();
         let batches = self
             .polled
@@ -176,6 +195,7 @@ impl ShareConsumer {
             .map(|polled| polled.acquired_by)
             .chain([poll.called_by])
             .collect();
+
         outbox.reply(&causes, poll.call, Reply::Acquired { records, delivery_counts, batches });
     }
 
@@ -183,11 +203,9 @@ impl ShareConsumer {
     pub(super) fn advance_commit(&mut self, outbox: &mut Outbox<'_>) {
         self.report_acknowledgements(outbox);
         let Some(commit) = &mut self.commit else { return };
-        if self
-            .pending
-            .iter()
-            .any(|pending| pending.kind == CommitKind::Sync(commit.call))
-        {
+
+        let kind = CommitKind::Sync(commit.call);
+        if self.pending.iter().any(|pending| pending.kind == kind) {
             if !self.consumer.network.reached(commit.deadline_ms, outbox) {
                 return;
             }
@@ -195,15 +213,12 @@ impl ShareConsumer {
                 .failure
                 .get_or_insert_with(|| exception(ErrorCode::REQUEST_TIMED_OUT));
             if let Some((watcher, _)) = self.watcher {
-                for pending in self
-                    .pending
-                    .iter()
-                    .filter(|pending| pending.kind == CommitKind::Sync(commit.call))
-                {
+                for pending in self.pending.iter().filter(|pending| pending.kind == kind) {
                     outbox.reply(&[commit.called_by], watcher, pending.result(ErrorCode::REQUEST_TIMED_OUT));
                 }
             }
         }
+
         outbox.reply(&[commit.called_by], commit.call, commit.failure.take().map_or(Reply::Done, Reply::Failed));
         self.commit = None;
     }
@@ -213,6 +228,7 @@ impl ShareConsumer {
         self.end_poll(outbox);
         self.needs_records = false;
         self.queue_acknowledged(CommitKind::WithFetch, outbox);
+
         let close = BlockingCall::new(call, timeout_ms.min(self.consumer.config.connection.request_timeout_ms), outbox);
         if let Some(commit) = &mut self.commit {
             commit.deadline_ms = commit.deadline_ms.min(close.deadline_ms);
@@ -224,6 +240,7 @@ impl ShareConsumer {
     /// Starts to leave the group once the sessions have ended. Returns whether it did.
     pub(super) fn advance_close(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let Some(BlockingCall { call, deadline_ms, .. }) = self.close else { return false };
+
         let network = &mut self.consumer.network;
         let now_ms = outbox.now_ms();
         let is_reachable = |node| network.metadata.nodes().contains_key(&node) && !network.is_disconnected(node);
@@ -235,9 +252,10 @@ impl ShareConsumer {
         if is_busy && !network.reached(deadline_ms, outbox) {
             return false;
         }
+
         self.close = None;
         self.consumer
-            .with_group(outbox, |group, cx| group.begin_leave(call, true, deadline_ms - now_ms, cx));
+            .with_group(outbox, |group, cx| group.begin_leave(call, LeaveKind::Close, deadline_ms - now_ms, cx));
         true
     }
 }

@@ -19,21 +19,21 @@ use crate::wire::messages::share::fetch::{
 use crate::wire::{ErrorCode, Uuid};
 
 impl ShareConsumer {
-    /// As in Kafka, no fetch is sent while a commit is unfinished.
+    /// Sends a ShareFetch to each leader that is ready. As in Kafka, none is sent while a commit is unfinished.
     pub(super) fn send_fetches(&mut self, outbox: &mut Outbox<'_>) {
         if !self.needs_records || self.pending.iter().any(Pending::needs_own_request) {
             return;
         }
+
         let sources = self.fetchable_partitions();
         let mut nodes = Vec::new();
-        for source in sources
-            .iter()
-            .chain(self.pending.iter().map(|pending| &pending.acquisition.source))
-        {
+        let acknowledged = self.pending.iter().map(|pending| &pending.acquisition.source);
+        for source in sources.iter().chain(acknowledged) {
             if !nodes.contains(&source.node) {
                 nodes.push(source.node);
             }
         }
+
         for node in nodes {
             if self.is_ready(node, outbox) {
                 self.send_fetch(node, sources.iter().filter(|source| source.node == node).cloned().collect(), outbox);
@@ -61,7 +61,11 @@ impl ShareConsumer {
     /// Whether a fetch of these partitions may acquire records. With `record_limit` the nodes take turns, so that the
     /// member never holds more than `max.poll.records`.
     fn take_turn(&mut self, partitions: &[Source]) -> bool {
-        let Some(first) = partitions.first().filter(|_| self.acquiring_node.is_none()) else { return false };
+        if self.acquiring_node.is_some() {
+            return false;
+        }
+        let Some(first) = partitions.first() else { return false };
+
         if self.is_record_limit {
             self.acquiring_node = Some(first.node);
             self.consumer.subscription.move_to_end(&first.partition);
@@ -78,6 +82,7 @@ impl ShareConsumer {
         if !acquires && topics.is_empty() && forgotten_topics_data.is_empty() {
             return;
         }
+
         session.in_flight = true;
         // A renewal must not wait for records, and the broker rejects one with limits (KIP-1222).
         let limit = |value: i32| if acquires && !has_renewals { value } else { 0 };
@@ -97,6 +102,7 @@ impl ShareConsumer {
             forgotten_topics_data,
             ..Default::default()
         };
+
         causes.extend(self.consumer.poll.as_ref().map(|poll| poll.called_by));
         causes.push(self.consumer.network.metadata.changed_by);
         self.consumer
@@ -106,10 +112,14 @@ impl ShareConsumer {
 
     pub(super) fn on_fetch_response(&mut self, done: &Completion, outbox: &Outbox<'_>) {
         let node = done.node;
-        self.acquiring_node.take_if(|acquiring| *acquiring == node);
+        if self.acquiring_node == Some(node) {
+            self.acquiring_node = None;
+        }
+
         let failed = |error: ErrorCode| ShareFetchResponse { error_code: error.0, ..Default::default() };
         let response = done.response().unwrap_or_else(failed);
         let error = ErrorCode(response.error_code);
+
         let mut has_error = error.is_error();
         let buffered = self.buffer.len();
         for topic in response.responses {
@@ -122,12 +132,14 @@ impl ShareConsumer {
                 }
             }
         }
+
         self.end_request(node, error, response.throttle_time_ms, outbox);
         match error {
             ErrorCode::UNKNOWN_TOPIC_ID => self.consumer.network.metadata.request_update(),
             ErrorCode::UNSUPPORTED_VERSION => self.fetch_failure = Some(exception(error)),
             _ => {}
         }
+
         if self.buffer.len() > buffered {
             self.needs_records = false;
         } else if has_error {
@@ -140,12 +152,12 @@ impl ShareConsumer {
         let error = ErrorCode(data.error_code);
         if error.is_error() {
             self.update_leader(source, error, &data.current_leader, nodes, outbox);
-            self.fetch_failure = self
-                .fetch_failure
-                .take()
-                .or_else(|| fetch_exception(error, &source.partition, None));
+            if self.fetch_failure.is_none() {
+                self.fetch_failure = fetch_exception(error, &source.partition, None);
+            }
             return;
         }
+
         // Decoding never yields a file slice.
         let batches = if let Slice::Bytes(bytes) = data.records { bytes } else { Bytes::new() };
         let config = &self.consumer.config;

@@ -34,7 +34,7 @@ pub(in crate::client) struct ShareConsumer {
     sessions: Vec<Session>,
     /// Fetches are sent until one acquires records, even after the `poll()` has timed out.
     needs_records: bool,
-    /// With `record_limit`, the one node whose fetch may acquire records.
+    /// The only node whose fetch may acquire records. It is set only with `record_limit`.
     acquiring_node: Option<i32>,
     /// What the next `poll()` without records throws.
     fetch_failure: Option<Exception>,
@@ -78,6 +78,7 @@ impl Driven for ShareConsumer {
         if self.consumer.advance_group(outbox) {
             return true;
         }
+
         self.advance_poll(outbox);
         let has_failed = self.fail_unsendable(outbox);
         self.send_acknowledgements(outbox);
@@ -111,7 +112,7 @@ impl ShareConsumer {
         self.consumer.state()
     }
 
-    /// The group id and the acknowledgement mode stay as they are.
+    /// Applies new settings. The group id and the acknowledgement mode stay as they are.
     pub fn configure(&mut self, settings: ShareConsumerSettings) {
         self.is_record_limit = settings.is_record_limit;
         self.consumer.configure(consumer_settings(settings));

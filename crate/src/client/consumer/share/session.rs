@@ -10,7 +10,7 @@ pub(super) const FINAL_EPOCH: i32 = -1;
 #[derive(Debug, Clone, Default)]
 pub(super) struct Session {
     pub node: i32,
-    /// Of the request in flight, or else of the next one.
+    /// The epoch of the request in flight, or else of the next request.
     pub epoch: i32,
     pub partitions: Vec<Source>,
     pub in_flight: bool,
@@ -29,7 +29,7 @@ impl Session {
         self.partitions.clear();
     }
 
-    /// `error` is that of the whole request.
+    /// Advances or resets the session after a response. `error` is the response's top-level error.
     pub fn on_response(&mut self, error: ErrorCode) {
         self.in_flight = false;
         match error {
@@ -53,6 +53,7 @@ impl Session {
         for source in partitions.iter().filter(|source| !self.partitions.contains(source)) {
             add_partition(topics, source, Vec::new());
         }
+
         self.partitions = partitions;
         let forgotten = named.into_iter().map(|FetchTopic { topic_id, partitions, .. }| {
             let indexes = partitions.iter().map(|partition| partition.partition_index);
@@ -84,17 +85,18 @@ pub(super) fn add_partition(
     let topic_id = source.topic_id;
     let partition_index = source.partition.partition;
     let partition = FetchPartition { partition_index, acknowledgement_batches, ..Default::default() };
-    match topics.iter_mut().find(|topic| topic.topic_id == topic_id) {
-        Some(topic)
-            if topic
-                .partitions
-                .iter()
-                .any(|known| known.partition_index == partition_index) =>
-        {
-            return false;
-        }
-        Some(topic) => topic.partitions.push(partition),
-        None => topics.push(FetchTopic { topic_id, partitions: vec![partition], ..Default::default() }),
+
+    let Some(topic) = topics.iter_mut().find(|topic| topic.topic_id == topic_id) else {
+        topics.push(FetchTopic { topic_id, partitions: vec![partition], ..Default::default() });
+        return true;
+    };
+    if topic
+        .partitions
+        .iter()
+        .any(|known| known.partition_index == partition_index)
+    {
+        return false;
     }
+    topic.partitions.push(partition);
     true
 }

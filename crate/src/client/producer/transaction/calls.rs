@@ -101,6 +101,7 @@ impl Transition {
             waiter.finish(result.clone(), outbox);
             return true;
         }
+
         let (request, reason) = match self.operation {
             Operation::Init => ("InitProducerId", INIT_TIMEOUT),
             Operation::Commit => ("EndTxn(true)", COMMIT_TIMEOUT),

@@ -24,7 +24,7 @@ use crate::node::{
 use crate::ordered::BTreeSet;
 use crate::wire::ErrorCode;
 
-/// From version 12 on, a Produce request adds its partitions to the transaction (KIP-890).
+/// The last Produce version of transaction.version 1. Later ones add their partitions to the transaction (KIP-890).
 const LAST_PRODUCE_VERSION_V1: i16 = 11;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,7 +40,7 @@ enum State {
 }
 
 impl State {
-    /// As in Kafka's exception messages.
+    /// The state's name in Kafka's exception messages.
     fn name(&self) -> &'static str {
         match self {
             State::Uninitialized => "UNINITIALIZED",
@@ -62,7 +62,7 @@ struct PendingOffsets {
     offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
     /// AddOffsetsToTxn has succeeded, or is not needed.
     added: bool,
-    /// Absent once the call has timed out.
+    /// The call, until it has timed out.
     waiter: Option<Waiter>,
 }
 
@@ -78,13 +78,13 @@ pub(super) struct Transactions {
     /// A send has failed and may have left a gap in the sequences. A new epoch restarts them (KIP-360).
     send_failed: bool,
     partitions: BTreeSet<TopicPartition>,
-    /// Those of `partitions` that no AddPartitionsToTxn has named yet.
+    /// The entries of `partitions` that no AddPartitionsToTxn has named yet.
     new_partitions: Vec<TopicPartition>,
     offsets: VecDeque<PendingOffsets>,
     transition: Option<Transition>,
     coordinator: Coordinator,
     group_coordinator: Option<Coordinator>,
-    /// Retried until it succeeds or the transaction fails.
+    /// The current coordinator request. It is retried until it succeeds or the transaction fails.
     request: Option<TxnRequest>,
     in_flight: bool,
     not_before_ms: i64,
@@ -145,11 +145,14 @@ impl Transactions {
 
     /// The exception for batches that were never sent, if they are to be discarded.
     pub fn discard_reason(&self) -> Option<Exception> {
-        let aborted =
-            || Exception::new("TransactionAbortedException", "Failing batch since transaction was aborted".to_owned());
-        self.error()
-            .cloned()
-            .or_else(|| (self.state == State::Aborting).then(aborted))
+        match &self.state {
+            State::AbortableError(error) | State::FatalError(error) => Some(error.clone()),
+            State::Aborting => {
+                let message = "Failing batch since transaction was aborted".to_owned();
+                Some(Exception::new("TransactionAbortedException", message))
+            }
+            _ => None,
+        }
     }
 
     fn error(&self) -> Option<&Exception> {
@@ -201,6 +204,7 @@ impl Transactions {
             waiter.finish(Ok(()), outbox);
             return Ok(());
         }
+
         if group.generation_id > 0 && group.member_id.is_empty() {
             return Err(illegal_argument("Passed in group metadata has generationId > 0 but the member.id is unknown"));
         }
@@ -212,6 +216,7 @@ impl Transactions {
                 "Cannot send offsets if a transaction is not in progress (currentState= {state})"
             )));
         }
+
         self.started |= self.v2;
         self.offsets
             .push_back(PendingOffsets { group, offsets, added: self.v2, waiter: Some(waiter) });
@@ -219,17 +224,17 @@ impl Transactions {
     }
 
     fn start_transition(&mut self, operation: Operation, waiter: Waiter) -> Result<(), Exception> {
-        if self
-            .transition
-            .as_mut()
-            .is_some_and(|transition| transition.resume(operation, waiter))
+        if let Some(transition) = &mut self.transition
+            && transition.resume(operation, waiter)
         {
             return Ok(());
         }
+
         self.check_no_transition(operation.method())?;
         if operation != Operation::Abort || self.is_fatal() {
             self.check_no_error()?;
         }
+
         self.enter(match operation {
             Operation::Init => State::Initializing,
             Operation::Commit => State::Committing,
@@ -259,9 +264,10 @@ impl Transactions {
     }
 
     fn check_no_transition(&self, method: &str) -> Result<(), Exception> {
-        self.transition
-            .as_ref()
-            .map_or(Ok(()), |transition| Err(transition.blocks(method)))
+        match &self.transition {
+            Some(transition) => Err(transition.blocks(method)),
+            None => Ok(()),
+        }
     }
 
     fn check_no_error(&self) -> Result<(), Exception> {
@@ -274,6 +280,7 @@ impl Transactions {
                 return Err(Exception::new("KafkaException", message).caused_by(error.clone()));
             }
         };
+
         let name = &self.config.transactional_id;
         let ProducerIdAndEpoch { producer_id, epoch } = self.id;
         let message =
@@ -296,8 +303,10 @@ impl Transactions {
     }
 
     pub fn add_partition(&mut self, partition: &TopicPartition, sent_by: EventId) {
-        self.started |= self.v2;
-        if !self.v2 && self.partitions.insert(partition.clone()) {
+        if self.v2 {
+            // The Produce request itself adds the partition.
+            self.started = true;
+        } else if self.partitions.insert(partition.clone()) {
             self.new_partitions.push(partition.clone());
             self.called_by = sent_by;
         }
@@ -323,7 +332,7 @@ impl Transactions {
         }
     }
 
-    /// The first error is kept: later ones are usually its consequences.
+    /// Enters the abortable error state. The first error is kept: later ones are usually its consequences.
     fn fail_abortably(&mut self, error: Exception, outbox: &mut Outbox<'_>) {
         self.fail_offsets(&error, outbox);
         if matches!(self.state, State::InTransaction | State::Committing) {
@@ -364,6 +373,7 @@ impl Transactions {
         } else {
             self.become_ready(network);
         }
+
         self.started = false;
         self.send_failed = false;
         self.partitions.clear();
@@ -378,8 +388,12 @@ impl Transactions {
 
     /// Replies to the calls that have finished or timed out.
     pub fn reply(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
-        self.transition
-            .take_if(|transition| transition.reply(network, outbox));
+        if let Some(transition) = &mut self.transition
+            && transition.reply(network, outbox)
+        {
+            self.transition = None;
+        }
+
         let request = if self.v2 { "TxnOffsetCommitHandler" } else { "AddOffsetsToTxn" };
         for pending in &mut self.offsets {
             Waiter::expire(&mut pending.waiter, request, calls::SEND_OFFSETS_TIMEOUT, network, outbox);

@@ -43,18 +43,17 @@ impl Transactions {
         if self.in_flight {
             return;
         }
+
         if self.error().is_some() {
             self.request = None;
         } else if self.request.is_none() {
             self.request = self.next_request(has_batches, network);
         }
-        let Some(request) = self
-            .request
-            .clone()
-            .filter(|_| network.reached(self.not_before_ms, outbox))
-        else {
+
+        let Some(request) = self.request.clone() else { return };
+        if !network.reached(self.not_before_ms, outbox) {
             return;
-        };
+        }
         if let Some(node) = self.coordinator_for(&request).ready(network, outbox) {
             self.in_flight = true;
             self.submit(request, node, network, outbox);
@@ -65,12 +64,15 @@ impl Transactions {
         if !self.new_partitions.is_empty() && self.state != State::Aborting {
             return Some(TxnRequest::AddPartitions(std::mem::take(&mut self.new_partitions)));
         }
+
         if let Some(pending) = self.offsets.front() {
-            return Some(match pending.added {
-                true => TxnRequest::CommitOffsets(pending.group.clone(), pending.offsets.clone()),
-                false => TxnRequest::AddOffsets { group_id: pending.group.group_id.clone() },
+            return Some(if pending.added {
+                TxnRequest::CommitOffsets(pending.group.clone(), pending.offsets.clone())
+            } else {
+                TxnRequest::AddOffsets { group_id: pending.group.group_id.clone() }
             });
         }
+
         if self.is_ending() && !has_batches {
             if self.started {
                 return Some(TxnRequest::End { commit: self.state == State::Committing });
@@ -97,6 +99,7 @@ impl Transactions {
             _ => LAST_VERSION_V1,
         };
         let sent = Sent { latest, earlier: &[self.called_by], ..Sent::to(node) };
+
         match request {
             TxnRequest::Init => network.submit(sent, Request::Transaction, self.init_request(), outbox),
             TxnRequest::AddPartitions(partitions) => {
@@ -173,7 +176,7 @@ impl Transactions {
         }
     }
 
-    /// Returns the new producer id and epoch, if the response has them. Sequences then restart at 0.
+    /// Handles a response. Returns the new producer id and epoch, if it has them. Sequences then restart at 0.
     pub fn on_response(
         &mut self,
         done: &Completion,
@@ -190,15 +193,22 @@ impl Transactions {
             }
             return None;
         }
+
         self.in_flight = false;
-        let request = self.request.take().filter(|_| !self.is_fatal())?;
+        let request = self.request.take()?;
+        if self.is_fatal() {
+            return None;
+        }
+
         match request.result(done) {
             Ok(id) => {
                 self.on_success(&request, network, outbox);
-                self.id = id?;
-                let note = Note::ProducerIdAssigned { producer_id: self.id.producer_id, producer_epoch: self.id.epoch };
+
+                let id = id?;
+                self.id = id;
+                let note = Note::ProducerIdAssigned { producer_id: id.producer_id, producer_epoch: id.epoch };
                 outbox.note(&[done.sent_by], note);
-                return id;
+                return Some(id);
             }
             Err(error) if error.is_retriable() => {
                 self.coordinator_for(&request).on_error(done.node, error);
@@ -208,6 +218,7 @@ impl Transactions {
                         .not_before_ms
                         .min(outbox.now_ms() + CONCURRENT_TRANSACTIONS_BACKOFF_MS);
                 }
+
                 self.request = Some(request);
             }
             Err(error) => {
