@@ -11,6 +11,7 @@ const MAGIC_AND_METHOD: [u8; 3] = [0x1f, 0x8b, 8];
 /// zlib's default level, selected by −1.
 const DEFAULT_LEVEL: u8 = 6;
 
+// The bits of a header's flags.
 const HEADER_CRC: u8 = 2;
 const EXTRA: u8 = 4;
 const NAME: u8 = 8;
@@ -19,6 +20,7 @@ const COMMENT: u8 = 16;
 pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
     let level = u8::try_from(level).map_or(DEFAULT_LEVEL, |level| level.clamp(1, 9));
     let deflated = miniz_oxide::deflate::compress_to_vec(bytes, level);
+
     let mut out = Vec::with_capacity(HEADER.len() + deflated.len() + 8);
     out.extend_from_slice(&HEADER);
     out.extend_from_slice(&deflated);
@@ -33,12 +35,14 @@ pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
         skip_header(&mut bytes)?;
         let start = out.len();
         inflate_member(&mut bytes, &mut out, limit)?;
+
         let member = out.get(start..).unwrap_or_default();
         let crc = u32::from_le_bytes(take(&mut bytes)?);
         let size = u32::from_le_bytes(take(&mut bytes)?);
         if crc != crc32fast::hash(member) || size != member.len() as u32 {
             return Err(Refused::Corrupt);
         }
+
         // Like GZIPInputStream, ignore trailing bytes that do not start another member.
         if !bytes.starts_with(&MAGIC_AND_METHOD) {
             return Ok(out);
@@ -52,6 +56,7 @@ fn skip_header(bytes: &mut &[u8]) -> Result<(), Refused> {
     if [first, second, method] != MAGIC_AND_METHOD {
         return Err(Refused::Corrupt);
     }
+
     if flags & EXTRA != 0 {
         let length = u16::from_le_bytes(take(bytes)?);
         take_slice(bytes, length.into())?;
@@ -62,12 +67,14 @@ fn skip_header(bytes: &mut &[u8]) -> Result<(), Refused> {
             take_slice(bytes, end + 1)?;
         }
     }
+
     if flags & HEADER_CRC != 0 {
         let header = whole.get(..whole.len() - bytes.len()).unwrap_or_default();
         if u16::from_le_bytes(take(bytes)?) != crc32fast::hash(header) as u16 {
             return Err(Refused::Corrupt);
         }
     }
+
     Ok(())
 }
 
@@ -82,11 +89,13 @@ fn inflate_member(bytes: &mut &[u8], out: &mut Vec<u8>, limit: usize) -> Result<
             // Allow one byte over the limit, to distinguish output of exactly `limit` bytes from larger output.
             out.resize(wanted.min(limit.saturating_add(1)).max(length), 0);
         }
+
         let window = out.get_mut(start..).unwrap_or_default();
         let flags = inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
         let (status, read, written) = inflate(&mut state, bytes, window, length - start, flags);
         *bytes = bytes.get(read..).unwrap_or_default();
         length += written;
+
         if length > limit {
             return Err(Refused::TooLarge);
         }

@@ -17,6 +17,8 @@ const BLOCK_BYTES: usize = 64 * 1024 - 2;
 /// Set in a block's length if the block is stored uncompressed.
 const INCOMPRESSIBLE: u32 = 0x8000_0000;
 
+// The bits of a frame's flags.
+const VERSION_AND_INDEPENDENCE: u8 = 0xe0;
 const RESERVED: u8 = 0x03;
 const CONTENT_CHECKSUM: u8 = 0x04;
 const CONTENT_SIZE: u8 = 0x08;
@@ -39,6 +41,7 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
     let descriptor = [FLAGS, BLOCK_DESCRIPTOR];
     out.extend_from_slice(&descriptor);
     out.push(descriptor_checksum(&descriptor));
+
     for block in bytes.chunks(BLOCK_BYTES) {
         let length_at = out.len();
         let start = length_at + 4;
@@ -52,6 +55,7 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
             out.extend_from_slice(&compressed);
             compressed.len()
         };
+
         let length = if compressed < block.len() {
             out.truncate(start + compressed);
             compressed as u32
@@ -64,32 +68,51 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
             field.copy_from_slice(&length.to_le_bytes());
         }
     }
+
     out.extend_from_slice(&0u32.to_le_bytes());
     out
 }
 
-pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
-    if u32::from_le_bytes(take(&mut bytes)?) != MAGIC {
+/// What a frame's header says about the rest of the frame.
+struct FrameHeader {
+    flags: u8,
+    block_bytes_max: usize,
+}
+
+/// Takes a frame's header from the front of `bytes`, and checks it.
+fn take_header(bytes: &mut &[u8]) -> Result<FrameHeader, Refused> {
+    if u32::from_le_bytes(take(bytes)?) != MAGIC {
         return Err(Refused::Corrupt);
     }
-    let descriptor = bytes;
-    let [flags, block_descriptor] = take(&mut bytes)?;
+
+    let descriptor = *bytes;
+    let [flags, block_descriptor] = take(bytes)?;
     let block_bytes_max = match block_descriptor {
+        // 64 KiB, 256 KiB, 1 MiB and 4 MiB.
         0x40 | 0x50 | 0x60 | 0x70 => 1usize << (2 * (block_descriptor >> 4) + 8),
         _ => return Err(Refused::Corrupt),
     };
+
     // Kafka rejects dependent blocks and any version other than 1.
-    if flags & 0xe0 != FLAGS || flags & RESERVED != 0 {
+    if flags & VERSION_AND_INDEPENDENCE != FLAGS || flags & RESERVED != 0 {
         return Err(Refused::Corrupt);
     }
+
     if flags & CONTENT_SIZE != 0 {
-        take::<8>(&mut bytes)?;
+        take::<8>(bytes)?;
     }
     let descriptor = descriptor.get(..descriptor.len() - bytes.len()).unwrap_or_default();
-    let [checksum] = take(&mut bytes)?;
+    let [checksum] = take(bytes)?;
     if checksum != descriptor_checksum(descriptor) {
         return Err(Refused::Corrupt);
     }
+
+    Ok(FrameHeader { flags, block_bytes_max })
+}
+
+pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
+    let FrameHeader { flags, block_bytes_max } = take_header(&mut bytes)?;
+
     let mut out = Vec::new();
     loop {
         let length = u32::from_le_bytes(take(&mut bytes)?);
@@ -100,10 +123,12 @@ pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
         if size > block_bytes_max {
             return Err(Refused::Corrupt);
         }
+
         let block = take_slice(&mut bytes, size)?;
         if flags & BLOCK_CHECKSUM != 0 && u32::from_le_bytes(take(&mut bytes)?) != xxh32(block) {
             return Err(Refused::Corrupt);
         }
+
         if length & INCOMPRESSIBLE != 0 {
             out.extend_from_slice(block);
         } else {
@@ -114,10 +139,12 @@ pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
             let written = decompress_into(block, out.get_mut(start..).unwrap_or_default());
             out.truncate(start + written.map_err(|_| Refused::Corrupt)?);
         }
+
         if out.len() > limit {
             return Err(Refused::TooLarge);
         }
     }
+
     if flags & CONTENT_CHECKSUM != 0 {
         take::<4>(&mut bytes)?;
     }

@@ -10,6 +10,8 @@ const MATCH_START_MARGIN: usize = 12;
 /// Offsets are 16 bits.
 const OFFSET_MAX: usize = 65_535;
 const HASH_BITS: u32 = 15;
+/// Knuth's multiplicative hash: a prime near 2³² divided by the golden ratio.
+const HASH_MULTIPLIER: u32 = 2_654_435_761;
 
 #[derive(Clone, Copy)]
 struct Match {
@@ -21,10 +23,11 @@ struct Match {
 /// Hash chains that link each position to the previous position with the same hash.
 struct Chains<'a> {
     input: &'a [u8],
-    /// For each hash, the newest position plus one, or 0 if there is none.
+    /// The newest position of each hash plus one, or 0 if there is none.
     newest: Vec<u32>,
-    /// For each position, the previous position with the same hash, encoded the same way.
+    /// The link from each position to the previous one with the same hash, encoded as in `newest`.
     before: Vec<u32>,
+    /// The most positions that one search compares.
     attempts: usize,
 }
 
@@ -32,7 +35,7 @@ impl Chains<'_> {
     fn hash(&self, at: usize) -> Option<usize> {
         let four = self.input.get(at..at + MATCH_BYTES_MIN)?;
         let word = u32::from_le_bytes(four.try_into().ok()?);
-        Some((word.wrapping_mul(2_654_435_761) >> (32 - HASH_BITS)) as usize)
+        Some((word.wrapping_mul(HASH_MULTIPLIER) >> (32 - HASH_BITS)) as usize)
     }
 
     /// Inserts all positions before `end` into the chains.
@@ -49,17 +52,18 @@ impl Chains<'_> {
         if at + MATCH_START_MARGIN > self.input.len() {
             return None;
         }
+
         self.insert_up_to(at);
         let wanted = self.input.get(at..self.input.len() - LAST_LITERALS)?;
         let mut best: Option<Match> = None;
         let mut candidate = *self.newest.get(self.hash(at)?)?;
+
         for _ in 0..self.attempts {
-            let Some(position) = (candidate as usize)
-                .checked_sub(1)
-                .filter(|position| at - position <= OFFSET_MAX)
-            else {
+            let Some(position) = (candidate as usize).checked_sub(1) else { break };
+            if at - position > OFFSET_MAX {
                 break;
-            };
+            }
+
             let there = self.input.get(position..).unwrap_or_default();
             let length = wanted.iter().zip(there).take_while(|(a, b)| a == b).count();
             if length >= MATCH_BYTES_MIN && best.is_none_or(|best| length > best.length) {
@@ -76,6 +80,7 @@ pub fn compress_block(input: &[u8], level: i32) -> Vec<u8> {
     let newest = vec![0; 1 << HASH_BITS];
     let mut chains = Chains { input, newest, before: Vec::with_capacity(input.len()), attempts };
     let mut out = Vec::with_capacity(input.len());
+
     let mut anchor = 0;
     let mut at = 0;
     while at + MATCH_START_MARGIN <= input.len() {
@@ -86,23 +91,27 @@ pub fn compress_block(input: &[u8], level: i32) -> Vec<u8> {
         while let Some(next) = chains.longest(best.at + 1).filter(|next| next.length > best.length) {
             best = next;
         }
+
         let literals = input.get(anchor..best.at).unwrap_or_default();
-        sequence(&mut out, literals, Some(best));
+        write_sequence(&mut out, literals, Some(best));
         at = best.at + best.length;
         anchor = at;
     }
-    sequence(&mut out, input.get(anchor..).unwrap_or_default(), None);
+
+    write_sequence(&mut out, input.get(anchor..).unwrap_or_default(), None);
     out
 }
 
 /// Writes one sequence: a token, the literals and a match. The last sequence has no match.
-fn sequence(out: &mut Vec<u8>, literals: &[u8], then: Option<Match>) {
-    let matched = then.map_or(0, |then| then.length - MATCH_BYTES_MIN);
+fn write_sequence(out: &mut Vec<u8>, literals: &[u8], found: Option<Match>) {
+    let matched = found.map_or(0, |found| found.length - MATCH_BYTES_MIN);
     out.push((literals.len().min(15) as u8) << 4 | matched.min(15) as u8);
     extend_length(out, literals.len());
+
     out.extend_from_slice(literals);
-    if let Some(then) = then {
-        out.extend_from_slice(&(then.offset as u16).to_le_bytes());
+
+    if let Some(found) = found {
+        out.extend_from_slice(&(found.offset as u16).to_le_bytes());
         extend_length(out, matched);
     }
 }

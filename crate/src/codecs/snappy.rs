@@ -23,10 +23,12 @@ pub fn compress(bytes: &[u8]) -> Vec<u8> {
             .compress(chunk, out.get_mut(start..).unwrap_or_default())
             .unwrap_or(0);
         out.truncate(start + compressed);
+
         if let Some(length) = out.get_mut(length_at..start) {
             length.copy_from_slice(&(compressed as u32).to_be_bytes());
         }
     }
+
     out
 }
 
@@ -35,34 +37,38 @@ pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     let mut decoder = Decoder::new();
     let magic = XERIAL_HEADER.get(..XERIAL_MAGIC_SIZE).unwrap_or_default();
     if !bytes.starts_with(magic) {
-        block(&mut decoder, bytes, &mut out, limit)?;
+        decompress_block(&mut decoder, bytes, &mut out, limit)?;
         return Ok(out);
     }
+
     while !bytes.is_empty() {
         // Concatenated streams each start with a header.
         if bytes.starts_with(magic) {
-            let [.., _, _, _, _] = take::<16>(&mut bytes)?;
+            take_slice(&mut bytes, XERIAL_HEADER.len())?;
             continue;
         }
+
         let length = u32::from_be_bytes(take(&mut bytes)?);
         let chunk = take_slice(&mut bytes, length as usize)?;
-        block(&mut decoder, chunk, &mut out, limit)?;
+        decompress_block(&mut decoder, chunk, &mut out, limit)?;
     }
     Ok(out)
 }
 
 /// Decompresses a block and appends it to `out`.
-fn block(decoder: &mut Decoder, block: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Refused> {
+fn decompress_block(decoder: &mut Decoder, block: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Refused> {
     /// The maximum expansion per input byte: a 3-byte element copies at most 64 bytes.
     const RATIO_MAX: usize = 22;
     let declared_size = decompress_len(block).map_err(|_| Refused::Corrupt)?;
     if declared_size > block.len().saturating_mul(RATIO_MAX) {
         return Err(Refused::Corrupt);
     }
+
     let start = out.len();
     if declared_size > limit.saturating_sub(start) {
         return Err(Refused::TooLarge);
     }
+
     out.resize(start + declared_size, 0);
     let written = decoder.decompress(block, out.get_mut(start..).unwrap_or_default());
     if written.map_err(|_| Refused::Corrupt)? == declared_size { Ok(()) } else { Err(Refused::Corrupt) }

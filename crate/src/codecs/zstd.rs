@@ -21,16 +21,19 @@ pub fn decompress(bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     if bytes.is_empty() {
         return Ok(Vec::new());
     }
+
     let mut stream = StreamingDecoder::new(bytes);
     stream.decoder.set_content_checksum(ContentChecksum::Verify);
     stream
         .decoder
         .set_max_window_size(WINDOW_BYTES_MAX)
         .map_err(|_| Refused::Corrupt)?;
+
     let mut out = Vec::with_capacity(bytes.len().min(limit));
     stream
         .take((limit as u64).saturating_add(1))
         .read_to_end(&mut out)
         .map_err(|_| Refused::Corrupt)?;
+
     if out.len() > limit { Err(Refused::TooLarge) } else { Ok(out) }
 }

@@ -108,6 +108,7 @@ impl MemoryDisk {
     pub fn process_kill(&mut self) {
         self.failed.clear();
         self.open.clear();
+
         let named: BTreeSet<u32> = self.names.values().copied().collect();
         self.inodes.retain(|number, inode| {
             inode.references = 1;
@@ -138,6 +139,7 @@ impl MemoryDisk {
                 Arc::make_mut(written).set_len(len);
             }
         }
+
         // The surviving data is on stable storage, so a second power cut must not lose it.
         for inode in self.inodes.values_mut() {
             inode.flushed = inode.written.clone();
@@ -185,15 +187,16 @@ impl MemoryDisk {
         (self.names.len(), self.used)
     }
 
+    /// Fails if `path` is in a failed directory.
     fn check(&self, path: &str) -> Result<(), DiskError> {
         let is_inside = |directory: &String| {
             let rest = path.strip_prefix(directory.as_str());
             directory.is_empty() || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
         };
-        match self.failed.iter().any(is_inside) {
-            true => Err(DiskError::Io { path: path.to_owned(), message: "input/output error".to_owned() }),
-            false => Ok(()),
+        if self.failed.iter().any(is_inside) {
+            return Err(DiskError::Io { path: path.to_owned(), message: "input/output error".to_owned() });
         }
+        Ok(())
     }
 
     fn handle(&self, file: FileId) -> Result<&OpenFile, DiskError> {
@@ -226,20 +229,23 @@ impl MemoryDisk {
         Ok(())
     }
 
+    fn exceeds_capacity(&self, more: u64) -> bool {
+        self.capacity
+            .is_some_and(|capacity| self.used.saturating_add(more) > capacity)
+    }
+
     fn check_capacity(&self, file: FileId, more: u64) -> Result<(), DiskError> {
-        match self.capacity {
-            Some(capacity) if self.used.saturating_add(more) > capacity => {
-                Err(DiskError::Full { path: self.handle(file)?.path.to_string() })
-            }
-            _ => Ok(()),
+        if self.exceeds_capacity(more) {
+            return Err(DiskError::Full { path: self.handle(file)?.path.to_string() });
         }
+        Ok(())
     }
 
     /// Drops one reference to an inode.
     fn release(&mut self, number: Option<u32>) {
-        let Some((number, inode)) = number.and_then(|number| Some((number, self.inodes.get_mut(&number)?))) else {
-            return;
-        };
+        let Some(number) = number else { return };
+        let Some(inode) = self.inodes.get_mut(&number) else { return };
+
         inode.references -= 1;
         if inode.references == 0 {
             self.used -= inode.written.data_len;
@@ -251,6 +257,7 @@ impl MemoryDisk {
     fn names_under<'a>(&'a self, path: &'a str) -> impl Iterator<Item = &'a String> {
         let from_path = self.names.range::<str, _>((Bound::Included(path), Bound::Unbounded));
         let next_bytes = from_path.map_while(move |(name, _)| Some((name, name.strip_prefix(path)?.bytes().next())));
+        // Siblings such as `path.tmp` sort between `path` and `path/`, so the search goes past them.
         let candidates = next_bytes.take_while(|(_, next)| *next <= Some(b'/'));
         candidates
             .filter(|(_, next)| matches!(next, None | Some(b'/')))
@@ -275,12 +282,14 @@ impl Disk for MemoryDisk {
         if let Some(reason) = super::wasm_memory::shortage(super::wasm_memory::RESERVE_BYTES) {
             return Some(reason);
         }
-        (self.used >= limit).then(|| {
-            format!(
-                "The broker keeps its data in memory and has reached steplog.memory.max.bytes={limit}. Delete a topic, \
-                 lower its retention, or raise the limit."
-            )
-        })
+        if self.used < limit {
+            return None;
+        }
+
+        Some(format!(
+            "The broker keeps its data in memory and has reached steplog.memory.max.bytes={limit}. Delete a topic, \
+     lower its retention, or raise the limit."
+        ))
     }
 
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError> {
@@ -290,9 +299,11 @@ impl Disk for MemoryDisk {
             None if create => self.link(path, Inode::new(EMPTY.clone(), false)),
             None => return Err(DiskError::NotFound { path: path.to_owned() }),
         };
+
         if let Some(inode) = self.inodes.get_mut(&inode) {
             inode.references += 1;
         }
+
         let file = FileId(self.next_file);
         self.next_file += 1;
         self.open.insert(file, OpenFile { inode, path: path.into() });
@@ -380,6 +391,7 @@ impl Disk for MemoryDisk {
         if names.is_empty() {
             return Err(DiskError::NotFound { path: from.to_owned() });
         }
+
         for name in names {
             if let Some(inode) = self.names.remove(&name) {
                 let replaced = self.names.insert(format!("{to}{}", &name[from.len()..]), inode);
@@ -396,12 +408,10 @@ impl Disk for MemoryDisk {
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError> {
         self.check(path)?;
         let more = bytes.len() as u64;
-        if self
-            .capacity
-            .is_some_and(|capacity| self.used.saturating_add(more) > capacity)
-        {
+        if self.exceeds_capacity(more) {
             return Err(DiskError::Full { path: path.to_owned() });
         }
+
         let mut content = Content::default();
         content.append(bytes);
         self.link(path, Inode::new(Arc::new(content), true));
@@ -448,6 +458,7 @@ impl Content {
             self.len += fits.len() as u64;
             bytes = rest;
         }
+
         for piece in bytes.chunks(CHUNK_BYTES_MAX) {
             self.chunks.insert(self.len, Chunk::Data(Arc::new(piece.to_vec())));
             self.len += piece.len() as u64;
@@ -459,17 +470,21 @@ impl Content {
         if position >= end {
             return Bytes::new();
         }
+
         let Some((&start, first)) = self.chunks.range(..=position).next_back() else { return Bytes::new() };
         let is_last = start + first.len() == self.len;
+        // The last chunk can still grow. Sharing it would force the next append to copy it, so small reads copy their
+        // bytes instead.
+        let can_grow = is_last && first.len() < CHUNK_BYTES_MAX as u64;
+        let is_small_read = (end - position) * 2 <= first.len();
         if let Chunk::Data(data) = first
             && end <= start + data.len() as u64
-            // The last chunk can still grow. Sharing it would force the next append to copy it, so small reads copy
-            // their bytes instead.
-            && (!is_last || data.len() >= CHUNK_BYTES_MAX || (end - position) * 2 > data.len() as u64)
+            && !(can_grow && is_small_read)
         {
             let whole = Bytes::from_owner(SharedChunk(data.clone()));
             return whole.slice((position - start) as usize..(end - start) as usize);
         }
+
         let mut out = Vec::with_capacity((end - position) as usize);
         for (&start, chunk) in self.chunks.range(start..end) {
             let from = position.max(start) - start;
@@ -506,6 +521,7 @@ impl Content {
         if position > self.len {
             self.set_len(position);
         }
+
         // Detach the chunks after the range, truncate, append, and reattach them. Index files are written sequentially,
         // so the detached part is a single run of zeros.
         let old_len = self.len;
@@ -521,6 +537,7 @@ impl Content {
     fn split_off(&mut self, position: u64) -> BTreeMap<u64, Chunk> {
         let mut detached = self.chunks.split_off(&position);
         self.data_len -= data_len(&detached);
+
         if let Some((&start, chunk)) = self.chunks.iter().next_back() {
             let end = start + chunk.len();
             if end > position {

@@ -12,13 +12,15 @@ const PAGES_PER_MIB: usize = 16;
 
 /// A message for producers, if less than `bytes` are free.
 pub(crate) fn shortage(bytes: usize) -> Option<String> {
-    (!can_allocate(bytes)).then(|| {
-        let mib = core::arch::wasm32::memory_size(0).div_ceil(PAGES_PER_MIB);
-        format!(
-            "The brokers keep their data in WebAssembly's memory, which has reached its limit of {mib} MiB. Delete a \
-             topic, lower its retention, or close another cluster of this process."
-        )
-    })
+    if can_allocate(bytes) {
+        return None;
+    }
+
+    let mib = core::arch::wasm32::memory_size(0).div_ceil(PAGES_PER_MIB);
+    Some(format!(
+        "The brokers keep their data in WebAssembly's memory, which has reached its limit of {mib} MiB. Delete a \
+     topic, lower its retention, or close another cluster of this process."
+    ))
 }
 
 /// Grows the memory in one step, if it has no large free block. The allocator grows it by 64 KiB at a time, and above
@@ -27,6 +29,7 @@ pub(crate) fn grow_ahead() {
     can_allocate(GROWTH_BYTES);
 }
 
+/// Whether `bytes` can be allocated in total. After a failure it tries smaller blocks, down to `BLOCK_BYTES_MIN`.
 fn can_allocate(mut bytes: usize) -> bool {
     let mut blocks: Vec<Vec<u8>> = Vec::new();
     let mut block_bytes = bytes;

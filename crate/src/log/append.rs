@@ -9,6 +9,7 @@ use super::segment::{AppendedBytes, BatchSummary};
 use super::validate::Validated;
 use crate::disk::{Disk, DiskError};
 use crate::record::{Batch, CompressionType, NO_TIMESTAMP, RecordError, TimestampType};
+use crate::wire::ErrorCode;
 
 /// The result of an append.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -99,6 +100,7 @@ pub enum AppendError {
     /// One or more records failed validation.
     InvalidRecords {
         records: Vec<InvalidRecord>,
+        /// Whether the error is reported as INVALID_TIMESTAMP.
         timestamp: bool,
     },
     /// Larger than `segment.bytes`.
@@ -135,19 +137,19 @@ pub enum AppendError {
 impl AppendError {
     /// Kafka's error code.
     pub fn error_code(&self) -> i16 {
-        match self {
+        let code = match self {
             // Kafka does not map these exceptions, so they become UNKNOWN_SERVER_ERROR.
-            AppendError::Undecodable { .. } | AppendError::InnerOffsets { .. } => -1,
-            AppendError::CorruptRecord { .. } => 2,
+            AppendError::Undecodable { .. } | AppendError::InnerOffsets { .. } => ErrorCode::UNKNOWN_SERVER_ERROR,
+            AppendError::CorruptRecord { .. } => ErrorCode::CORRUPT_MESSAGE,
             AppendError::RecordTooLarge { .. }
             | AppendError::RebuiltTooLarge { .. }
-            | AppendError::UnpackedTooLarge { .. } => 10,
-            AppendError::RecordBatchTooLarge { .. } => 18,
-            AppendError::InvalidRecords { timestamp: true, .. } => 32,
-            AppendError::OutOfOrderSequence { .. } => 45,
-            AppendError::InvalidProducerEpoch { .. } => 47,
-            AppendError::InvalidTxnState { .. } => 48,
-            AppendError::Storage(_) => 56,
+            | AppendError::UnpackedTooLarge { .. } => ErrorCode::MESSAGE_TOO_LARGE,
+            AppendError::RecordBatchTooLarge { .. } => ErrorCode::RECORD_LIST_TOO_LARGE,
+            AppendError::InvalidRecords { timestamp: true, .. } => ErrorCode::INVALID_TIMESTAMP,
+            AppendError::OutOfOrderSequence { .. } => ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER,
+            AppendError::InvalidProducerEpoch { .. } => ErrorCode::INVALID_PRODUCER_EPOCH,
+            AppendError::InvalidTxnState { .. } => ErrorCode::INVALID_TXN_STATE,
+            AppendError::Storage(_) => ErrorCode::KAFKA_STORAGE_ERROR,
             AppendError::BaseOffset { .. }
             | AppendError::OffsetRange { .. }
             | AppendError::RecordCount { .. }
@@ -155,8 +157,9 @@ impl AppendError {
             | AppendError::ControlBatch { .. }
             | AppendError::Sequence { .. }
             | AppendError::MalformedRecords { .. }
-            | AppendError::InvalidRecords { timestamp: false, .. } => 87,
-        }
+            | AppendError::InvalidRecords { timestamp: false, .. } => ErrorCode::INVALID_RECORD,
+        };
+        code.0
     }
 
     /// The `error_message` of the Produce response. It is set only for invalid records; Kafka only logs the others.
@@ -326,6 +329,7 @@ impl Log {
         self.check_batch(batch, origin)?;
         let Validated { max_timestamp: create_time, rebuilt } = self.validate(batch, now_ms)?;
         let batch = rebuilt.as_ref().unwrap_or(batch);
+
         let timestamp_type = self.config.message_timestamp_type;
         let max_timestamp = if timestamp_type == TimestampType::LogAppendTime { now_ms } else { create_time };
         let first_offset = self.log_end_offset;
@@ -334,6 +338,7 @@ impl Log {
             max_timestamp,
             size: batch.size_in_bytes(),
         };
+
         // As in Kafka, the epoch is assigned and the segment rolled before the producer checks, so a rejected batch can
         // cause both.
         self.leader_epochs.assign(disk, leader_epoch, first_offset)?;
@@ -347,6 +352,7 @@ impl Log {
         let rolled = self
             .maybe_roll(disk, first_offset, summary, now_ms)?
             .then_some(first_offset);
+
         if batch.has_producer_id() && origin == Origin::Client {
             if let Some(original) = self.producers.find_duplicate(batch) {
                 return Ok(Appended {
@@ -360,17 +366,22 @@ impl Log {
             }
             self.producers.check(self.name(), batch, first_offset)?;
         }
+
         let header = batch.stored_header(first_offset, leader_epoch, timestamp_type, max_timestamp);
         let parts = [&header, batch.compressed_records()];
         // A coordinator's records and a transaction's must reach the files in order with those of other partitions.
-        let bytes = match origin == Origin::Client && !batch.is_transactional() {
-            true => AppendedBytes::Buffered(&header, batch.bytes().slice(header.len()..)),
-            false => AppendedBytes::Parts(&parts),
+        let may_buffer = origin == Origin::Client && !batch.is_transactional();
+        let bytes = if may_buffer {
+            AppendedBytes::Buffered(&header, batch.bytes().slice(header.len()..))
+        } else {
+            AppendedBytes::Parts(&parts)
         };
         self.append_bytes(disk, bytes, &[summary])?;
+
         let aborted = self.producers.update(batch, first_offset, max_timestamp);
         self.index_abort(disk, aborted)?;
         self.flush_if_due(disk)?;
+
         Ok(Appended {
             first_offset,
             last_offset: summary.last_offset,
@@ -396,16 +407,19 @@ impl Log {
         if first_offset < self.log_end_offset || batch.last_offset_delta() < 0 {
             return Err(AppendError::BaseOffset { topic_partition: self.name().to_owned(), base_offset: first_offset });
         }
+
         let summary = BatchSummary::of(batch);
         self.leader_epochs
             .assign(disk, batch.partition_leader_epoch(), first_offset)?;
         let rolled = self
             .maybe_roll(disk, first_offset, summary, now_ms)?
             .then_some(first_offset);
+
         self.append_bytes(disk, AppendedBytes::Parts(&[batch.bytes()]), &[summary])?;
         let aborted = self.producers.replay(batch);
         self.index_abort(disk, aborted)?;
         self.flush_if_due(disk)?;
+
         let last_offset = summary.last_offset;
         let size = summary.size;
         Ok(Appended { first_offset, last_offset, log_append_time: NO_TIMESTAMP, duplicate: false, rolled, size })
@@ -418,6 +432,7 @@ impl Log {
             let base_offset = batch.base_offset();
             return Err(AppendError::BaseOffset { topic_partition: topic_partition(), base_offset });
         }
+
         let size = batch.size_in_bytes();
         let max = self.config.max_message_bytes;
         if size > max {
@@ -430,6 +445,7 @@ impl Log {
             let error = RecordError::UnknownCodec { id };
             return Err(AppendError::Undecodable { topic_partition: topic_partition(), error });
         }
+
         let last_offset = batch.last_offset();
         let count = batch.record_count();
         if last_offset < 0 {
@@ -441,6 +457,7 @@ impl Log {
         if last_offset + 1 != i64::from(count) {
             return Err(AppendError::InconsistentCount { topic_partition: topic_partition(), last_offset, count });
         }
+
         if origin != Origin::Coordinator && batch.is_control_batch() {
             return Err(AppendError::ControlBatch { topic_partition: topic_partition() });
         }
@@ -449,6 +466,7 @@ impl Log {
             let sequence = batch.base_sequence();
             return Err(AppendError::Sequence { topic_partition: topic_partition(), producer_id, sequence });
         }
+
         Ok(())
     }
 

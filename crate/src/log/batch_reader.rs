@@ -9,9 +9,11 @@ pub(crate) struct BatchReader<'a> {
     log: &'a Log,
     disk: &'a dyn Disk,
     file: FileId,
-    /// `None` after the last batch.
+    /// The scan of the batches that are not read yet. It is `None` after the last batch.
     scan: Option<Scan>,
+    /// The position in the file at which the size limit is reached.
     end_position: u64,
+    /// The offset below which a batch must end to be read.
     upper_bound: i64,
     batches: Vec<Found>,
 }
@@ -27,11 +29,14 @@ impl Log {
     ) -> Result<Option<BatchReader<'a>>, LogError> {
         let start = self.offset_metadata(disk, offset)?;
         let Some(segment) = self.segments.get(&start.segment_base_offset) else { return Ok(None) };
+
         let mut scan = segment.scan(start.position);
-        let first = scan
-            .next_whole(disk)?
-            .filter(|first| first.header().last_offset() < upper_bound);
-        Ok(first.map(|first| BatchReader {
+        let Some(first) = scan.next_whole(disk)? else { return Ok(None) };
+        if first.header().last_offset() >= upper_bound {
+            return Ok(None);
+        }
+
+        Ok(Some(BatchReader {
             log: self,
             disk,
             file: segment.log,
@@ -74,12 +79,13 @@ impl BatchReader<'_> {
             };
             self.batches.push(next);
         }
+
         self.overlapping(offset, offset)
             .first()
             .map_or(offset, |batch| batch.header().last_offset())
     }
 
-    /// Of the batches read so far, those with offsets in `first..=last`.
+    /// The batches read so far that have offsets in `first..=last`.
     fn overlapping(&self, first: i64, last: i64) -> &[Found] {
         let from = self
             .batches
@@ -101,20 +107,19 @@ impl BatchReader<'_> {
         let transactions = self
             .log
             .aborted_transactions(self.disk, self.base_offset(), self.last_offset() + 1)?;
-        let headers = self
-            .batches
-            .iter()
-            .map(Found::header)
-            .filter(|header| header.is_transactional_data());
-        let aborted = headers.filter(|header| {
-            let mut own = transactions
-                .iter()
-                .filter(|txn| txn.producer_id == header.producer_id());
-            own.any(|txn| (txn.first_offset..txn.last_offset).contains(&header.base_offset()))
-        });
-        Ok(aborted
-            .map(|header| (header.base_offset(), header.last_offset()))
-            .collect())
+
+        let mut aborted = Vec::new();
+        for header in self.batches.iter().map(Found::header) {
+            let is_aborted = header.is_transactional_data()
+                && transactions.iter().any(|txn| {
+                    txn.producer_id == header.producer_id()
+                        && (txn.first_offset..txn.last_offset).contains(&header.base_offset())
+                });
+            if is_aborted {
+                aborted.push((header.base_offset(), header.last_offset()));
+            }
+        }
+        Ok(aborted)
     }
 
     /// The batches with offsets in `first..=last`, as a range of their file.

@@ -87,6 +87,7 @@ pub(super) fn read_entries<T>(
         Err(DiskError::NotFound { .. }) => return Ok(Vec::new()),
         Err(error) => return Err(error.into()),
     };
+
     let malformed =
         |line: usize, expected| CheckpointError::Malformed { path: path.to_owned(), line: line as u32 + 1, expected };
     let text = std::str::from_utf8(&bytes).map_err(|_| malformed(0, "text"))?;
@@ -94,10 +95,12 @@ pub(super) fn read_entries<T>(
     if lines.next() != Some("0") {
         return Err(malformed(0, "version 0"));
     }
+
     let count: usize = lines
         .next()
         .and_then(|line| line.parse().ok())
         .ok_or(malformed(1, "the number of entries"))?;
+
     let mut entries = Vec::new();
     for (i, line) in lines.enumerate() {
         let words: Vec<&str> = line.split_whitespace().collect();
@@ -106,6 +109,7 @@ pub(super) fn read_entries<T>(
     if entries.len() != count {
         return Err(malformed(1, "the number of entries that follow"));
     }
+
     Ok(entries)
 }
 

@@ -70,16 +70,19 @@ pub struct MetaProperties {
 }
 
 impl MetaProperties {
-    /// `None` if the directory is not formatted. `prefix` is the log directory's path, prepended to the file name.
+    /// Reads the file, or returns `None` if the directory is not formatted. `prefix` is the log directory's path,
+    /// prepended to the file name.
     pub fn read(disk: &mut dyn Disk, prefix: &str) -> Result<Option<MetaProperties>, DirectoryError> {
         let path = format!("{prefix}{META_PROPERTIES}");
         let Some(text) = read_optional(disk, &path)? else { return Ok(None) };
+
         let malformed = |expected| DirectoryError::Malformed { path: path.clone(), expected };
         match value_of(&text, '=', "version") {
             Some("1") => {}
             Some("0") => return Err(malformed(NOT_ZOOKEEPER)),
             _ => return Err(malformed("version=1")),
         }
+
         let cluster_id = value_of(&text, '=', "cluster.id").ok_or(malformed("cluster.id=…"))?;
         let node_id = value_of(&text, '=', "node.id").and_then(|id| id.parse().ok());
         Ok(Some(MetaProperties {
@@ -128,7 +131,7 @@ impl PartitionMetadata {
         disk.replace(&format!("{directory}/{PARTITION_METADATA}"), self.encode().as_bytes())
     }
 
-    /// For a new log. The file is durable before the first record is.
+    /// Writes the file of a new log without waiting for the disk. The file is durable before the first record is.
     pub(crate) fn write_deferred(&self, disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
         disk.replace_deferred(&format!("{directory}/{PARTITION_METADATA}"), self.encode().as_bytes())
     }
@@ -164,7 +167,8 @@ impl PathContents {
         if !disk.is_directory(path) {
             return PathContents::File;
         }
-        let is_ours = |name: &String| {
+
+        let belongs_to_log = |name: &String| {
             is_log_file(name)
                 || [PARTITION_METADATA, LEADER_EPOCH_CHECKPOINT]
                     .iter()
@@ -172,7 +176,7 @@ impl PathContents {
         };
         match disk.list(path) {
             Ok(names) if names.is_empty() => PathContents::Empty,
-            Ok(names) if names.iter().any(is_ours) => PathContents::Log,
+            Ok(names) if names.iter().any(belongs_to_log) => PathContents::Log,
             Ok(_) => PathContents::Foreign,
             Err(error) => PathContents::Unreadable(error),
         }
@@ -191,7 +195,8 @@ pub(super) fn mark_deleted(disk: &mut dyn Disk, path: &str) -> Result<Option<Str
 
 /// Removes a log's file at once under its name, and leaves freeing its space to the disk.
 pub(super) fn discard_file(disk: &mut dyn Disk, path: &str) -> Result<(), DiskError> {
-    mark_deleted(disk, path)?.map_or(Ok(()), |deleted| disk.discard(&deleted))
+    let Some(deleted) = mark_deleted(disk, path)? else { return Ok(()) };
+    disk.discard(&deleted)
 }
 
 /// Defers again the first flush of a log's small files, which a killed process may not have completed.
@@ -219,7 +224,7 @@ pub fn remove_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<(), Di
     disk.remove(&format!("{prefix}{CLEAN_SHUTDOWN}"))
 }
 
-/// `None` unless the last shutdown was clean. Otherwise its broker epoch or, as in Kafka, −1 if the file has none.
+/// The broker epoch of the last shutdown, or `None` if it was not clean. As in Kafka, it is −1 if the file has none.
 pub fn read_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<Option<i64>, DirectoryError> {
     let path = format!("{prefix}{CLEAN_SHUTDOWN}");
     let Some(text) = read_optional(disk, &path)? else { return Ok(None) };

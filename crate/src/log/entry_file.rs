@@ -46,6 +46,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
             Some(file) => file,
             None => disk.open(&self.path, true)?,
         };
+
         let len = self.entries_max.max(self.entries) * Self::SIZE;
         if self.file.is_none() || disk.len(file)? != len {
             disk.set_len(file, len)?;
@@ -90,6 +91,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         if pending.is_empty() {
             return Ok(());
         }
+
         let file = match self.file {
             Some(file) => file,
             None => self.preallocate(disk)?,
@@ -121,12 +123,16 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         disk: &dyn Disk,
         holds: impl Fn([u8; ENTRY_BYTES]) -> bool,
     ) -> Result<u64, DiskError> {
-        let holding = |bytes: &[u8]| bytes.as_chunks().0.partition_point(|entry| holds(*entry)) as u64;
+        let count_holding = |bytes: &[u8]| bytes.as_chunks().0.partition_point(|entry| holds(*entry)) as u64;
         let mut low = 0;
         let mut high = self.written_entries();
-        if let pending @ 1.. = holding(&self.pending) {
+
+        // The pending entries come last, so if one of them satisfies `holds`, all written entries do.
+        let pending = count_holding(&self.pending);
+        if pending > 0 {
             return Ok(high + pending);
         }
+
         while (high - low) * Self::SIZE > SEARCH_BLOCK_BYTES {
             let middle = low + (high - low) / 2;
             if holds(self.entry(disk, middle)?) {
@@ -135,7 +141,10 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
                 high = middle;
             }
         }
-        Ok(if low == high { low } else { low + holding(&self.read(disk, low, high - low)?) })
+        if low == high {
+            return Ok(low);
+        }
+        Ok(low + count_holding(&self.read(disk, low, high - low)?))
     }
 
     /// Forgets all entries. The new ones overwrite them, which is cheaper than freeing and allocating the file's blocks.

@@ -52,6 +52,7 @@ impl LeaderEpochs {
         if known || epoch < 0 || start_offset < 0 {
             return Ok(());
         }
+
         while self
             .latest()
             .is_some_and(|last| last.epoch >= epoch || last.start_offset >= start_offset)
@@ -90,6 +91,7 @@ impl LeaderEpochs {
         if unchanged {
             return Ok(());
         }
+
         self.entries.drain(..before - 1);
         self.entries[0].start_offset = start_offset;
         self.write(disk)
@@ -109,10 +111,15 @@ impl LeaderEpochs {
     /// where the first entry starts. `None` if there are no entries, or `epoch` is −1 or above the latest.
     pub fn end_offset_for(&self, epoch: i32, log_end_offset: i64) -> Option<EpochEnd> {
         // −1 stands for no epoch.
-        let latest = self.latest().filter(|_| epoch != -1)?;
+        if epoch == -1 {
+            return None;
+        }
+
+        let latest = self.latest()?;
         if epoch == latest.epoch {
             return Some(EpochEnd { epoch, end_offset: log_end_offset });
         }
+
         let next = self.entries.partition_point(|entry| entry.epoch <= epoch);
         let end_offset = self.entries.get(next)?.start_offset;
         // The epoch that was found is returned too, so that a follower can detect that the leader never had the

@@ -6,7 +6,8 @@ pub(super) const INDEX_SUFFIX: &str = ".index";
 pub(super) const TIME_INDEX_SUFFIX: &str = ".timeindex";
 pub(super) const TXN_INDEX_SUFFIX: &str = ".txnindex";
 pub(super) const SNAPSHOT_SUFFIX: &str = ".snapshot";
-/// In the order of renaming and removal. The log comes first, because recovery drops indexes without a log.
+/// The suffixes of a segment's files, in the order of renaming and removal. The log comes first, because recovery drops
+/// indexes without a log.
 pub(super) const SEGMENT_SUFFIXES: [&str; 4] = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
 /// A compacted segment that is being written.
 pub(super) const CLEANED_SUFFIX: &str = ".cleaned";
@@ -53,9 +54,8 @@ pub fn log_name(directory: &str) -> &str {
 pub fn log_directory_put_aside(topic: &str, partition: i32, id: [u8; 16], suffix: &str) -> String {
     let id: String = id.iter().map(|byte| format!("{byte:02x}")).collect();
     let rest = format!("-{partition}.{id}{suffix}");
-    let topic = topic
-        .get(..topic.len().min(NAME_BYTES_MAX - rest.len().min(NAME_BYTES_MAX)))
-        .unwrap_or(topic);
+    let topic_bytes_max = NAME_BYTES_MAX.saturating_sub(rest.len());
+    let topic = topic.get(..topic.len().min(topic_bytes_max)).unwrap_or(topic);
     format!("{topic}{rest}")
 }
 
@@ -68,12 +68,10 @@ pub fn parse_log_directory_name(name: &str) -> Option<(&str, i32)> {
 
 /// Whether [`log_directory_put_aside`] can give this name with this suffix.
 pub(crate) fn has_unique_suffix(name: &str, suffix: &str) -> bool {
-    name.strip_suffix(suffix)
-        .and_then(|name| name.rsplit_once('.'))
-        .is_some_and(|(log, id)| {
-            let is_id = id.len() == 32 && id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
-            is_id && parse_log_directory_name(log).is_some()
-        })
+    let Some(name) = name.strip_suffix(suffix) else { return false };
+    let Some((log, id)) = name.rsplit_once('.') else { return false };
+    let is_id = id.len() == 32 && id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
+    is_id && parse_log_directory_name(log).is_some()
 }
 
 /// Whether this is the name of a segment's file or a producer snapshot, at any stage of compaction or deletion.
@@ -84,6 +82,7 @@ pub(super) fn is_log_file(mut name: &str) -> bool {
     {
         name = rest;
     }
+
     SEGMENT_SUFFIXES
         .iter()
         .chain(&[SNAPSHOT_SUFFIX])

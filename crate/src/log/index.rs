@@ -35,7 +35,7 @@ impl<E: Entry<BYTES>, const BYTES: usize> Index<E, BYTES> {
         Ok(())
     }
 
-    /// False also if there is no file.
+    /// Whether the file exists and does not end in a partial entry.
     pub fn has_whole_entries(&self, disk: &dyn Disk) -> Result<bool, DiskError> {
         self.file.has_whole_entries(disk)
     }
@@ -112,7 +112,8 @@ impl Entry<8> for OffsetPosition {
     }
 
     fn decode(base_offset: i64, bytes: [u8; 8]) -> Self {
-        let [relative, position] = [0, 4].map(|at| i32::from_be_bytes(std::array::from_fn(|i| bytes[at + i])));
+        let relative = i32::from_be_bytes(std::array::from_fn(|i| bytes[i]));
+        let position = i32::from_be_bytes(std::array::from_fn(|i| bytes[4 + i]));
         OffsetPosition {
             offset: base_offset.wrapping_add(i64::from(relative)),
             position: u64::try_from(position).unwrap_or(0),
@@ -138,15 +139,17 @@ impl OffsetIndex {
     /// overflow.
     pub fn append(&mut self, offset: i64, position: u64) {
         let is_increasing = self.file.entries() == 0 || offset > self.last.offset;
-        if let (Some(relative), Ok(position), true) =
-            (relative(self.base_offset, offset), i32::try_from(position), is_increasing)
-        {
-            let mut entry = [0; 8];
-            entry[..4].copy_from_slice(&relative.to_be_bytes());
-            entry[4..].copy_from_slice(&position.to_be_bytes());
-            self.file.push(entry);
-            self.last = self.decode(entry);
+        if !is_increasing {
+            return;
         }
+        let Some(relative) = relative(self.base_offset, offset) else { return };
+        let Ok(position) = i32::try_from(position) else { return };
+
+        let mut entry = [0; 8];
+        entry[..4].copy_from_slice(&relative.to_be_bytes());
+        entry[4..].copy_from_slice(&position.to_be_bytes());
+        self.file.push(entry);
+        self.last = self.decode(entry);
     }
 
     /// The last entry at or before `offset`, or the segment's start.
@@ -155,11 +158,11 @@ impl OffsetIndex {
         if self.file.entries() == 0 || offset >= self.last.offset {
             return Ok(self.last);
         }
-        self.entry_before(
-            disk,
-            self.file
-                .partition_point(disk, |entry| self.decode(entry).offset <= offset)?,
-        )
+
+        let slot = self
+            .file
+            .partition_point(disk, |entry| self.decode(entry).offset <= offset)?;
+        self.entry_before(disk, slot)
     }
 
     /// The offset of the first entry at or after a file position.
@@ -167,17 +170,19 @@ impl OffsetIndex {
         if self.file.entries() == 0 || position > self.last.position {
             return Ok(None);
         }
-        let slot = match self
+
+        let mut slot = self
             .file
-            .partition_point(disk, |entry| self.decode(entry).position < position)?
-        {
-            // Kafka's binary search skips an exact match in the first entry, which shows in Fetch responses.
-            0 => u64::from(self.decode(self.file.entry(disk, 0)?).position == position),
-            slot => slot,
-        };
-        (slot < self.file.entries())
-            .then(|| Ok(self.decode(self.file.entry(disk, slot)?).offset))
-            .transpose()
+            .partition_point(disk, |entry| self.decode(entry).position < position)?;
+        // Kafka's binary search skips an exact match in the first entry, which shows in Fetch responses.
+        if slot == 0 && self.decode(self.file.entry(disk, 0)?).position == position {
+            slot = 1;
+        }
+
+        if slot >= self.file.entries() {
+            return Ok(None);
+        }
+        Ok(Some(self.decode(self.file.entry(disk, slot)?).offset))
     }
 }
 
@@ -233,11 +238,10 @@ impl TimeIndex {
 
     /// The last entry whose timestamp is at most `timestamp`, or (−1, base offset).
     pub fn lookup(&self, disk: &dyn Disk, timestamp: i64) -> Result<TimestampOffset, DiskError> {
-        self.entry_before(
-            disk,
-            self.file
-                .partition_point(disk, |entry| self.decode(entry).timestamp <= timestamp)?,
-        )
+        let slot = self
+            .file
+            .partition_point(disk, |entry| self.decode(entry).timestamp <= timestamp)?;
+        self.entry_before(disk, slot)
     }
 }
 

@@ -8,7 +8,7 @@ use super::file_names::log_name;
 use super::producers::ProducerStates;
 use super::recovery::{OpenOptions, Recovery};
 use super::segment::{AppendedBytes, BatchSummary, Segment};
-use super::snapshot;
+use super::snapshot::{self, Durability};
 use crate::disk::{Disk, DiskError, FileId};
 use crate::node::Rng;
 use crate::ordered::BTreeMap;
@@ -97,7 +97,7 @@ pub struct Log {
     /// The path of the partition's `topic-partition` directory.
     pub(super) directory: String,
     pub(super) config: LogConfig,
-    /// By base offset; the last one is active. Never empty.
+    /// The segments by base offset. There is at least one, and the last one is active.
     pub(super) segments: BTreeMap<i64, Segment>,
     pub(super) log_start_offset: i64,
     pub(super) log_end_offset: i64,
@@ -108,7 +108,7 @@ pub struct Log {
     /// Where the next cleaning pass starts; `None` before the first.
     pub(super) first_dirty_offset: Option<i64>,
     pub(super) cleaning: Option<Box<Cleaning>>,
-    /// Renamed to `.deleted`, and not yet handed to the log's owner.
+    /// The files that were renamed to `.deleted`, and not yet handed to the log's owner.
     pub(super) deleted_files: Vec<String>,
     /// See [`Log::leave_flushes_to_owner`].
     pub(super) is_flushed_by_owner: bool,
@@ -123,6 +123,7 @@ impl Log {
                 .run(disk)
                 .map(|(log, _)| log);
         }
+
         let mut segment = Segment::create_new(disk, directory, 0, &config, now_ms)?;
         segment.become_active(disk)?;
         let mut log = Log::without_segments(directory, config, LeaderEpochs::empty(directory));
@@ -130,7 +131,7 @@ impl Log {
         Ok(log)
     }
 
-    /// All of its offsets are 0. The caller must add a segment.
+    /// A log whose offsets are all 0. The caller must add a segment.
     pub(super) fn without_segments(directory: &str, config: LogConfig, leader_epochs: LeaderEpochs) -> Log {
         Log {
             directory: directory.to_owned(),
@@ -230,6 +231,11 @@ impl Log {
         self.segments.keys().copied()
     }
 
+    /// The base offset of the last segment that starts at or before `offset`.
+    pub(super) fn floor_base_offset(&self, offset: i64) -> Option<i64> {
+        self.segments.range(..=offset).next_back().map(|(base, _)| *base)
+    }
+
     /// The log end offset with its segment and file position.
     pub fn log_end_offset_metadata(&self) -> OffsetMetadata {
         let (segment_base_offset, position) = match self.segments.last_key_value() {
@@ -242,11 +248,7 @@ impl Log {
     /// The segment and file position of an offset between the log start offset and the log end offset, inclusive.
     pub fn offset_metadata(&self, disk: &dyn Disk, offset: i64) -> Result<OffsetMetadata, LogError> {
         if offset < self.log_end_offset {
-            let from = self
-                .segments
-                .range(..=offset)
-                .next_back()
-                .map_or(offset, |(base, _)| *base);
+            let from = self.floor_base_offset(offset).unwrap_or(offset);
             for (base, segment) in self.segments.range(from..) {
                 if let Some(found) = segment.find(disk, offset)? {
                     return Ok(OffsetMetadata { offset, segment_base_offset: *base, position: found.position });
@@ -275,9 +277,11 @@ impl Log {
             (active.size > 0 || active.base_offset != first_offset)
                 && active.should_roll(&self.config, self.segment_ms(active), batch, now_ms)
         });
+
         if roll {
             self.roll(disk, first_offset, now_ms)?;
         }
+
         if let Some(mut active) = self.segments.last_entry() {
             active.get_mut().modified_ms = now_ms;
         }
@@ -302,21 +306,19 @@ impl Log {
         if let Some(mut active) = self.segments.last_entry() {
             active.get_mut().become_inactive(disk)?;
         }
+
         let segment = Segment::create(disk, &self.directory, base_offset, &self.config, now_ms)?;
         self.segments.insert(base_offset, segment);
         // Recovery of the new segment can start from a snapshot at its base offset.
         self.producers.end_offset = base_offset;
-        self.producers.take_snapshot(disk, &self.directory, false)
+        self.producers
+            .take_snapshot(disk, &self.directory, Durability::Unflushed)
     }
 
     /// The files that must reach stable storage before the recovery point may be `up_to`; then call
     /// [`Log::mark_flushed`]. After a roll Kafka flushes up to the new segment's base.
     pub fn files_to_flush(&self, up_to: i64) -> Vec<FileId> {
-        let from = self
-            .segments
-            .range(..=self.recovery_point)
-            .next_back()
-            .map_or(0, |(base, _)| *base);
+        let from = self.floor_base_offset(self.recovery_point).unwrap_or(0);
         if from >= up_to {
             return Vec::new();
         }
@@ -331,7 +333,7 @@ impl Log {
         self.files_to_flush(i64::MAX)
     }
 
-    /// From now on neither `flush.messages` nor a truncation waits for the disk. The owner must flush
+    /// Stops `flush.messages` and truncations from waiting for the disk. The owner must flush
     /// [`Log::unflushed_files`] before it acknowledges an append that made [`Log::is_flush_due`] true, and between a
     /// truncation and the next append.
     pub(crate) fn leave_flushes_to_owner(&mut self) {
@@ -363,11 +365,15 @@ impl Log {
     /// Removes the inactive segments that are entirely below the log start offset, as Kafka's next retention check
     /// would. Does nothing during a cleaning pass.
     pub fn delete_segments_before_start(&mut self, disk: &mut dyn Disk) -> Result<u32, DiskError> {
+        if self.cleaning.is_some() {
+            return Ok(0);
+        }
+
         let bases: Vec<i64> = self.segments.keys().copied().collect();
         let mut deleted = 0;
         let start = self.log_start_offset;
-        let is_cleaning = self.cleaning.is_some();
-        for pair in bases.windows(2).take_while(|pair| pair[1] <= start && !is_cleaning) {
+        // A segment ends where the next one starts.
+        for pair in bases.windows(2).take_while(|pair| pair[1] <= start) {
             if deleted == 0 {
                 // If the next segment's name were lost in a power cut, the log would restart at offset 0.
                 disk.flush_directory_deferred(&self.directory)?;
@@ -380,9 +386,8 @@ impl Log {
     }
 
     pub(super) fn remove_segment(&mut self, disk: &mut dyn Disk, base_offset: i64) -> Result<(), DiskError> {
-        self.segments
-            .remove(&base_offset)
-            .map_or(Ok(()), |segment| segment.discard(disk, &self.directory))
+        let Some(segment) = self.segments.remove(&base_offset) else { return Ok(()) };
+        segment.discard(disk, &self.directory)
     }
 
     /// Removes all batches whose last offset is at or above `offset`. Returns false if there are none.
@@ -397,6 +402,7 @@ impl Log {
             self.truncate_fully_and_start_at(disk, offset, now_ms)?;
             return Ok(true);
         }
+
         let later: Vec<i64> = self.segments.range(offset + 1..).map(|(base, _)| *base).collect();
         self.cancel_cleaning(disk)?;
         self.first_dirty_offset = self.first_dirty_offset.map(|dirty| dirty.min(offset));
@@ -405,6 +411,7 @@ impl Log {
             self.remove_segment(disk, base)?;
             snapshot::remove(disk, &self.directory, base)?;
         }
+
         if let Some(mut active) = self.segments.last_entry() {
             active.get_mut().truncate_to(disk, offset, now_ms)?;
             // A power cut must not bring back batches that the epochs' file no longer covers.
@@ -412,17 +419,20 @@ impl Log {
                 disk.flush_deferred(file)?;
             }
         }
+
         self.log_end_offset = offset;
         self.recovery_point = self.recovery_point.min(offset);
         self.log_start_offset = self.log_start_offset.min(offset);
         self.leader_epochs.truncate_from_end(disk, offset)?;
         debug_assert!(self.log_start_offset.max(self.recovery_point) <= self.log_end_offset);
+
         self.rebuild_producers(disk, now_ms)?;
         self.finish_truncation(disk)?;
         Ok(true)
     }
 
-    /// If a power cut undid a truncation but kept a later append, removed batches could follow the new ones.
+    /// Waits until a truncation is durable, unless the owner flushes. If a power cut undid a truncation but kept a
+    /// later append, removed batches could follow the new ones.
     fn finish_truncation(&self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         if self.is_flushed_by_owner { Ok(()) } else { disk.finish_deferred(&self.directory) }
     }
@@ -437,20 +447,24 @@ impl Log {
         let bases: Vec<i64> = self.segments.keys().copied().collect();
         self.cancel_cleaning(disk)?;
         self.first_dirty_offset = self.first_dirty_offset.map(|dirty| dirty.min(offset));
+
         for base in bases.into_iter().rev() {
             self.remove_segment(disk, base)?;
         }
         for snapshot in snapshot::list(disk, &self.directory)? {
             snapshot::remove(disk, &self.directory, snapshot)?;
         }
+
         let mut segment = Segment::create(disk, &self.directory, offset, &self.config, now_ms)?;
         segment.become_active(disk)?;
         disk.flush_directory_deferred(&self.directory)?;
         self.segments.insert(offset, segment);
+
         self.log_start_offset = offset;
         self.log_end_offset = offset;
         self.recovery_point = self.recovery_point.min(offset);
         self.leader_epochs.clear(disk)?;
+
         self.producers = ProducerStates::default();
         self.producers.end_offset = offset;
         self.producers.snapshot_offset = offset;
@@ -464,11 +478,8 @@ impl Log {
         let expiration_ms = self.config.producer_id_expiration_ms;
         self.producers
             .truncate_and_reload(disk, &self.directory, start, end, now_ms, expiration_ms)?;
-        let from = self
-            .segments
-            .range(..=self.producers.end_offset)
-            .next_back()
-            .map_or(0, |(base, _)| *base);
+
+        let from = self.floor_base_offset(self.producers.end_offset).unwrap_or(0);
         for (_, segment) in self.segments.range(from..) {
             let indexed = segment.offset_index.lookup(disk, self.producers.end_offset)?;
             let mut scan = segment.scan_all(indexed.position);
@@ -479,8 +490,10 @@ impl Log {
                 }
             }
         }
+
         self.producers.end_offset = end;
-        self.producers.take_snapshot(disk, &self.directory, false)?;
+        self.producers
+            .take_snapshot(disk, &self.directory, Durability::Unflushed)?;
         Ok(())
     }
 
@@ -492,9 +505,11 @@ impl Log {
         self.is_flushed_by_owner = original.is_flushed_by_owner;
         // The copy may have been read before the original's last pass.
         self.first_dirty_offset = original.first_dirty_offset.map(|_| self.log_start_offset);
+
         self.producers = original.producers.clone();
         self.producers.snapshot_offset = 0;
-        self.producers.take_snapshot(disk, &self.directory, true)?;
+        self.producers
+            .take_snapshot(disk, &self.directory, Durability::Flushed)?;
         disk.finish_deferred(&self.directory)
     }
 
@@ -510,15 +525,13 @@ impl Log {
     /// wait.
     pub(crate) fn close_deferred(mut self, disk: &mut dyn Disk) -> Result<i64, DiskError> {
         self.cancel_cleaning(disk)?;
-        self.producers.take_snapshot(disk, &self.directory, true)?;
-        let unflushed = self
-            .segments
-            .range(..=self.recovery_point)
-            .next_back()
-            .map_or(0, |(base, _)| *base);
+        self.producers
+            .take_snapshot(disk, &self.directory, Durability::Flushed)?;
+
+        let first_unflushed = self.floor_base_offset(self.recovery_point).unwrap_or(0);
         for (base, segment) in &mut self.segments {
             segment.become_inactive(disk)?;
-            if *base >= unflushed {
+            if *base >= first_unflushed {
                 for file in segment.files() {
                     disk.flush_deferred(file)?;
                 }
@@ -530,8 +543,12 @@ impl Log {
 
     /// Closes the files without flushing them, for a log that is about to be deleted.
     pub fn close(mut self, disk: &mut dyn Disk) {
-        self.segments.values_mut().for_each(|segment| segment.close(disk));
-        self.cleaning.iter_mut().for_each(|cleaning| cleaning.close(disk));
+        for segment in self.segments.values_mut() {
+            segment.close(disk);
+        }
+        if let Some(cleaning) = &mut self.cleaning {
+            cleaning.close(disk);
+        }
     }
 
     pub(super) fn append_bytes(

@@ -139,6 +139,7 @@ impl ProducerStates {
         let state = self
             .get(batch.producer_id())
             .filter(|state| state.producer_epoch == batch.producer_epoch())?;
+
         let first = batch.base_sequence();
         let last = batch.last_sequence();
         state
@@ -160,6 +161,7 @@ impl ProducerStates {
         let state = self.get(producer_id).unwrap_or(&unknown);
         check_epoch(topic_partition, batch, state, offset)?;
         check_sequence(topic_partition, batch, state, offset)?;
+
         if state.current_txn_first_offset.is_some() && !batch.is_transactional() {
             return Err(AppendError::InvalidTxnState {
                 topic_partition: topic_partition.to_owned(),
@@ -183,6 +185,7 @@ impl ProducerStates {
         if !batch.has_producer_id() {
             return None;
         }
+
         let producer_id = batch.producer_id();
         // Compaction can leave a control batch without its record.
         let marker = if batch.is_control_batch() { Some(EndTransactionMarker::of(batch)?) } else { None };
@@ -191,6 +194,7 @@ impl ProducerStates {
             .or_insert_with(ProducerState::empty);
         state.set_epoch(batch.producer_epoch());
         state.last_timestamp = timestamp;
+
         if let Some(marker) = marker {
             state.coordinator_epoch = marker.coordinator_epoch;
             let first_offset = state.current_txn_first_offset.take()?;
@@ -206,6 +210,7 @@ impl ProducerStates {
                 last_stable_offset,
             });
         }
+
         if state.batches.len() == BATCHES_TO_RETAIN {
             state.batches.pop_front();
         }
@@ -216,6 +221,7 @@ impl ProducerStates {
             timestamp,
         });
         debug_assert!(state.batches.len() <= BATCHES_TO_RETAIN);
+
         if batch.is_transactional() && state.current_txn_first_offset.is_none() {
             state.current_txn_first_offset = Some(first_offset);
             self.ongoing.insert(first_offset);
@@ -254,23 +260,26 @@ fn check_sequence<T: AsRef<[u8]>>(
     offset: i64,
 ) -> Result<(), AppendError> {
     let sequence = batch.base_sequence();
-    let (expected, new_epoch) = if batch.producer_epoch() != state.producer_epoch {
-        (sequence == 0 || state.producer_epoch == NO_PRODUCER_EPOCH, true)
+    let is_new_epoch = batch.producer_epoch() != state.producer_epoch;
+    let is_next_sequence = if is_new_epoch {
+        sequence == 0
     } else {
+        // Sequences wrap from 2147483647 to 0.
         let last = state.last_sequence();
-        let follows = i64::from(sequence) == i64::from(last) + 1 || (sequence == 0 && last == i32::MAX);
-        (follows || state.producer_epoch == NO_PRODUCER_EPOCH, false)
+        i64::from(sequence) == i64::from(last) + 1 || (sequence == 0 && last == i32::MAX)
     };
-    if expected {
+    // A producer that the partition does not know may start at any sequence.
+    if is_next_sequence || state.producer_epoch == NO_PRODUCER_EPOCH {
         return Ok(());
     }
+
     Err(AppendError::OutOfOrderSequence {
         topic_partition: topic_partition.to_owned(),
         producer_id: batch.producer_id(),
         offset,
         sequence,
         last_sequence: state.last_sequence(),
-        new_epoch: new_epoch.then_some((batch.producer_epoch(), state.producer_epoch)),
+        new_epoch: is_new_epoch.then_some((batch.producer_epoch(), state.producer_epoch)),
     })
 }
 

@@ -8,8 +8,8 @@ use crate::record::{NO_TIMESTAMP, RecordError};
 /// The result of a read from the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Read {
-    /// `None` if there is no data. Starts with the batch that contains the fetch offset, and may end with a partial
-    /// batch.
+    /// The data, or `None` if there is none. It starts with the batch that contains the fetch offset, and may end with
+    /// a partial batch.
     pub records: Option<Slice>,
     pub size: u64,
     /// The offset and file position at which the read starts.
@@ -84,25 +84,24 @@ impl Log {
                 log_end_offset: self.log_end_offset,
             });
         }
+
         let end = self.log_end_offset_metadata();
         let empty_read = |fetch_offset| Read { records: None, size: 0, fetch_offset, first_entry_incomplete: false };
         if offset >= upper_bound {
             let metadata = if offset == end.offset { end } else { self.offset_metadata(disk, offset)? };
             return Ok(empty_read(metadata));
         }
+
         // Most reads are bounded by the log end offset, whose position needs no index lookup.
         let bound = if upper_bound >= end.offset { end } else { self.offset_metadata(disk, upper_bound)? };
-        let from = self
-            .segments
-            .range(..=offset)
-            .next_back()
-            .map_or(offset, |(base, _)| *base);
+        let from = self.floor_base_offset(offset).unwrap_or(offset);
         for (base, segment) in self.segments.range(from..) {
             let Some(found) = segment.find(disk, offset)? else { continue };
             let fetch_offset = OffsetMetadata { offset, segment_base_offset: *base, position: found.position };
             let limit = if *base == bound.segment_base_offset { bound.position } else { segment.size };
             let wanted = if min_one_message { bytes_max.max(found.size) } else { bytes_max };
             let size = wanted.min(limit.saturating_sub(found.position));
+
             if size == 0 {
                 return Ok(empty_read(fetch_offset));
             }
@@ -120,11 +119,11 @@ impl Log {
     ) -> Result<Option<TimestampAndOffset>, ReadError> {
         // A segment's largest timestamp may belong to a deleted record or an empty batch, so later segments are
         // searched too.
-        for segment in self
-            .segments
-            .values()
-            .filter(|segment| segment.max_timestamp_so_far.timestamp >= timestamp)
-        {
+        for segment in self.segments.values() {
+            if segment.max_timestamp_so_far.timestamp < timestamp {
+                continue;
+            }
+
             let indexed = segment.time_index.lookup(disk, timestamp)?;
             let start = segment
                 .offset_index
@@ -140,12 +139,14 @@ impl Log {
     /// The first record with the largest timestamp.
     pub fn offset_of_max_timestamp(&self, disk: &dyn Disk) -> Result<Option<TimestampAndOffset>, ReadError> {
         let mut largest: Option<TimestampAndOffset> = None;
+        // The search runs from the newest segment to the oldest, so an earlier record wins a tie.
         for segment in self.segments.values().rev() {
             let to_match = largest.map_or(0, |record| record.timestamp);
-            if segment.max_timestamp_so_far.timestamp >= to_match {
-                largest = max_timestamp_record(disk, segment)?
-                    .filter(|record| record.timestamp >= to_match)
-                    .or(largest);
+            if segment.max_timestamp_so_far.timestamp >= to_match
+                && let Some(record) = max_timestamp_record(disk, segment)?
+                && record.timestamp >= to_match
+            {
+                largest = Some(record);
             }
         }
         Ok(largest)
@@ -158,6 +159,7 @@ fn max_timestamp_record(disk: &dyn Disk, segment: &Segment) -> Result<Option<Tim
     if let Some(found) = find(segment.offset_index.lookup(disk, max.offset)?.position, max.timestamp)? {
         return Ok(Some(found));
     }
+
     // The indexed timestamp is that of a batch which compaction has emptied.
     let mut scan = segment.scan(0);
     let mut position = 0;
@@ -185,6 +187,7 @@ fn first_record(
         if found.header().max_timestamp() < timestamp {
             continue;
         }
+
         let batch = scan.whole(disk, &found)?;
         let base_offset = batch.base_offset();
         let leader_epoch = batch.partition_leader_epoch();

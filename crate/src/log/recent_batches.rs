@@ -27,6 +27,9 @@ impl RecentBatches {
     /// The first batch whose last offset is at or after `offset`. `None` if that may be an older batch.
     pub fn find(&self, offset: i64) -> Option<BatchLocation> {
         let at = self.0.partition_point(|(last_offset, _)| *last_offset < offset);
-        self.0.get(at).filter(|_| at > 0).map(|(_, location)| *location)
+        if at == 0 {
+            return None;
+        }
+        self.0.get(at).map(|(_, location)| *location)
     }
 }

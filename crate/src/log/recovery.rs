@@ -14,7 +14,7 @@ use super::file_names::{
 use super::partition_log::{Log, LogError};
 use super::scan::{Next, Scan};
 use super::segment::{BatchSummary, Segment};
-use super::snapshot;
+use super::snapshot::{self, Durability};
 use crate::disk::Disk;
 use crate::ordered::BTreeMap;
 
@@ -23,9 +23,9 @@ use crate::ordered::BTreeMap;
 pub struct OpenOptions {
     /// The last shutdown was clean, so no recovery is needed.
     pub clean_shutdown: bool,
-    /// From `recovery-point-offset-checkpoint`, or 0 if unknown. All earlier offsets were flushed.
+    /// The entry of `recovery-point-offset-checkpoint`, or 0 if unknown. All earlier offsets were flushed.
     pub recovery_point: i64,
-    /// From `log-start-offset-checkpoint`, or 0 if unknown.
+    /// The entry of `log-start-offset-checkpoint`, or 0 if unknown.
     pub log_start_offset: i64,
     pub now_ms: i64,
 }
@@ -62,6 +62,7 @@ enum Phase {
     /// Replaying batches up to `until` to rebuild only the producer state. `then` is the next phase.
     Producers {
         until: i64,
+        /// The base offset of the segment that is being read, and the scan of its batches.
         scan: Option<(i64, Scan)>,
         then: AfterProducers,
     },
@@ -97,6 +98,7 @@ impl Recovery {
         if let Some((first, _)) = log.segments.first_key_value() {
             log.log_start_offset = log.log_start_offset.max(*first);
         }
+
         let mut recovery = Recovery { log, options, loaded: Loaded::default(), has_gaps: false, phase: Phase::Done };
         match recovery.first_to_recover(disk)? {
             Some(base_offset) => {
@@ -153,7 +155,7 @@ impl Recovery {
     fn first_to_recover(&self, disk: &dyn Disk) -> Result<Option<i64>, LogError> {
         let segments = &self.log.segments;
         let point = self.options.recovery_point;
-        let crashed = if self.options.clean_shutdown {
+        let after_crash = if self.options.clean_shutdown {
             None
         } else {
             let containing = segments.range(..=point).next_back();
@@ -161,15 +163,13 @@ impl Recovery {
                 .or_else(|| segments.first_key_value())
                 .map(|(base, _)| *base)
         };
-        for segment in segments
-            .range(..crashed.unwrap_or(i64::MAX))
-            .map(|(_, segment)| segment)
-        {
+
+        for (_, segment) in segments.range(..after_crash.unwrap_or(i64::MAX)) {
             if !segment.has_sane_indexes(disk)? {
                 return Ok(Some(segment.base_offset));
             }
         }
-        Ok(crashed)
+        Ok(after_crash)
     }
 
     fn reload_producers(&mut self, disk: &mut dyn Disk, until: i64, then: AfterProducers) -> Result<(), LogError> {
@@ -183,16 +183,19 @@ impl Recovery {
         Ok(())
     }
 
+    /// Replays up to `left` batches into the producer state, and starts the next phase once none remain.
     fn step_producers(&mut self, disk: &mut dyn Disk, left: &mut u32) -> Result<(), LogError> {
         let Phase::Producers { until, scan, then } = &mut self.phase else { return Ok(()) };
         let until = *until;
         let then = *then;
+
         while *left > 0 {
             let end_offset = self.log.producers.end_offset;
             if scan.is_none() && end_offset < until {
                 *scan = self.log.scan_from(disk, end_offset)?;
             }
             let Some((base, batches)) = scan else { break };
+
             match batches.next(disk)? {
                 Next::Batch(found) if found.header().base_offset() >= until => break,
                 Next::Batch(found) => {
@@ -211,14 +214,18 @@ impl Recovery {
                 }
             }
         }
+
         if *left == 0 {
             return Ok(());
         }
+
         self.log.producers.end_offset = until;
         match then {
             AfterProducers::RecoverSegment => self.start_segment(disk, until),
             AfterProducers::Finish => {
-                self.log.producers.take_snapshot(disk, &self.log.directory, false)?;
+                self.log
+                    .producers
+                    .take_snapshot(disk, &self.log.directory, Durability::Unflushed)?;
                 self.phase = Phase::Done;
                 Ok(())
             }
@@ -233,6 +240,7 @@ impl Recovery {
         Ok(())
     }
 
+    /// Validates and indexes up to `left` batches of the segment that is being recovered.
     fn step_segment(&mut self, disk: &mut dyn Disk, left: &mut u32) -> Result<(), LogError> {
         let Phase::Segment { base_offset, scan, next_offset } = &mut self.phase else { return Ok(()) };
         let base_offset = *base_offset;
@@ -242,6 +250,7 @@ impl Recovery {
             .range(base_offset + 1..)
             .next()
             .map_or(i64::MAX, |(base, _)| *base);
+
         while *left > 0 {
             let position = scan.position();
             let found = match scan.next(disk)? {
@@ -253,6 +262,7 @@ impl Recovery {
             };
             *left -= 1;
             let batch = scan.whole(disk, &found)?;
+
             // Kafka checks only size and CRC. The CRC does not cover the base offset, so it is checked here too.
             if !found.header().follows(*next_offset, base_offset) || !batch.is_crc_valid() {
                 if self.options.clean_shutdown {
@@ -266,6 +276,7 @@ impl Recovery {
                                 segments away, or restore the partition from another replica or a backup";
                 return Err(misnamed(&self.log.directory, next_segment, expected));
             }
+
             self.has_gaps |= batch.base_offset() > *next_offset;
             *next_offset = batch.next_offset();
             let Some(segment) = self.log.segments.get_mut(&base_offset) else { break };
@@ -278,6 +289,7 @@ impl Recovery {
             }
             self.loaded.recovered_batches += 1;
         }
+
         if let Some(segment) = self.log.segments.get_mut(&base_offset) {
             segment.write_indexes(disk)?;
         }
@@ -291,6 +303,7 @@ impl Recovery {
         let Some(segment) = log.segments.get(&base_offset) else { return Ok(()) };
         let is_torn = valid_bytes < segment.size;
         let later: Vec<i64> = log.segments.range(base_offset + 1..).map(|(base, _)| *base).collect();
+
         // A power cut may drop whole batches from the end of an unflushed segment while the next segment survives.
         let is_compacted = log.config.compact || log.first_dirty_offset.is_some() || self.has_gaps;
         let may_have_gaps = self.options.clean_shutdown || is_compacted;
@@ -300,21 +313,28 @@ impl Recovery {
             }
             _ => i64::MAX,
         };
-        let next = later
-            .first()
-            .copied()
-            .filter(|next| !is_torn && *next <= contiguous_until);
-        // Later segments go first: after a second crash, only the torn tail would show that they must.
-        for base in later.into_iter().rev().filter(|_| next.is_none()) {
-            self.loaded.truncated_bytes += log.segments.get(&base).map_or(0, |segment| segment.size);
-            log.remove_segment(disk, base)?;
-            disk.finish_deferred(&log.directory)?;
+        // The segment to recover next, if the log continues intact after this one.
+        let next = match later.first() {
+            Some(&next) if !is_torn && next <= contiguous_until => Some(next),
+            _ => None,
+        };
+        if next.is_none() {
+            // Later segments are removed before the torn tail. After a second crash, only that tail would show that
+            // they must be removed.
+            for base in later.into_iter().rev() {
+                self.loaded.truncated_bytes += log.segments.get(&base).map_or(0, |segment| segment.size);
+                log.remove_segment(disk, base)?;
+                disk.finish_deferred(&log.directory)?;
+            }
         }
+
         if let Some(segment) = log.segments.get_mut(&base_offset) {
             self.loaded.truncated_bytes += segment.finish_recovery(disk, valid_bytes)?;
         }
+
         // With this snapshot the next segment's recovery, and the next start, need not read this one again.
-        log.producers.take_snapshot(disk, &log.directory, false)?;
+        log.producers
+            .take_snapshot(disk, &log.directory, Durability::Unflushed)?;
         let Some(next) = next else { return self.load_end_offset(disk) };
         log.producers.end_offset = next;
         self.start_segment(disk, next)
@@ -331,6 +351,7 @@ impl Recovery {
         for segment in log.segments.values_mut() {
             segment.load_timestamps(disk)?;
         }
+
         if log.log_end_offset < log.log_start_offset {
             // All remaining records are below the checkpointed log start offset, so the log restarts there.
             let bases: Vec<i64> = log.segments.keys().copied().collect();
@@ -345,9 +366,11 @@ impl Recovery {
             log.segments.insert(start, segment);
             log.log_end_offset = start;
         }
+
         if let Some(mut active) = log.segments.last_entry() {
             active.get_mut().become_active(disk)?;
         }
+
         let end = log.log_end_offset;
         // Only a flush moves the recovery point, except that a clean stop has flushed everything.
         log.recovery_point = if options.clean_shutdown { end } else { options.recovery_point.min(end) };
@@ -355,6 +378,7 @@ impl Recovery {
         log.leader_epochs.truncate_from_end(disk, end)?;
         log.leader_epochs
             .truncate_from_start(disk, options.log_start_offset)?;
+
         let bases: Vec<i64> = log.segments.keys().copied().collect();
         debug_assert!(log.log_start_offset <= end && log.recovery_point <= end);
         snapshot::remove_stray(disk, &log.directory, &bases)?;
@@ -399,6 +423,7 @@ fn load_segments(
             segments.insert(base_offset, Segment::load(disk, directory, base_offset, config, now_ms)?);
         }
     }
+
     for name in &names {
         let base = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX]
             .iter()

@@ -60,6 +60,7 @@ impl Log {
         let (Some(first), Some(last)) = (batches.first(), batches.last()) else { return Ok(Replicated::default()) };
         let first_offset = first.base_offset();
         let last_offset = last.last_offset();
+
         if first_offset < self.log_end_offset {
             // After DeleteRecords, the leader's log start offset may be inside a batch. An empty log restarts at that
             // batch's base offset.
@@ -70,10 +71,12 @@ impl Log {
             }
             self.truncate_fully_and_start_at(disk, first_offset, now_ms)?;
         }
+
         for batch in &batches {
             self.leader_epochs
                 .assign(disk, batch.partition_leader_epoch(), batch.base_offset())?;
         }
+
         let summaries: Vec<BatchSummary> = batches.iter().map(BatchSummary::of).collect();
         // As in Kafka, rolling is decided once for all batches, so segment boundaries can differ from the leader's.
         let combined = BatchSummary {
@@ -85,16 +88,20 @@ impl Log {
                 .unwrap_or(NO_TIMESTAMP),
             size: summaries.iter().map(|batch| batch.size).sum(),
         };
-        // The leader may have gaps from an earlier `cleanup.policy`. Between segments, recovery would take one for damage.
-        let hides_gap = !self.config.compact && last_offset - self.log_end_offset <= i32::MAX.into();
-        let base_offset = if hides_gap { self.log_end_offset } else { first_offset };
+
+        // The leader may have gaps from an earlier `cleanup.policy`. Recovery would take a gap between segments for
+        // damage, so a new segment starts at the log end offset, which puts the gap inside it.
+        let keeps_gap_inside = !self.config.compact && last_offset - self.log_end_offset <= i32::MAX.into();
+        let base_offset = if keeps_gap_inside { self.log_end_offset } else { first_offset };
         let rolled = self
             .maybe_roll(disk, base_offset, combined, now_ms)?
             .then_some(base_offset);
+
         let bytes = records
             .get(..usize::try_from(combined.size).unwrap_or(usize::MAX))
             .unwrap_or(records);
         self.append_bytes(disk, AppendedBytes::Parts(&[bytes]), &summaries)?;
+
         for batch in &batches {
             let aborted = self.producers.replay(batch);
             self.index_abort(disk, aborted)?;
@@ -111,6 +118,7 @@ fn checked_batches(records: &Bytes, leader_epoch: i32) -> Result<Vec<Batch<Bytes
         if batch.partition_leader_epoch() > leader_epoch {
             break;
         }
+
         let next_offset = batches.last().map_or(0, Batch::next_offset);
         let follows = (next_offset..=OFFSET_MAX).contains(&batch.base_offset()) && batch.last_offset_delta() >= 0;
         if !follows || !batch.is_crc_valid() {

@@ -34,12 +34,14 @@ impl Log {
             self.roll(disk, self.log_end_offset, now_ms)?;
             deleted.rolled = Some(self.log_end_offset);
         }
+
         // If the next segment's name were lost in a power cut, the log would restart at offset 0.
         disk.flush_directory_deferred(&self.directory)?;
         for base_offset in &deleted.base_offsets {
             self.retire_segment(disk, *base_offset)?;
             self.retire_file(disk, *base_offset, SNAPSHOT_SUFFIX)?;
         }
+
         let start = self.segment_base_offsets().next().unwrap_or(self.log_end_offset);
         self.increment_log_start_offset(disk, start)?;
         Ok(Some(deleted))
@@ -66,6 +68,7 @@ impl Log {
     }
 
     fn expired_segments(&self, high_watermark: i64, now_ms: i64, segments_max: usize) -> Option<DeletedSegments> {
+        // `is_expired` receives a segment, and the bytes that would be deleted up to and including it.
         let select = |reason, is_expired: &dyn Fn(&Segment, u64) -> bool| {
             let mut deleted = DeletedSegments { reason, base_offsets: Vec::new(), bytes: 0, rolled: None };
             for segment in self.deletable_segments(high_watermark).take(segments_max) {
@@ -77,17 +80,18 @@ impl Log {
             }
             (!deleted.base_offsets.is_empty()).then_some(deleted)
         };
+
         let excess = self.excess_bytes();
-        select(DeletionReason::LogStartOffset, &|segment, _| self.is_before_start(segment))
-            .or_else(|| select(DeletionReason::RetentionSize, &|_, bytes| excess.is_some_and(|excess| bytes <= excess)))
-            .or_else(|| {
-                select(DeletionReason::RetentionTime, &|segment, _| {
-                    self.expiry_ms(segment).is_some_and(|at| at <= now_ms)
-                })
-            })
+        let is_before_start = |segment: &Segment, _| self.is_before_start(segment);
+        let is_in_excess = |_: &Segment, bytes| excess.is_some_and(|excess| bytes <= excess);
+        let is_too_old = |segment: &Segment, _| self.expiry_ms(segment).is_some_and(|at| at <= now_ms);
+        select(DeletionReason::LogStartOffset, &is_before_start)
+            .or_else(|| select(DeletionReason::RetentionSize, &is_in_excess))
+            .or_else(|| select(DeletionReason::RetentionTime, &is_too_old))
     }
 
-    /// This applies under every `cleanup.policy`. It finds the segment that was active when the log start offset passed it.
+    /// Whether the segment lies wholly before the log start offset. This applies under every `cleanup.policy`, and
+    /// finds the segment that was active when the log start offset passed it.
     fn is_before_start(&self, segment: &Segment) -> bool {
         self.segments
             .range(segment.base_offset + 1..)
@@ -106,13 +110,21 @@ impl Log {
             .map(|(segment, _)| segment)
     }
 
+    /// The bytes by which the log exceeds `retention.bytes`, or `None` if it is below that limit or has none.
     pub(crate) fn excess_bytes(&self) -> Option<u64> {
-        let limit = self.cleanup.retention_bytes.filter(|_| self.cleanup.delete)?;
+        if !self.cleanup.delete {
+            return None;
+        }
+        let limit = self.cleanup.retention_bytes?;
         self.size_in_bytes().checked_sub(limit)
     }
 
+    /// The time from which the segment has exceeded `retention.ms`, or `None` if no such limit applies.
     fn expiry_ms(&self, segment: &Segment) -> Option<i64> {
-        let retention_ms = self.cleanup.retention_ms.filter(|_| self.cleanup.delete)?;
+        if !self.cleanup.delete {
+            return None;
+        }
+        let retention_ms = self.cleanup.retention_ms?;
         segment.largest_timestamp().checked_add(retention_ms)?.checked_add(1)
     }
 
@@ -128,8 +140,9 @@ impl Log {
 
     pub(super) fn retire_file(&mut self, disk: &mut dyn Disk, base_offset: i64, suffix: &str) -> Result<(), DiskError> {
         // If a power cut brings back the other files without the log, the next start removes them.
-        self.deleted_files
-            .extend(mark_deleted(disk, &segment_file(&self.directory, base_offset, suffix))?);
+        if let Some(deleted) = mark_deleted(disk, &segment_file(&self.directory, base_offset, suffix))? {
+            self.deleted_files.push(deleted);
+        }
         Ok(())
     }
 }

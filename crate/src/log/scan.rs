@@ -12,6 +12,19 @@ pub(super) const HEADERS_WINDOW_BYTES: u64 = 4096 + RECORD_BATCH_OVERHEAD as u64
 /// The read-ahead for reading a whole segment.
 pub(super) const RECOVERY_WINDOW_BYTES: u64 = 256 * 1024;
 
+// The positions of fields in a batch header.
+const LENGTH_AT: usize = 8;
+const MAGIC_AT: usize = 16;
+const ATTRIBUTES_LOW_BYTE_AT: usize = 22;
+const LAST_OFFSET_DELTA_AT: usize = 23;
+const MAX_TIMESTAMP_AT: usize = 35;
+const PRODUCER_ID_AT: usize = 43;
+const RECORD_COUNT_AT: usize = 57;
+
+// The bits of a batch's attributes.
+const TRANSACTIONAL_FLAG: u8 = 0x10;
+const CONTROL_FLAG: u8 = 0x20;
+
 /// A cursor at a batch boundary, with a read-ahead buffer.
 #[derive(Debug, Clone)]
 pub(super) struct Scan {
@@ -30,7 +43,7 @@ pub(super) struct Scan {
 pub(super) struct Found {
     pub position: u64,
     pub size: u64,
-    /// Only the header. Its length field still gives the size of the whole batch.
+    /// The batch's header, whose length field gives the size of the whole batch.
     header: [u8; RECORD_BATCH_OVERHEAD],
 }
 
@@ -39,7 +52,7 @@ pub(super) enum Next {
     Batch(Found),
     /// The end of the file, or a partial batch.
     End,
-    /// Not a valid magic 2 batch header.
+    /// The bytes are not a valid header of a magic 2 batch.
     Bad(BatchError),
 }
 
@@ -52,7 +65,7 @@ impl Scan {
         self.position
     }
 
-    /// False after [`Next::End`] if the last batch is incomplete.
+    /// Whether all bytes were read. After [`Next::End`], false means that the last batch is incomplete.
     pub fn is_at_end(&self) -> bool {
         self.position >= self.end
     }
@@ -64,18 +77,21 @@ impl Scan {
         if left < LOG_OVERHEAD as u64 {
             return Ok(Next::End);
         }
+
         let header = self.bytes(disk, self.position, RECORD_BATCH_OVERHEAD as u64)?;
-        let Some(length) = header.get(8..LOG_OVERHEAD) else { return Ok(Next::End) };
+        let Some(length) = header.get(LENGTH_AT..LOG_OVERHEAD) else { return Ok(Next::End) };
         let length = i32::from_be_bytes(std::array::from_fn(|i| length[i]));
         if length < crate::record::MIN_RECORD_OVERHEAD {
             return Ok(Next::Bad(BatchError::SizeBelowMinimum { size: length }));
         }
+
         let size = length as u64 + LOG_OVERHEAD as u64;
         // Kafka checks the size first: a batch that extends past the end is partial, whatever its magic.
         if size > left {
             return Ok(Next::End);
         }
-        if let Some(&magic) = header.get(16)
+
+        if let Some(&magic) = header.get(MAGIC_AT)
             && magic as i8 != crate::record::MAGIC_VALUE_V2
         {
             let error = BatchError::Magic { magic: magic as i8 };
@@ -84,12 +100,14 @@ impl Scan {
             }
             return Ok(Next::Bad(error));
         }
+
         let Ok(header) = header.as_ref().try_into() else {
             return Ok(Next::Bad(BatchError::TooShort { size }));
         };
         if size < RECORD_BATCH_OVERHEAD as u64 {
             return Ok(Next::Bad(BatchError::TooShort { size }));
         }
+
         let found = Found { position: self.position, size, header };
         self.position += size;
         Ok(Next::Batch(found))
@@ -129,6 +147,7 @@ impl Scan {
         if let Some(from) = in_window {
             return Ok(self.window.slice(from as usize..(from + len) as usize));
         }
+
         let wanted = len.max(self.window_bytes).min(self.end.saturating_sub(position));
         self.window = disk.read(self.file, position, wanted)?;
         self.window_start = position;
@@ -150,38 +169,36 @@ impl HeaderView<'_> {
         i64::from_be_bytes(std::array::from_fn(|i| self.0[i]))
     }
 
+    fn last_offset_delta(&self) -> i32 {
+        i32::from_be_bytes(std::array::from_fn(|i| self.0[LAST_OFFSET_DELTA_AT + i]))
+    }
+
     pub fn last_offset(&self) -> i64 {
-        let delta = i32::from_be_bytes(std::array::from_fn(|i| self.0[23 + i]));
-        self.base_offset().wrapping_add(i64::from(delta))
+        self.base_offset().wrapping_add(i64::from(self.last_offset_delta()))
     }
 
     /// Whether the batch can be the next one in a segment: its offsets do not decrease and fit in the index. The CRC
     /// does not cover the base offset.
     pub fn follows(&self, next_offset: i64, segment_base_offset: i64) -> bool {
-        let delta = i32::from_be_bytes(std::array::from_fn(|i| self.0[23 + i]));
-        self.base_offset() >= next_offset
-            && delta >= 0
-            && self.base_offset() <= OFFSET_MAX
-            && self
-                .last_offset()
-                .checked_sub(segment_base_offset)
-                .is_some_and(|relative| relative <= i64::from(i32::MAX))
+        let relative_offset = self.last_offset().checked_sub(segment_base_offset);
+        let fits_index = relative_offset.is_some_and(|relative| relative <= i64::from(i32::MAX));
+        (next_offset..=OFFSET_MAX).contains(&self.base_offset()) && self.last_offset_delta() >= 0 && fits_index
     }
 
     /// Whether the transactional flag is set and the control flag is not.
     pub fn is_transactional_data(&self) -> bool {
-        self.0[22] & 0x30 == 0x10
+        self.0[ATTRIBUTES_LOW_BYTE_AT] & (TRANSACTIONAL_FLAG | CONTROL_FLAG) == TRANSACTIONAL_FLAG
     }
 
     pub fn producer_id(&self) -> i64 {
-        i64::from_be_bytes(std::array::from_fn(|i| self.0[43 + i]))
+        i64::from_be_bytes(std::array::from_fn(|i| self.0[PRODUCER_ID_AT + i]))
     }
 
     pub fn has_records(&self) -> bool {
-        self.0[57..] != [0; 4]
+        self.0[RECORD_COUNT_AT..] != [0; 4]
     }
 
     pub fn max_timestamp(&self) -> i64 {
-        i64::from_be_bytes(std::array::from_fn(|i| self.0[35 + i]))
+        i64::from_be_bytes(std::array::from_fn(|i| self.0[MAX_TIMESTAMP_AT + i]))
     }
 }

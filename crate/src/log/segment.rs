@@ -76,7 +76,7 @@ impl Segment {
         Segment::create_new(disk, directory, base_offset, config, now_ms)
     }
 
-    /// As [`Segment::create`], if none of its files exists.
+    /// Creates an empty segment. None of its files may exist.
     pub fn create_new(
         disk: &mut dyn Disk,
         directory: &str,
@@ -146,10 +146,12 @@ impl Segment {
         if self.time_index.last().offset < self.base_offset || !self.txn_index.is_valid(disk, self.base_offset)? {
             return Ok(false);
         }
+
         let last = self.offset_index.last();
         if last.position == 0 {
             return Ok(last.offset >= self.base_offset);
         }
+
         let Next::Batch(found) = self.scan_from(last.position).next(disk)? else { return Ok(false) };
         let first = found.header().base_offset();
         Ok(first >= self.base_offset && first <= last.offset)
@@ -161,6 +163,7 @@ impl Segment {
             .scan(0)
             .next_whole(disk)?
             .map(|found| found.header().max_timestamp());
+
         self.max_timestamp_so_far = self.time_index.last();
         let indexed = self.offset_index.lookup(disk, self.max_timestamp_so_far.offset)?;
         let mut scan = self.scan(indexed.position);
@@ -186,6 +189,7 @@ impl Segment {
                 Next::End => break,
             }
         }
+
         self.torn_bytes = self.size - scan.position();
         self.size = scan.position();
         Ok(next_offset)
@@ -208,9 +212,8 @@ impl Segment {
 
     /// The time from which retention and `min.compaction.lag.ms` count.
     pub fn largest_timestamp(&self) -> i64 {
-        Some(self.max_timestamp_so_far.timestamp)
-            .filter(|timestamp| *timestamp >= 0)
-            .unwrap_or(self.modified_ms)
+        let timestamp = self.max_timestamp_so_far.timestamp;
+        if timestamp >= 0 { timestamp } else { self.modified_ms }
     }
 
     /// Whether a new segment must be rolled before `batch` is appended.
@@ -238,6 +241,7 @@ impl Segment {
             disk.set_len(self.log, self.size)?;
             self.torn_bytes = 0;
         }
+
         match bytes {
             AppendedBytes::Parts(parts) => disk.append(self.log, parts)?,
             AppendedBytes::Buffered(header, records) => disk.append_buffered(self.log, header, records)?,
@@ -294,6 +298,7 @@ impl Segment {
             disk.set_len(self.log, valid_bytes)?;
             self.size = valid_bytes;
         }
+
         self.become_inactive(disk)?;
         // The segment may be below the recovery point, and a lost entry would expose aborted records.
         if let Some(file) = self.txn_index.file_id() {
@@ -321,6 +326,7 @@ impl Segment {
         if let Some(location) = self.recent.find(offset) {
             return Ok(Some(location));
         }
+
         let mut scan = self.scan(self.offset_index.lookup(disk, offset)?.position);
         let mut next = match scan.next(disk)? {
             Next::Batch(found) if found.header().base_offset() <= offset => Some(found),
@@ -330,9 +336,9 @@ impl Segment {
                 scan.next_whole(disk)?
             }
         };
-        while next
-            .as_ref()
-            .is_some_and(|found| found.header().last_offset() < offset)
+
+        while let Some(found) = &next
+            && found.header().last_offset() < offset
         {
             next = scan.next_whole(disk)?;
         }
@@ -346,6 +352,7 @@ impl Segment {
         self.offset_index.truncate_to(disk, offset)?;
         self.time_index.truncate_to(disk, offset)?;
         self.txn_index.truncate_to(disk, offset)?;
+
         if let Some(found) = found {
             disk.set_len(self.log, found.position)?;
             self.size = found.position;

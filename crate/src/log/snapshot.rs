@@ -4,15 +4,23 @@
 use super::directory::discard_file;
 use super::file_names::{SNAPSHOT_SUFFIX, offset_of, segment_file};
 use super::producers::{BatchMetadata, ProducerState, ProducerStates};
-use crate::disk::{Disk, DiskError, read_file};
+use crate::disk::{Disk, DiskError, FileId, read_file};
 
 const VERSION: i16 = 1;
-/// Version, CRC, count.
+/// The size of the version, the CRC and the number of entries.
 const HEADER_BYTES: usize = 10;
 /// The CRC covers everything from the count on.
 const CRC_OFFSET: usize = 2;
 const ENTRIES_OFFSET: usize = 6;
 const ENTRY_BYTES: usize = 46;
+
+/// Whether a snapshot must reach stable storage. A lost or partial snapshot only makes the next startup slower.
+#[derive(Clone, Copy)]
+pub(super) enum Durability {
+    /// A flush is scheduled.
+    Flushed,
+    Unflushed,
+}
 
 /// The offsets of the snapshots in a directory, ascending.
 pub(super) fn list(disk: &dyn Disk, directory: &str) -> Result<Vec<i64>, DiskError> {
@@ -23,7 +31,8 @@ pub(super) fn list(disk: &dyn Disk, directory: &str) -> Result<Vec<i64>, DiskErr
         .collect())
 }
 
-/// A snapshot that a power cut brings back is beyond the recovery point or before the log, so the next start removes it again.
+/// Removes a snapshot without waiting for the disk. If a power cut brings it back, it is beyond the recovery point or
+/// before the log, so the next start removes it again.
 pub(super) fn remove(disk: &mut dyn Disk, directory: &str, offset: i64) -> Result<(), DiskError> {
     discard_file(disk, &segment_file(directory, offset, SNAPSHOT_SUFFIX))
 }
@@ -46,28 +55,25 @@ pub(super) fn remove_stray(disk: &mut dyn Disk, directory: &str, segment_bases: 
 }
 
 impl ProducerStates {
-    /// Writes a snapshot at the current offset, unless one exists. Schedules a flush only if `durable`: a lost or
-    /// partial snapshot only makes the next startup slower.
+    /// Writes a snapshot at the current offset, unless one exists.
     pub(super) fn take_snapshot(
         &mut self,
         disk: &mut dyn Disk,
         directory: &str,
-        durable: bool,
+        durability: Durability,
     ) -> Result<(), DiskError> {
         if self.end_offset <= self.snapshot_offset {
             return Ok(());
         }
+
         let path = segment_file(directory, self.end_offset, SNAPSHOT_SUFFIX);
         let bytes = encode(self);
         let file = disk.open(&path, true)?;
-        // ext4 writes a file out when it is closed after a truncation, even if it was empty.
-        let emptied = disk
-            .len(file)
-            .and_then(|len| if len > 0 { disk.set_len(file, 0) } else { Ok(()) });
-        let written = emptied.and_then(|()| disk.append(file, &[&bytes]));
-        let written = written.and_then(|()| if durable { disk.flush_deferred(file) } else { Ok(()) });
+        let written = overwrite(disk, file, &bytes, durability);
+
         disk.close(file);
         written?;
+
         self.snapshot_offset = self.end_offset;
         Ok(())
     }
@@ -86,6 +92,7 @@ impl ProducerStates {
         self.clear();
         self.end_offset = log_start_offset;
         self.snapshot_offset = log_start_offset;
+
         let mut offsets = list(disk, directory)?;
         while let Some(offset) = offsets.pop() {
             let in_range = offset > log_start_offset && offset <= log_end_offset;
@@ -94,6 +101,7 @@ impl ProducerStates {
                 remove(disk, directory, offset)?;
                 continue;
             };
+
             for (producer_id, state) in producers {
                 if !state.is_expired(now_ms, expiration_ms) {
                     self.insert(producer_id, state);
@@ -111,7 +119,20 @@ impl ProducerStates {
     }
 }
 
-/// `None` if the file is missing or corrupt.
+fn overwrite(disk: &mut dyn Disk, file: FileId, bytes: &[u8], durability: Durability) -> Result<(), DiskError> {
+    // ext4 writes a file out when it is closed after a truncation, even if it was empty.
+    if disk.len(file)? > 0 {
+        disk.set_len(file, 0)?;
+    }
+    disk.append(file, &[bytes])?;
+
+    match durability {
+        Durability::Flushed => disk.flush_deferred(file),
+        Durability::Unflushed => Ok(()),
+    }
+}
+
+/// Reads the producers of a snapshot, or returns `None` if the file is missing or corrupt.
 fn load(disk: &mut dyn Disk, directory: &str, offset: i64) -> Result<Option<Vec<(i64, ProducerState)>>, DiskError> {
     match read_file(disk, &segment_file(directory, offset, SNAPSHOT_SUFFIX)) {
         Ok(bytes) => Ok(decode(&bytes)),
@@ -126,6 +147,7 @@ fn encode(producers: &ProducerStates) -> Vec<u8> {
     out.extend_from_slice(&VERSION.to_be_bytes());
     out.extend_from_slice(&[0; 4]);
     out.extend_from_slice(&(entries.len() as i32).to_be_bytes());
+
     for (producer_id, state) in entries {
         let newest = state.batches.back();
         out.extend_from_slice(&producer_id.to_be_bytes());
@@ -137,6 +159,7 @@ fn encode(producers: &ProducerStates) -> Vec<u8> {
         out.extend_from_slice(&state.coordinator_epoch.to_be_bytes());
         out.extend_from_slice(&state.current_txn_first_offset.unwrap_or(-1).to_be_bytes());
     }
+
     let crc = crate::checksum::crc32c(&out[ENTRIES_OFFSET..]);
     out[CRC_OFFSET..ENTRIES_OFFSET].copy_from_slice(&crc.to_be_bytes());
     out
@@ -155,6 +178,7 @@ pub(crate) fn decode(bytes: &[u8]) -> Option<Vec<(i64, ProducerState)>> {
     entries.chunks_exact(ENTRY_BYTES).map(decode_entry).collect()
 }
 
+/// Decodes one producer. The positions follow from the order in which [`encode`] writes the fields.
 fn decode_entry(entry: &[u8]) -> Option<(i64, ProducerState)> {
     let newest = BatchMetadata {
         last_sequence: i32::from_be_bytes(field(entry, 10)?),

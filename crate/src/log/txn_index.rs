@@ -92,13 +92,10 @@ impl TxnIndex {
     }
 
     fn reload_last_offset(&mut self, disk: &dyn Disk) -> Result<(), DiskError> {
-        let last = self
-            .file
-            .entries()
-            .checked_sub(1)
-            .map(|slot| self.file.entry(disk, slot))
-            .transpose()?;
-        self.last_offset = last.map(|entry| AbortedTxn::decode(entry).last_offset);
+        self.last_offset = match self.file.entries().checked_sub(1) {
+            Some(last_slot) => Some(AbortedTxn::decode(self.file.entry(disk, last_slot)?).last_offset),
+            None => None,
+        };
         Ok(())
     }
 }
@@ -106,22 +103,16 @@ impl TxnIndex {
 impl Log {
     /// The aborted transactions that overlap the offsets `from..to`, in marker order.
     pub fn aborted_transactions(&self, disk: &dyn Disk, from: i64, to: i64) -> Result<Vec<AbortedTxn>, DiskError> {
-        let first_segment = self
-            .segments
-            .range(..=from)
-            .next_back()
-            .map_or(from, |(base, _)| *base);
+        let first_segment = self.floor_base_offset(from).unwrap_or(from);
         let mut aborted = Vec::new();
-        for index in self
-            .segments
-            .range(first_segment..)
-            .map(|(_, segment)| &segment.txn_index)
-        {
+        for (_, segment) in self.segments.range(first_segment..) {
+            let index = &segment.txn_index;
             for slot in index.entries_before(disk, from)?..index.file.entries() {
                 let txn = AbortedTxn::decode(index.file.entry(disk, slot)?);
                 if txn.first_offset < to {
                     aborted.push(txn);
                 }
+                // Every transaction that began before `to` had ended by this marker, so no later one overlaps.
                 if txn.last_stable_offset >= to {
                     return Ok(aborted);
                 }

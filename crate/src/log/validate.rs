@@ -38,31 +38,35 @@ impl Log {
             .map_err(|error| self.malformed(error))?;
         let mut builder = (!in_place).then(|| BatchBuilder::new().compressed(target, CompressionRatio::ONE));
         let mut max_timestamp = NO_TIMESTAMP;
-        let mut offsets_are_wrong = false;
+        let mut has_wrong_offsets = false;
         let mut invalid = Vec::new();
-        let mut timestamp = false;
+        let mut has_timestamp_error = false;
+
         for (batch_index, record) in (0..).zip(batch.records_in(&decompressed)) {
             let record = record.map_err(|error| self.malformed(error))?;
             if let Some((message, is_timestamp_error)) = self.check_record(batch, &record, now_ms) {
-                timestamp |= is_timestamp_error;
+                has_timestamp_error |= is_timestamp_error;
                 invalid.push(InvalidRecord { batch_index, message });
                 if invalid.len() == INVALID_RECORDS_MAX {
                     break;
                 }
                 continue;
             }
+
             max_timestamp = max_timestamp.max(record.timestamp);
-            offsets_are_wrong |= record.offset != i64::from(batch_index);
+            has_wrong_offsets |= record.offset != i64::from(batch_index);
             if let Some(builder) = &mut builder {
                 builder.append(record.timestamp, record.key, record.value, record.headers());
             }
         }
+
         if !invalid.is_empty() {
-            return Err(AppendError::InvalidRecords { records: invalid, timestamp });
+            return Err(AppendError::InvalidRecords { records: invalid, timestamp: has_timestamp_error });
         }
+
         // When no recompression is needed, Kafka skips keys and values, so it cannot rebuild a compressed batch with
         // wrong offsets. It does not check the offsets of uncompressed records.
-        if in_place && source.is_some() && offsets_are_wrong {
+        if in_place && source.is_some() && has_wrong_offsets {
             return Err(AppendError::InnerOffsets { topic_partition: self.name().to_owned() });
         }
         let rebuilt = builder
@@ -115,7 +119,8 @@ impl Log {
             .map(|message| (message, true))
     }
 
-    /// As observed with Kafka, a CreateTime topic accepts a batch marked LogAppendTime if its records have timestamps.
+    /// The error message for a record whose timestamp is invalid. Like Kafka, a CreateTime topic accepts a batch that
+    /// is marked LogAppendTime if its records have timestamps.
     fn check_timestamp(&self, batch: &Batch<Bytes>, record: &Record<'_>, now_ms: i64) -> Option<String> {
         let timestamp = record.timestamp;
         let before = self.config.message_timestamp_before_max_ms;

@@ -52,10 +52,12 @@ impl<T: AsRef<[u8]>> Batch<T> {
         if given.len() < RECORD_BATCH_OVERHEAD {
             return Err(BatchError::TooShort { size: given.len() as u64 });
         }
+
         let batch = Batch(bytes);
         if batch.magic() != MAGIC_VALUE_V2 {
             return Err(BatchError::Magic { magic: batch.magic() });
         }
+
         let announced = i64::from(batch.batch_length()) + LOG_OVERHEAD as i64;
         if announced != batch.bytes().as_ref().len() as i64 {
             return Err(BatchError::Length { announced, given: batch.bytes().as_ref().len() as u64 });
@@ -226,6 +228,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
         header.copy_from_slice(&self.0.as_ref()[..RECORD_BATCH_OVERHEAD]);
         put(&mut header, 0, base_offset.to_be_bytes());
         put(&mut header, PARTITION_LEADER_EPOCH_OFFSET, leader_epoch.to_be_bytes());
+
         if self.timestamp_type() != timestamp_type || self.max_timestamp() != max_timestamp {
             let bit = if timestamp_type == TimestampType::LogAppendTime { TIMESTAMP_TYPE_MASK } else { 0 };
             put(&mut header, ATTRIBUTES_OFFSET, ((self.attributes() & !TIMESTAMP_TYPE_MASK) | bit).to_be_bytes());
@@ -250,19 +253,25 @@ impl<T: AsRef<[u8]>> Batch<T> {
         let base_timestamp = delete_horizon_ms
             .or(timestamps.clone().next())
             .unwrap_or(super::NO_TIMESTAMP);
+
         let mut body = Vec::with_capacity(self.compressed_records().len());
         for record in records {
             let offset_delta = record.offset.wrapping_sub(self.base_offset()) as i32;
             let timestamp_delta = record.timestamp.wrapping_sub(base_timestamp);
             put_record(&mut body, offset_delta, timestamp_delta, record.key, record.value, record.headers());
         }
+
         let start = out.len();
         out.extend_from_slice(&self.0.as_ref()[..RECORD_BATCH_OVERHEAD]);
         out.extend_from_slice(&compression.compress(&body));
         let batch = &mut out[start..];
-        let attributes = (self.attributes() & !(COMPRESSION_CODEC_MASK | DELETE_HORIZON_FLAG_MASK))
-            | compression.bits()
-            | delete_horizon_ms.map_or(0, |_| DELETE_HORIZON_FLAG_MASK);
+
+        let mut attributes = self.attributes() & !(COMPRESSION_CODEC_MASK | DELETE_HORIZON_FLAG_MASK);
+        attributes |= compression.bits();
+        if delete_horizon_ms.is_some() {
+            attributes |= DELETE_HORIZON_FLAG_MASK;
+        }
+
         let length = (batch.len() - LOG_OVERHEAD) as i32;
         put(batch, LENGTH_OFFSET, length.to_be_bytes());
         put(batch, ATTRIBUTES_OFFSET, attributes.to_be_bytes());
@@ -276,7 +285,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
         self.attributes() & mask != 0
     }
 
-    /// In bounds by construction: every field ends before [`RECORD_BATCH_OVERHEAD`].
+    /// The bytes of a header field. They are in bounds, because every field ends before [`RECORD_BATCH_OVERHEAD`].
     fn field<const N: usize>(&self, at: usize) -> [u8; N] {
         let mut field = [0; N];
         field.copy_from_slice(&self.0.as_ref()[at..at + N]);
@@ -322,9 +331,14 @@ pub(super) struct Header {
 impl Header {
     /// Writes the header over the first [`RECORD_BATCH_OVERHEAD`] bytes of `batch`, whose records must be complete.
     pub(super) fn write(&self, batch: &mut [u8]) {
-        let attributes = self.compression.bits()
-            | if self.transactional { TRANSACTIONAL_FLAG_MASK } else { 0 }
-            | if self.control { CONTROL_FLAG_MASK } else { 0 };
+        let mut attributes = self.compression.bits();
+        if self.transactional {
+            attributes |= TRANSACTIONAL_FLAG_MASK;
+        }
+        if self.control {
+            attributes |= CONTROL_FLAG_MASK;
+        }
+
         let length = (batch.len() - LOG_OVERHEAD) as i32;
         put(batch, 0, self.base_offset.to_be_bytes());
         put(batch, LENGTH_OFFSET, length.to_be_bytes());

@@ -66,6 +66,7 @@ impl Batches {
         if length < MIN_RECORD_OVERHEAD {
             return Err(BatchError::SizeBelowMinimum { size: length });
         }
+
         let Some(&magic) = self.rest.get(HEADER_SIZE_UP_TO_MAGIC - 1) else { return Ok(None) };
         if magic as i8 != MAGIC_VALUE_V2 {
             return Err(BatchError::Magic { magic: magic as i8 });

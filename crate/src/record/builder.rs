@@ -192,6 +192,7 @@ impl BatchBuilder {
             bytes.extend_from_slice(&compressed_records);
             self.bytes = bytes;
         }
+
         let header = Header {
             base_offset: self.base_offset,
             partition_leader_epoch: self.partition_leader_epoch,
@@ -239,7 +240,7 @@ fn body_size(offset_delta: i32, timestamp_delta: i64, data: usize) -> usize {
     1 + size_of_varlong(timestamp_delta) + size_of_varint(offset_delta) + data
 }
 
-/// Key, value and headers with their lengths.
+/// The size of a record's key, value and headers, with their lengths.
 fn data_size<'a>(key: Option<&[u8]>, value: Option<&[u8]>, headers: impl Iterator<Item = HeaderRef<'a>>) -> usize {
     let mut size = nullable_size(key) + nullable_size(value);
     let mut count = 0;

@@ -16,14 +16,14 @@ pub enum CompressionType {
 
 impl CompressionType {
     pub(super) fn of_bits(bits: u8) -> CompressionType {
-        match (bits, Codec::ALL.into_iter().find(|codec| *codec as u8 == bits)) {
-            (0, _) => CompressionType::None,
-            (_, Some(codec)) => CompressionType::Packed(codec),
-            (_, None) => CompressionType::Unknown(bits),
+        if bits == 0 {
+            return CompressionType::None;
         }
+        let codec = Codec::ALL.into_iter().find(|codec| *codec as u8 == bits);
+        codec.map_or(CompressionType::Unknown(bits), CompressionType::Packed)
     }
 
-    /// As Kafka's tools print it.
+    /// The name that Kafka's tools print.
     pub fn name(self) -> &'static str {
         match self {
             CompressionType::None => "none",
@@ -43,7 +43,7 @@ pub struct Compression {
 impl Compression {
     pub const NONE: Compression = Compression { codec: None, level: 0 };
 
-    /// At the codec's default level.
+    /// The codec at its default level.
     pub fn of(codec: Codec) -> Compression {
         Compression { codec: Some(codec), level: codec.default_level() }
     }
@@ -87,13 +87,9 @@ pub fn decompressed_bytes_max(batch_bytes_max: u64) -> usize {
     const RATIO_MAX: u64 = 64;
     /// Keeps small limits such as `max.message.bytes=2000` from rejecting highly compressible records.
     const BATCH_BYTES_MIN: u64 = 2 << 20;
-    usize::try_from(
-        batch_bytes_max
-            .max(BATCH_BYTES_MIN)
-            .saturating_mul(RATIO_MAX)
-            .min(i32::MAX as u64),
-    )
-    .unwrap_or(0)
+
+    let bytes_max = batch_bytes_max.max(BATCH_BYTES_MIN).saturating_mul(RATIO_MAX);
+    usize::try_from(bytes_max.min(i32::MAX as u64)).unwrap_or(0)
 }
 
 /// Compressed size divided by uncompressed size. Kafka's `float`, stored as its bits so that the state has no floats.

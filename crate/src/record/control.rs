@@ -31,6 +31,7 @@ impl ControlRecordType {
 
     /// The type of a control record; `None` for unknown types, which readers skip.
     pub fn of(record: &Record<'_>) -> Option<ControlRecordType> {
+        // The key is a version and the type, of two bytes each.
         match *record.key? {
             [_, _, high, low, ..] => ControlRecordType::ALL
                 .get(usize::from(u16::from_be_bytes([high, low])))
@@ -61,6 +62,8 @@ impl EndTransactionMarker {
             ControlRecordType::Abort => false,
             _ => return None,
         };
+
+        // The value is a version of two bytes, then the coordinator epoch.
         let coordinator_epoch = record.value?.get(2..6)?;
         Some(EndTransactionMarker {
             committed,

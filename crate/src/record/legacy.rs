@@ -2,14 +2,23 @@
 
 /// Offset, size and CRC precede the bytes that the CRC covers.
 const MAGIC_OFFSET: usize = 16;
+/// The polynomial of CRC-32, with its bits reversed.
+const CRC32_POLYNOMIAL: u32 = 0xedb8_8320;
 
 /// Whether these bytes are one intact message with magic 0 or 1. The zeros of a torn write also have magic 0, but no
 /// valid CRC-32.
 pub(crate) fn is_legacy_message(bytes: &[u8]) -> bool {
     let Some((header, body @ [0 | 1, ..])) = bytes.split_at_checked(MAGIC_OFFSET) else { return false };
-    let step = |crc: u32, _| (crc >> 1) ^ if crc & 1 == 1 { 0xedb8_8320 } else { 0 };
-    let crc = !body
-        .iter()
-        .fold(u32::MAX, |crc, byte| (0..8).fold(crc ^ u32::from(*byte), step));
-    header.ends_with(&crc.to_be_bytes())
+    header.ends_with(&crc32(body).to_be_bytes())
+}
+
+fn crc32(bytes: &[u8]) -> u32 {
+    let mut crc = u32::MAX;
+    for byte in bytes {
+        crc ^= u32::from(*byte);
+        for _ in 0..8 {
+            crc = if crc & 1 == 1 { (crc >> 1) ^ CRC32_POLYNOMIAL } else { crc >> 1 };
+        }
+    }
+    !crc
 }

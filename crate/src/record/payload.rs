@@ -36,7 +36,7 @@ pub(crate) enum PayloadFormat {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Payload {
     pub format: PayloadFormat,
-    /// Of the bytes after the schema id.
+    /// The bytes after the schema id, as text.
     pub text: String,
     /// What comes before the text on one line: a schema id, as in `#7 0x0c6f`, or nothing.
     pub prefix: String,
@@ -47,16 +47,19 @@ pub(crate) struct Payload {
     pub is_cut: bool,
 }
 
-/// `None` unless the first `bytes_max` bytes are UTF-8 without control characters, other than those of a terminal's text.
+/// The first `bytes_max` bytes as text, if they are UTF-8 whose only ASCII control characters are tab, line feed,
+/// carriage return and escape.
 pub(crate) fn as_text(bytes: &[u8], bytes_max: usize) -> Option<&str> {
     let start = &bytes[..bytes.len().min(bytes_max)];
     let text = match std::str::from_utf8(start) {
         Ok(text) => text,
+        // The limit has cut a character in two.
         Err(error) if error.error_len().is_none() && start.len() < bytes.len() => {
             std::str::from_utf8(&start[..error.valid_up_to()]).ok()?
         }
         Err(_) => return None,
     };
+
     text.bytes()
         .all(|byte| !byte.is_ascii_control() || b"\t\n\r\x1b".contains(&byte))
         .then_some(text)
@@ -66,6 +69,7 @@ fn as_number(bytes: &[u8]) -> Option<(PayloadFormat, String)> {
     if let Ok(bytes) = bytes.try_into() {
         return Some((PayloadFormat::Int32, i32::from_be_bytes(bytes).to_string()));
     }
+
     let bytes = bytes.try_into().ok()?;
     let integer = i64::from_be_bytes(bytes);
     let double = f64::from_be_bytes(bytes);
@@ -79,27 +83,32 @@ fn as_number(bytes: &[u8]) -> Option<(PayloadFormat, String)> {
 
 fn schema_id(bytes: &[u8]) -> Option<u32> {
     let [0, id @ ..] = *bytes.first_chunk::<SCHEMA_PREFIX_BYTES>()? else { return None };
-    Some(u32::from_be_bytes(id)).filter(|id| (1..SCHEMA_ID_MAX).contains(id))
+    let id = u32::from_be_bytes(id);
+    (1..SCHEMA_ID_MAX).contains(&id).then_some(id)
 }
 
 impl Payload {
-    /// The text stands for at most `bytes_max` bytes.
+    /// Guesses the format of `bytes`. The text stands for at most `bytes_max` of them.
     pub fn new(bytes: &[u8], bytes_max: usize) -> Payload {
-        if let Some((format, text)) = as_number(bytes).filter(|_| as_text(bytes, bytes_max).is_none()) {
+        if let Some((format, text)) = as_number(bytes)
+            && as_text(bytes, bytes_max).is_none()
+        {
             return Payload { format, text, prefix: String::new(), schema_id: None, bytes: bytes.len(), is_cut: false };
         }
+
         let schema_id = schema_id(bytes);
-        let body = &bytes[schema_id.map_or(0, |_| SCHEMA_PREFIX_BYTES)..];
+        let body = if schema_id.is_some() { &bytes[SCHEMA_PREFIX_BYTES..] } else { bytes };
         let (format, text) = match as_text(body, bytes_max) {
             Some(text) => (PayloadFormat::Text, text.to_owned()),
             None => {
                 let mut hex = String::from("0x");
-                body.iter()
-                    .take(bytes_max)
-                    .for_each(|byte| _ = write!(hex, "{byte:02x}"));
+                for byte in body.iter().take(bytes_max) {
+                    _ = write!(hex, "{byte:02x}");
+                }
                 (PayloadFormat::Hex, hex)
             }
         };
+
         let prefix = schema_id.map(|id| format!("#{id} ")).unwrap_or_default();
         Payload { format, text, prefix, schema_id, bytes: bytes.len(), is_cut: body.len() > bytes_max }
     }
@@ -118,13 +127,14 @@ pub(crate) fn display_text(bytes: &[u8]) -> String {
     let end = if padding > 1 && padding < bytes.len() { bytes.len() - padding } else { bytes.len() };
     let is_text = as_text(bytes, TEXT_BYTES_MAX).is_some();
     let text = Payload::new(if is_text { &bytes[..end] } else { bytes }, TEXT_BYTES_MAX).into_label();
-    match text.chars().count() > TEXT_CHARS_MAX {
-        true => text.chars().take(TEXT_CHARS_MAX - 1).chain(['…']).collect(),
-        false => text,
+
+    if text.chars().count() <= TEXT_CHARS_MAX {
+        return text;
     }
+    text.chars().take(TEXT_CHARS_MAX - 1).chain(['…']).collect()
 }
 
-/// As [`display_text`] for a record's value in the picture, with more of a JSON object.
+/// A record's value for the picture. It is the [`display_text`], except that more of a JSON object is shown.
 pub(crate) fn value_text(bytes: &[u8]) -> String {
     match as_text(bytes, JSON_BYTES_MAX).filter(|text| text.starts_with('{') && !bytes.ends_with(b"..")) {
         Some(text) if text.len() < bytes.len() => format!("{text}…"),

@@ -82,7 +82,11 @@ impl<'a> Iterator for Headers<'a> {
     type Item = (&'a [u8], Option<&'a [u8]>);
 
     fn next(&mut self) -> Option<Self::Item> {
-        self.left = self.left.checked_sub(1).filter(|left| *left >= 0)?;
+        if self.left <= 0 {
+            return None;
+        }
+        self.left -= 1;
+
         let key = take_nullable(&mut self.rest).ok()??;
         Some((key, take_nullable(&mut self.rest).ok()?))
     }
@@ -116,16 +120,19 @@ impl<'a> Records<'a> {
         let truncated = |field| RecordError::Cut { index, field };
         let length = read_varint(&mut self.rest).ok_or(truncated("length"))?;
         let mut body = take(&mut self.rest, length).ok_or(truncated("length"))?;
+
         let attributes = take(&mut body, 1).ok_or(truncated("attributes"))?[0] as i8;
         let timestamp_delta = read_varlong(&mut body).ok_or(truncated("timestampDelta"))?;
         let offset_delta = read_varint(&mut body).ok_or(truncated("offsetDelta"))?;
         let key = take_nullable(&mut body).map_err(|()| truncated("key"))?;
         let value = take_nullable(&mut body).map_err(|()| truncated("value"))?;
+
         let header_count = read_varint(&mut body).ok_or(truncated("headersCount"))?;
         // Each header takes at least two bytes, so the record's size bounds the loop below.
         if header_count < 0 || header_count as usize > body.len() {
             return Err(truncated("headersCount"));
         }
+
         let headers = body;
         for _ in 0..header_count {
             take_nullable(&mut body)
@@ -137,6 +144,7 @@ impl<'a> Records<'a> {
         if !body.is_empty() {
             return Err(RecordError::DeclaredLength { index, left: body.len() as u64 });
         }
+
         Ok(Record {
             attributes,
             offset: self.base_offset.wrapping_add(i64::from(offset_delta)),
@@ -164,11 +172,15 @@ impl<'a> Iterator for Records<'a> {
             self.ended = record.is_err();
             return Some(record);
         }
+
         self.ended = true;
         if self.count < 0 {
             return Some(Err(RecordError::Count { count: self.count }));
         }
-        (!self.rest.is_empty()).then_some(Err(RecordError::Trailing { left: self.rest.len() as u64 }))
+        if !self.rest.is_empty() {
+            return Some(Err(RecordError::Trailing { left: self.rest.len() as u64 }));
+        }
+        None
     }
 }
 

@@ -324,11 +324,13 @@ const FORWARDABLE: &[ApiKey] = &[
     ApiKey::REMOVE_RAFT_VOTER,
 ];
 
+// The bits of `Api::listeners`.
 const BROKER: u8 = 1;
 const CONTROLLER: u8 = 2;
 const BOTH: u8 = BROKER | CONTROLLER;
 /// Served on the broker listener, but not advertised because no client metrics receiver is configured.
 const HIDDEN: u8 = BROKER | 4;
+/// The `flexible_from` of an API that has no flexible version.
 const NEVER: i16 = i16::MAX;
 
 const fn api(

@@ -23,7 +23,8 @@ pub fn decode_prefix<M: Message>(frame: &Bytes, at: usize, version: i16) -> Resu
     Ok((message, end))
 }
 
-/// Not generic, so that it is compiled once rather than per message type.
+/// Reads a message into `target`, and returns the position at which it ends. It is not generic, so that it is compiled
+/// once rather than per message type.
 fn read_message(
     frame: &Bytes,
     at: usize,
@@ -135,6 +136,7 @@ fn read_tags(reader: &mut Reader<'_>, target: &mut dyn Struct) -> Result<(), Wir
     let mut seen = 0u64;
     // Kafka's count is a Java int: a "negative" one means no tagged fields.
     let count = reader.unsigned_varint()? as i32;
+
     for _ in 0..count {
         let at = reader.position;
         let (tag, size) = reader.tag()?;
@@ -147,6 +149,7 @@ fn read_tags(reader: &mut Reader<'_>, target: &mut dyn Struct) -> Result<(), Wir
                     return reader.fail(at, WireErrorKind::TagRepeated { tag });
                 }
                 seen |= bit;
+
                 let end = reader.enter_tag(size)?;
                 read_field(reader, field, target, index)?;
                 reader.leave_tag(tag, end)?;

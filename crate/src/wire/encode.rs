@@ -80,6 +80,7 @@ fn write_struct(writer: &mut Writer, source: &dyn Struct) -> Result<(), WireErro
     for (index, field) in table.fields.iter().enumerate() {
         let Some(value) = source.value(index) else { continue };
         if !field.is_in(writer.version) {
+            // Leaving out a field loses nothing if it is ignorable or has its default.
             if !field.ignorable && !is_default(field.preset, &value) {
                 let kind = WireErrorKind::NotInVersion { version: writer.version };
                 return Err(WireError::new(0, kind).in_field(field.name));
@@ -90,6 +91,7 @@ fn write_struct(writer: &mut Writer, source: &dyn Struct) -> Result<(), WireErro
             tagged += 1;
         }
     }
+
     let unknown = source.unknown_tags().as_slice();
     if writer.flexible {
         write_tags(writer, source, tagged, unknown)
@@ -101,7 +103,7 @@ fn write_struct(writer: &mut Writer, source: &dyn Struct) -> Result<(), WireErro
     }
 }
 
-/// The tagged section: known fields that differ from their default, and unknown ones, by ascending tag.
+/// Writes the tagged section: known fields that differ from their default, and unknown ones, by ascending tag.
 fn write_tags(
     writer: &mut Writer,
     source: &dyn Struct,
@@ -122,9 +124,11 @@ fn write_tags(
         }
         last = Some(tag);
     }
+
     write_unknown(writer, unknown, None, &mut last).map(|_| ())
 }
 
+/// The index, definition and tag of the next known tagged field to write after the tag `last`.
 fn lowest_tag_above(version: i16, source: &dyn Struct, last: Option<u32>) -> Option<(usize, &'static Field, u32)> {
     let fields = source.table().fields.iter().enumerate();
     fields
@@ -153,6 +157,7 @@ fn write_unknown<'a>(
         if limit == Some(first.tag) || last.is_some_and(|last| first.tag <= last) {
             return Err(WireError::new(0, WireErrorKind::TagOrder { tag: first.tag }));
         }
+
         let start = writer.open_tag();
         writer.put(&first.bytes);
         writer.close_tag(start, first.tag)?;

@@ -25,7 +25,7 @@ macro_rules! error_codes {
             $( pub const $name: ErrorCode = ErrorCode($code); )*
         }
 
-        /// In ascending order without gaps, so that a code is an index.
+        /// The codes in ascending order without gaps, so that a code gives its index.
         const CODES: &[(i16, &str, Retry)] = &[$(($code, stringify!($name), $retry)),*];
     };
 }

@@ -73,7 +73,7 @@ impl FrameSplitter {
         Ok(self.next_with_prefix()?.as_ref().map(without_prefix))
     }
 
-    /// As [`FrameSplitter::next_frame`], with the size prefix.
+    /// The result of [`FrameSplitter::next_frame`] with its size prefix.
     pub(crate) fn next_with_prefix(&mut self) -> Result<Option<Bytes>, InvalidFrameSize> {
         let waiting = self.waiting();
         let Some(size) = waiting.first_chunk::<SIZE_BYTES>() else {
@@ -84,16 +84,19 @@ impl FrameSplitter {
             Ok(length) if size <= self.max => length,
             _ => return Err(InvalidFrameSize { size, max: self.max }),
         };
+
         let end = SIZE_BYTES + length;
         if waiting.len() < end {
             return Ok(None);
         }
+
         let whole = if self.partial.is_empty() {
             self.chunk.split_to(end)
         } else {
             let whole = self.partial.split_to(end).freeze();
             self.chunk = self.partial.split().freeze();
             if end > KEPT_BYTES_MAX {
+                // The remaining bytes are copied, because a slice of them would keep the large buffer allocated.
                 self.chunk = Bytes::copy_from_slice(&self.chunk);
                 self.partial = BytesMut::new();
             }

@@ -15,7 +15,7 @@ message! {
         request_api_version: i16,
         /// Chosen by the client; the response carries it back.
         correlation_id: i32,
-        /// Not compact even in version 2, so that a broker can read it before it knows the version.
+        /// The client id is not compact even in version 2, so that a broker can read it before it knows the version.
         client_id: Option<String> [old_encoding],
     }
 

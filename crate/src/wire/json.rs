@@ -27,14 +27,17 @@ pub fn frame_to_json(frame: &Bytes, tree: &Tree, kind: Kind) -> String {
         Kind::Response(_) => ResponseHeader::SCHEMA,
         _ => RequestHeader::SCHEMA,
     };
+
     let mut walk = Walk { frame, nodes: &tree.nodes, at: 0, out: String::new() };
     walk.out.push('{');
     for (name, schema) in [("header", Some(header)), ("body", messages::schema(kind))] {
         let Some(schema) = schema else { continue };
         walk.name(name);
+        // Skips the node of the header or body itself. Its fields follow at depth 1.
         walk.at += 1;
         walk.object(1, schema.root);
     }
+
     walk.out.push('}');
     walk.out
 }
@@ -43,6 +46,7 @@ pub fn frame_to_json(frame: &Bytes, tree: &Tree, kind: Kind) -> String {
 pub(crate) fn body_to_json(frame: &Bytes, (tree, error): &Reading, kind: Kind) -> String {
     let body = tree.nodes.iter().position(|node| node.label == Label::Body);
     let (Some(body), Some(schema), None) = (body, messages::schema(kind), error) else { return "null".to_owned() };
+
     let mut walk = Walk { frame, nodes: &tree.nodes, at: body + 1, out: String::new() };
     walk.object(1, schema.root);
     walk.out
@@ -81,6 +85,7 @@ impl<'a> Walk<'a> {
         is_default
     }
 
+    /// Writes the fields at `depth` as members of the open object. Returns whether all of them have their defaults.
     fn fields(&mut self, depth: u8, table: &'static Table) -> bool {
         let mut all_default = true;
         while let Some(node) = self.next(depth) {
@@ -91,6 +96,7 @@ impl<'a> Walk<'a> {
                     let before = self.out.len();
                     self.name(&camel_case(field));
                     let is_default = self.value(node, field, &field.ty);
+                    // A tagged field that has its default is omitted.
                     if is_default && field.tag.is_some() {
                         self.out.truncate(before);
                     }
@@ -169,9 +175,12 @@ fn write_struct(out: &mut String, source: &dyn Struct, version: i16) {
         if !field.is_in(version) || is_left_out {
             continue;
         }
-        if !std::mem::take(&mut is_first) {
+
+        if !is_first {
             out.push(',');
         }
+        is_first = false;
+
         write_string(out, &camel_case(field));
         out.push(':');
         write_value(out, &field.ty, &value, version);
@@ -186,12 +195,14 @@ fn camel_case(field: &Field) -> String {
     for character in field.name.chars() {
         if character == '_' {
             is_upper = true;
-        } else if std::mem::take(&mut is_upper) {
+        } else if is_upper {
             name.extend(character.to_uppercase());
+            is_upper = false;
         } else {
             name.push(character);
         }
     }
+
     if matches!(field.ty, Type::Records) {
         name.push_str("SizeInBytes");
     }
@@ -238,6 +249,7 @@ fn write_float(out: &mut String, number: f64) {
     if number == 0.0 || (1e-3..1e7).contains(&number.abs()) {
         return write_display(out, &format_args!("{number:?}"));
     }
+
     let text = format!("{number:E}");
     out.push_str(&if text.contains('.') { text } else { text.replace('E', ".0E") });
 }

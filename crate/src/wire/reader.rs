@@ -25,8 +25,10 @@ impl<'a> Reader<'a> {
         Reader { frame, position: at.min(end), end, version, flexible, elements_left: usize::MAX }
     }
 
+    /// Counts `count` elements against the limit for the message. Fails if that exceeds it.
     pub fn take_elements(&mut self, count: usize) -> Result<(), WireError> {
         let Some(left) = self.elements_left.checked_sub(count) else {
+            // An error whose `left` is at least its `count` is displayed as the limit of a request.
             return self.fail(self.position, WireErrorKind::CountTooLarge { count, left: self.left().max(count) });
         };
         self.elements_left = left;
@@ -66,8 +68,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Seven bits per byte, least significant first. Excess bits in the fifth byte are dropped, as in Kafka's
-    /// `ByteUtils`.
+    /// Reads a varint: seven bits per byte, least significant first. Excess bits in the fifth byte are dropped, as in
+    /// Kafka's `ByteUtils`.
     pub fn unsigned_varint(&mut self) -> Result<u32, WireError> {
         let at = self.position;
         let mut value = 0;
@@ -91,6 +93,7 @@ impl<'a> Reader<'a> {
         } else {
             i32::from_be_bytes(self.array()?)
         };
+
         match usize::try_from(length) {
             Ok(length) => Ok(Some(length)),
             Err(_) if field.may_be_null(self.version) => Ok(None),
@@ -115,12 +118,14 @@ impl<'a> Reader<'a> {
         if matches!(ty, Type::Array(_)) { self.count(field, ty) } else { self.length(field, ty) }
     }
 
-    /// The byte before a nullable struct: negative if it is null, or zero in a tagged field.
+    /// Reads whether a struct is present. A null struct is marked by a negative byte, or by zero in a tagged field.
     pub fn presence(&mut self, field: &Field) -> Result<bool, WireError> {
         if !field.may_be_null(self.version) {
             return Ok(true);
         }
-        Ok(i8::from_be_bytes(self.array()?) >= i8::from(field.is_tagged()))
+
+        let marker = i8::from_be_bytes(self.array()?);
+        Ok(if field.is_tagged() { marker > 0 } else { marker >= 0 })
     }
 
     /// Reads a string of `length` bytes. As in Kafka, invalid UTF-8 is replaced rather than rejected.

@@ -19,6 +19,7 @@ pub fn record_type(value: &Bytes) -> Result<(i16, i16, usize), WireError> {
     if frame_version != FRAME_VERSION {
         return Err(WireError::new(0, WireErrorKind::RecordFrame { version: frame_version }));
     }
+
     let mut number = || {
         let at = reader.position;
         let number = reader.unsigned_varint()?;

@@ -37,7 +37,7 @@ impl RequestFrame {
         self.header.correlation_id
     }
 
-    /// Empty if the client id is null.
+    /// The client id, or an empty string if it is null.
     pub fn client_id(&self) -> &str {
         self.header.client_id.as_deref().unwrap_or_default()
     }
@@ -46,12 +46,12 @@ impl RequestFrame {
         &self.frame
     }
 
-    /// False for a Produce request with acks=0.
+    /// Whether the request gets a response. Only a Produce request with acks=0 does not.
     pub(crate) fn expects_response(&self) -> bool {
         self.api_key() != ApiKey::PRODUCE || self.acks() != Some(0)
     }
 
-    /// Reads only the start of a Produce request's body.
+    /// The `acks` of a Produce request. It follows the transactional id, so only the start of the body is read.
     fn acks(&self) -> Option<i16> {
         let schema = ProduceRequest::SCHEMA;
         let version = self.version();

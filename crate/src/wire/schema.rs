@@ -68,8 +68,10 @@ pub struct Field {
     pub name: &'static str,
     pub ty: Type,
     pub(super) is_option: bool,
+    /// The first and last version that have the field.
     first: i16,
     last: i16,
+    /// The first version in which an `Option` may be null.
     null_from: i16,
     /// The tag of a tagged field.
     pub(super) tag: Option<u32>,
@@ -94,18 +96,23 @@ impl Field {
             preset,
         }
     }
+
     pub const fn versions(self, first: i16, last: i16) -> Field {
         Field { first, last, ..self }
     }
+
     pub const fn null_from(self, version: i16) -> Field {
         Field { null_from: version, ..self }
     }
+
     pub const fn tag(self, tag: u32) -> Field {
         Field { tag: Some(tag), ..self }
     }
+
     pub const fn ignorable(self) -> Field {
         Field { ignorable: true, ..self }
     }
+
     pub const fn old_encoding(self) -> Field {
         Field { old_encoding: true, ..self }
     }
@@ -114,10 +121,12 @@ impl Field {
     pub const fn is_in(&self, version: i16) -> bool {
         self.first <= version && version <= self.last
     }
+
     /// Whether this is a tagged field, which is written only if it differs from its default.
     pub const fn is_tagged(&self) -> bool {
         self.tag.is_some()
     }
+
     /// Whether the field may be null in this version. A missing `null` attribute means all versions of an `Option`.
     pub const fn may_be_null(&self, version: i16) -> bool {
         self.is_option && version >= self.null_from
@@ -352,6 +361,7 @@ impl UnknownTags {
     pub fn as_slice(&self) -> &[UnknownTag] {
         self.0.as_ref().map_or(&[], |tags| tags.as_slice())
     }
+
     pub fn push(&mut self, tag: UnknownTag) {
         self.0.get_or_insert_default().push(tag);
     }
@@ -385,6 +395,7 @@ macro_rules! message {
         const _: () = {
             use $crate::wire::schema::{FieldType, Slot, Struct, Table, Type, UnknownTags, Value};
 
+            // `At::field as usize` is the index of a field.
             #[allow(non_camel_case_types, dead_code)]
             enum At { $($field),* }
 

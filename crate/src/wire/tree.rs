@@ -25,7 +25,8 @@ impl Tree {
 impl Node {
     pub(crate) fn error(&self) -> Option<ErrorCode> {
         let (Label::Field(name), Leaf::Int(code)) = (self.label, &self.value) else { return None };
-        Some(ErrorCode(*code as i16)).filter(|code| code.is_error() && name.ends_with("error_code"))
+        let code = ErrorCode(*code as i16);
+        (code.is_error() && name.ends_with("error_code")).then_some(code)
     }
 }
 
@@ -33,7 +34,7 @@ impl Node {
 #[derive(Debug, Clone, PartialEq, serde::Serialize)]
 pub struct Node {
     pub label: Label,
-    /// 0 for header and body.
+    /// The nesting level, which is 0 for the header and the body.
     pub depth: u8,
     pub start: u32,
     pub end: u32,
@@ -104,6 +105,7 @@ pub fn record(value: &Bytes, at: usize, record_type: i16, version: i16) -> Readi
     (walk.tree, error)
 }
 
+/// Reads a frame by its schema tables, and adds a node to the tree for each value.
 struct Walk<'a> {
     tree: Tree,
     depth: u8,
@@ -159,6 +161,7 @@ impl<'a> Walk<'a> {
         self.tree
             .nodes
             .push(Node { label, depth: self.depth, start, end: start, value });
+
         self.depth += 1;
         let result = read(self);
         self.depth -= 1;
@@ -233,6 +236,7 @@ impl<'a> Walk<'a> {
         }))
     }
 
+    /// Reads a string, bytes or an array whose length is known. The result is that of [`Walk::leaf`].
     fn sized(&mut self, index: usize, ty: &'static Type, length: usize) -> Result<Option<Leaf>, WireError> {
         Ok(Some(match ty {
             Type::String => Leaf::Text(self.reader.text(length)?),
@@ -251,6 +255,7 @@ impl<'a> Walk<'a> {
 
     fn tags(&mut self, table: &'static Table) -> Result<(), WireError> {
         let mut seen = Vec::new();
+        // Kafka's count is a Java int: a "negative" one means no tagged fields.
         let count = self.reader.unsigned_varint()? as i32;
         for _ in 0..count {
             let at = self.reader.position;
@@ -265,10 +270,12 @@ impl<'a> Walk<'a> {
                 self.node(Label::UnknownTag(tag), value, |walk| walk.reader.take(size).map(|_| ()))?;
                 continue;
             };
+
             if seen.contains(&tag) {
                 return self.reader.fail(at, WireErrorKind::TagRepeated { tag });
             }
             seen.push(tag);
+
             let end = self.reader.enter_tag(size)?;
             self.field(field)?;
             self.reader.leave_tag(tag, end)?;

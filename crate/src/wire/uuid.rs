@@ -47,8 +47,11 @@ impl Uuid {
     /// Makes a version 4 UUID from 16 random bytes. Returns `None` if its text would start with `-`. Kafka regenerates
     /// such ids because a command line would parse them as options.
     pub fn from_random(mut bytes: [u8; 16]) -> Option<Uuid> {
+        // The version and variant bits of RFC 4122.
         bytes[6] = bytes[6] & 0x0f | 0x40;
         bytes[8] = bytes[8] & 0x3f | 0x80;
+
+        // The first character encodes six bits, and 62 is `-` in URL-safe base64.
         let leads_with_dash = bytes[0] >> 2 == 62;
         (!leads_with_dash).then_some(Uuid(bytes))
     }

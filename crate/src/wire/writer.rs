@@ -82,9 +82,10 @@ impl Writer {
     pub fn close_frame(mut self) -> Result<Vec<Slice>, WireError> {
         let size = self.len().saturating_sub(SIZE_BYTES as u64);
         let size = i32::try_from(size).map_err(|_| too_large(size))?;
-        if let Some(place) = self.buffer.first_chunk_mut::<SIZE_BYTES>() {
-            *place = size.to_be_bytes();
+        if let Some(prefix) = self.buffer.first_chunk_mut::<SIZE_BYTES>() {
+            *prefix = size.to_be_bytes();
         }
+
         let mut rest = self.buffer.freeze();
         let mut consumed = 0;
         let mut slices = Vec::with_capacity(self.external.len() * 2 + 1);
@@ -107,6 +108,7 @@ impl Writer {
         if self.external.is_empty() {
             return Ok(self.buffer.freeze());
         }
+
         let mut all = BytesMut::with_capacity(self.buffer.len());
         let mut consumed = 0;
         for (position, piece) in &self.external {

@@ -10,7 +10,7 @@ use crate::record::{Batch, Record};
 /// The transactions at a reader's position (`CleanedTransactionMetadata`).
 #[derive(Debug, Clone, Default)]
 pub(super) struct Transactions {
-    /// Those that overlap the current segment, by producer id and marker offset.
+    /// The aborted transactions that overlap the current segment, by producer id and marker offset.
     aborted: BTreeMap<(i64, i64), AbortedTxn>,
     /// Producers of which a transactional batch was read since their last marker.
     with_batches: BTreeSet<i64>,
@@ -25,15 +25,16 @@ impl Transactions {
     }
 
     pub fn is_aborted(&self, batch: &Batch<Bytes>) -> bool {
-        let next = || {
-            self.aborted
-                .range((batch.producer_id(), batch.base_offset())..)
-                .next()
-        };
-        batch.is_transactional()
-            && next().is_some_and(|(_, txn)| {
-                txn.producer_id == batch.producer_id() && txn.first_offset <= batch.last_offset()
-            })
+        if !batch.is_transactional() {
+            return false;
+        }
+
+        // Only the transaction with the producer's next abort marker can contain the batch.
+        let next = self
+            .aborted
+            .range((batch.producer_id(), batch.base_offset())..)
+            .next();
+        next.is_some_and(|(_, txn)| txn.producer_id == batch.producer_id() && txn.first_offset <= batch.last_offset())
     }
 
     /// The transaction that a marker aborts.
@@ -49,6 +50,7 @@ impl Transactions {
         if !batch.is_transactional() {
             return false;
         }
+
         if batch.is_control_batch() {
             return batch.record_count() == 0 || !self.with_batches.remove(&batch.producer_id());
         }
@@ -73,10 +75,14 @@ impl BatchFilter<'_> {
         let count = records.len();
         let horizon = batch.delete_horizon_ms();
         let is_past_horizon = horizon.is_some_and(|horizon| horizon <= self.now_ms);
-        records.retain(|record| match batch.is_control_batch() {
-            true => !(is_obsolete && is_past_horizon),
-            false => !is_obsolete && self.retains(record, is_past_horizon),
+        records.retain(|record| {
+            if batch.is_control_batch() {
+                !(is_obsolete && is_past_horizon)
+            } else {
+                !is_obsolete && self.retains(record, is_past_horizon)
+            }
         });
+
         if records.is_empty() {
             // The last batch of the range lets consumers and followers advance to the end of the range.
             if batch.next_offset() == self.range_end_offset || self.is_last_of_producer(batch) {
@@ -84,6 +90,7 @@ impl BatchFilter<'_> {
             }
             return;
         }
+
         // KIP-534: the first pass that retains a tombstone or an obsolete marker records when it may be removed.
         let needs_horizon = horizon.is_none() && (is_obsolete || records.iter().any(|record| record.value.is_none()));
         if needs_horizon {
@@ -96,12 +103,17 @@ impl BatchFilter<'_> {
     }
 
     fn retains(&self, record: &Record<'_>, is_past_horizon: bool) -> bool {
-        let is_latest = |key| self.map.get(key).is_none_or(|latest| record.offset >= latest);
-        record.offset >= self.map_end_offset
-            || (record.key.is_some_and(is_latest) && (record.value.is_some() || !is_past_horizon))
+        if record.offset >= self.map_end_offset {
+            return true;
+        }
+
+        let Some(key) = record.key else { return false };
+        let is_latest = self.map.get(key).is_none_or(|latest| record.offset >= latest);
+        let is_expired_tombstone = record.value.is_none() && is_past_horizon;
+        is_latest && !is_expired_tombstone
     }
 
-    /// A replica rebuilds an active producer's sequence number and epoch from this batch.
+    /// Whether `batch` is an active producer's last one, from which a replica rebuilds the sequence number and epoch.
     fn is_last_of_producer(&self, batch: &Batch<Bytes>) -> bool {
         self.producers
             .get(batch.producer_id())

@@ -78,7 +78,7 @@ enum Phase {
 struct Reader {
     next_base: i64,
     end: i64,
-    /// With the segment's base offset.
+    /// The base offset of the current segment, and the scan of its batches.
     scan: Option<(i64, Scan)>,
     transactions: Transactions,
 }
@@ -99,6 +99,7 @@ impl Reader {
                     Next::End | Next::Bad(_) => return Err(damaged),
                 }
             }
+
             let mut segments = log.segments.range(self.next_base..);
             let Some((base, segment)) = segments.next().filter(|(base, _)| **base < self.end) else { return Ok(None) };
             self.next_base = segments.next().map_or(self.end, |(base, _)| *base);
@@ -134,6 +135,7 @@ impl Log {
         let holding = self.segments.range(..=range.first_dirty_offset).next_back();
         let reader =
             Reader { next_base: holding.map_or(0, |(base, _)| *base), end: range.end_offset, ..Reader::default() };
+
         self.first_dirty_offset = Some(range.first_dirty_offset);
         self.cleaning.get_or_insert(Box::new(Cleaning {
             range,
@@ -160,9 +162,8 @@ impl Log {
 
     /// Ends the pass in progress, if any. Groups that were already swapped in stay compacted.
     pub(crate) fn cancel_cleaning(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.cleaning
-            .take()
-            .map_or(Ok(()), |mut cleaning| cleaning.discard(disk, &self.directory))
+        let Some(mut cleaning) = self.cleaning.take() else { return Ok(()) };
+        cleaning.discard(disk, &self.directory)
     }
 }
 
@@ -222,10 +223,16 @@ impl Cleaning {
             if batch.last_offset() < start || batch.is_control_batch() || self.reader.transactions.is_aborted(&batch) {
                 continue;
             }
+
             let first_unmapped = self.reader.with_records(&batch, |records| {
-                let mut dirty = records.iter().filter(|record| record.offset >= start);
-                let unmapped = dirty.find(|record| record.key.is_some_and(|key| !self.map.put(key, record.offset)));
-                unmapped.map(|record| record.offset)
+                for record in records.iter().filter(|record| record.offset >= start) {
+                    let Some(key) = record.key else { continue };
+                    let has_room = self.map.put(key, record.offset);
+                    if !has_room {
+                        return Some(record.offset);
+                    }
+                }
+                None
             })?;
             if let Some(offset) = first_unmapped {
                 self.stats.end_offset = offset;
@@ -246,6 +253,7 @@ impl Cleaning {
             now_ms: self.started_ms,
             delete_retention_ms: log.cleanup.delete_retention_ms,
         };
+
         let mut retained = Vec::new();
         while budget > 0
             && let Some(batch) = self.reader.next(disk, log, &mut budget)?
@@ -259,6 +267,7 @@ impl Cleaning {
             self.reader
                 .with_records(&batch, |records| filter.apply(&batch, is_obsolete, records, &mut retained))?;
         }
+
         let retained = Bytes::from(retained);
         let mut summaries = Vec::new();
         for batch in Batches::new(retained.clone()).flatten() {
@@ -278,6 +287,8 @@ impl Cleaning {
 
     /// Closes the output without removing it, for a log whose directory is deleted or has failed.
     pub(super) fn close(&mut self, disk: &mut dyn Disk) {
-        self.output.iter_mut().for_each(|output| output.close(disk));
+        if let Some(output) = &mut self.output {
+            output.close(disk);
+        }
     }
 }

@@ -29,7 +29,8 @@ impl OffsetMap {
     }
 
     pub fn get(&self, key: &[u8]) -> Option<i64> {
-        Some(self.slots[self.position(hash(key))].offset).filter(|offset| *offset >= 0)
+        let offset = self.slots[self.position(hash(key))].offset;
+        (offset >= 0).then_some(offset)
     }
 
     /// Returns false if the key is new and the map is full. Kafka's default load factor is 0.9.
@@ -37,6 +38,7 @@ impl OffsetMap {
         if self.len * 2 >= self.slots.len() && self.slots.len() < self.slots_max {
             self.grow();
         }
+
         let hash = hash(key);
         let position = self.position(hash);
         if self.slots[position].offset < 0 {
@@ -45,6 +47,7 @@ impl OffsetMap {
             }
             self.len += 1;
         }
+
         self.slots[position] = Slot { hash, offset };
         true
     }
@@ -63,6 +66,7 @@ impl OffsetMap {
 
     /// The slot with this hash, or the free one where it belongs. There is always a free slot.
     fn position(&self, hash: [u64; 2]) -> usize {
+        // Scales the top 32 bits of the hash to the table's length, which need not be a power of two.
         let mut position = (((hash[0] >> 32) * self.slots.len() as u64) >> 32) as usize;
         while self.slots[position].offset >= 0 && self.slots[position].hash != hash {
             position = if position + 1 == self.slots.len() { 0 } else { position + 1 };

@@ -11,7 +11,7 @@ pub struct DirtyRange {
     /// The base offset of the first segment that may not be compacted.
     pub end_offset: i64,
     pub dirty_bytes: u64,
-    /// With the clean segments before the range.
+    /// The size of the range and of the clean segments before it.
     pub total_bytes: u64,
 }
 
@@ -37,12 +37,11 @@ impl Log {
             .dirty_segments()
             .find(|segment| self.cleanable_from_ms(segment) > now_ms);
         let limit = too_young.map_or(last_stable_offset, |segment| segment.base_offset.min(last_stable_offset));
-        let end_offset = *self
-            .segments
-            .range(..=limit)
-            .next_back()
-            .filter(|(base, _)| **base > first_dirty_offset)?
-            .0;
+        let (&end_offset, _) = self.segments.range(..=limit).next_back()?;
+        if end_offset <= first_dirty_offset {
+            return None;
+        }
+
         let cleanable = self
             .dirty_segments()
             .take_while(|segment| segment.base_offset < end_offset);
@@ -53,6 +52,7 @@ impl Log {
             .map(|(_, segment)| segment.size)
             .sum();
         let range = DirtyRange { first_dirty_offset, end_offset, dirty_bytes, total_bytes: clean_bytes + dirty_bytes };
+
         let is_overdue = self
             .dirty_segments()
             .any(|segment| self.overdue_from_ms(segment) <= now_ms);
@@ -72,13 +72,13 @@ impl Log {
             .min()
     }
 
-    /// `None` if the log may not be compacted now.
+    /// The offset at which a pass would start, or `None` if the log may not be compacted now.
     fn dirty_start(&self) -> Option<i64> {
         let is_enabled = self.cleanup.compact && self.cleaning.is_none();
         is_enabled.then(|| self.first_dirty_offset.unwrap_or(0).max(self.log_start_offset))
     }
 
-    /// Without the active segment.
+    /// The segments from the one that holds [`Log::dirty_start`] on, without the active segment.
     fn dirty_segments(&self) -> impl Iterator<Item = &Segment> {
         let active = self.segment_base_offsets().next_back().unwrap_or(0);
         let first = self
@@ -90,6 +90,7 @@ impl Log {
             .map(|(_, segment)| segment)
     }
 
+    /// The time from which `min.compaction.lag.ms` allows the segment to be compacted.
     fn cleanable_from_ms(&self, segment: &Segment) -> i64 {
         match self.cleanup.min_compaction_lag_ms {
             0 => i64::MIN,
@@ -97,6 +98,7 @@ impl Log {
         }
     }
 
+    /// The time from which the segment has exceeded `max.compaction.lag.ms`.
     fn overdue_from_ms(&self, segment: &Segment) -> i64 {
         let first = segment
             .first_batch_timestamp
@@ -120,10 +122,12 @@ impl Log {
                 .offset_index
                 .size_in_bytes()
                 .max(segment.time_index.size_in_bytes());
+
             let base = group.map_or(segment.base_offset, |(base, _)| base);
-            let fits = bytes <= self.config.segment_bytes
-                && index_bytes <= self.config.segment_index_bytes
-                && (segment.size == 0 || next.base_offset - 1 - base <= i32::MAX.into());
+            // An index stores an offset in 32 bits, relative to the base offset.
+            let offsets_fit = segment.size == 0 || next.base_offset - 1 - base <= i32::MAX.into();
+            let fits =
+                bytes <= self.config.segment_bytes && index_bytes <= self.config.segment_index_bytes && offsets_fit;
             if segment.base_offset >= to || (group.is_some() && !fits) {
                 break;
             }

@@ -21,6 +21,7 @@ impl Log {
         let base_offset = cleaned.base_offset;
         cleaned.close(disk);
         change_suffix(disk, &self.directory, base_offset, CLEANED_SUFFIX, SWAP_SUFFIX)?;
+
         let old: Vec<_> = self
             .segments
             .range(base_offset..end)
@@ -33,8 +34,10 @@ impl Log {
                 self.retire_file(disk, base, SNAPSHOT_SUFFIX)?;
             }
         }
+
         disk.finish_deferred(&self.directory)?;
         change_suffix(disk, &self.directory, base_offset, SWAP_SUFFIX, "")?;
+
         let mut segment = Segment::load(disk, &self.directory, base_offset, &self.config, cleaned.modified_ms)?;
         segment.max_timestamp_so_far = cleaned.max_timestamp_so_far;
         segment.first_batch_timestamp = cleaned.first_batch_timestamp;
@@ -43,6 +46,8 @@ impl Log {
     }
 }
 
+/// Renames the files of a segment from the suffix `from` to `to`.
+///
 /// The `.log` file is renamed first: while `.log.swap` exists, every other file at its offset is an old one.
 fn change_suffix(disk: &mut dyn Disk, directory: &str, base: i64, from: &str, to: &str) -> Result<(), DiskError> {
     for suffix in SEGMENT_SUFFIXES {
@@ -67,6 +72,8 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
     if !names.iter().any(is_leftover) {
         return Ok(names);
     }
+
+    // The base offsets of the segment files whose names end with `stage`.
     let bases = |stage: &'static str| {
         names.iter().filter_map(move |name| {
             let name = name.strip_suffix(stage)?;
@@ -79,6 +86,7 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
             Segment::remove_files(disk, directory, base, SWAP_SUFFIX)?;
             continue;
         }
+
         let log = format!("{}{SWAP_SUFFIX}", segment_file(directory, base, LOG_SUFFIX));
         if disk.exists(&log) {
             // An old segment after the copy's last batch stays. It holds only records that the next pass removes again.
@@ -89,6 +97,7 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
         }
         change_suffix(disk, directory, base, SWAP_SUFFIX, "")?;
     }
+
     let is_obsolete = |name: &&String| name.ends_with(CLEANED_SUFFIX) || name.ends_with(DELETED_SUFFIX);
     for name in names.iter().filter(is_obsolete).filter(|name| is_log_file(name)) {
         disk.remove_deferred(&format!("{directory}/{name}"))?;
@@ -101,6 +110,7 @@ fn next_offset(disk: &mut dyn Disk, path: String, base_offset: i64) -> Result<i6
     let file = disk.open(&path, false)?;
     let mut scan = Scan::new(file, base_offset, 0, disk.len(file)?, HEADERS_WINDOW_BYTES);
     let mut next = base_offset;
+
     let end = loop {
         match scan.next_whole(disk) {
             Ok(Some(found)) if found.header().follows(next, base_offset) => next = found.header().last_offset() + 1,
@@ -109,6 +119,7 @@ fn next_offset(disk: &mut dyn Disk, path: String, base_offset: i64) -> Result<i6
             _ => break Err(LogError::UnfinishedSwap { path }),
         }
     };
+
     disk.close(file);
     end
 }

@@ -11,7 +11,7 @@ message! {
         committed: bool,
     }
 
-    /// From version 5, the producer id and epoch for the next transaction.
+    /// The response carries the producer id and epoch for the next transaction, from version 5 on.
     pub struct EndTxnResponse: response 26, versions 0..=5, flexible 3.. {
         throttle_time_ms: i32,
         error_code: i16,
