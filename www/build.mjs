@@ -1,5 +1,6 @@
 // `npm run build -- [--quick | --draft] [experiment.toml…]`: builds the site into www/dist, and the npm package into dist.
-// `--no-cargo` and `--package-only` reuse the wasm of an earlier build. `npm start` forks it, and gets the page first.
+// `--no-cargo` and `--package-only` reuse the wasm of an earlier build. `npm start` forks this script, which then
+// reports to it as soon as the page is built.
 import { parseArgs } from "node:util";
 import * as toolchain from "./scripts/toolchain.mjs";
 import "./scripts/typescript.mjs";
@@ -10,6 +11,7 @@ try {
     options: Object.fromEntries(flags.map((flag) => [flag, { type: "boolean" }])),
     allowPositionals: true,
   });
+
   const { assembleSite, buildSite, rebuildPackage } = await import("./scripts/site.ts");
   const { reportPage } = await import("./scripts/progress.ts");
   const options = { kind: ["draft", "quick"].find((kind) => values[kind]) ?? "published", files };

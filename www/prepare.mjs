@@ -1,5 +1,6 @@
 // npm's `prepare` script. It builds the package for a project that installs it from a git URL or a directory.
-// npm also runs it for `npm install` and `npm ci` in a checkout, which must not build, and after `prepack`, which has.
+// npm also runs it for `npm install` and `npm ci` in a checkout, which must not build, and after `prepack`, which has
+// built already.
 import { realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 

@@ -13,12 +13,12 @@ import { isPlayground } from "./src/catalog/location.js";
 
 const inWww = (path: string): string => join(import.meta.dirname, path);
 
-/** Written by scripts/experiments.ts. */
+/** The list of experiments, which scripts/experiments.ts has written. */
 const catalog = JSON.parse(readFileSync(inWww("public/experiments/index.json"), "utf8")) as Catalog;
 const names = catalog.experiments.map(({ name }) => name);
 const version1 = readdirSync(inWww("public/links-v1")).map((file) => basename(file, ".bin"));
 
-/** These stay in the script of their own entry, so that a host's page does not download them. */
+/** These modules stay in the script of their own entry, so that a host's page does not download them. */
 const ENTRY_ONLY = /(\/main\.ts|-page\.ts|\/(prefetch|prepare)-playground\.ts|\.css|\.html)$/;
 
 /** Lit's DOM shim copies every global on load, and reading `localStorage` throws where the browser blocks storage. */
@@ -65,7 +65,7 @@ export default defineConfig({
   appType: "mpa",
   define: {
     EXPERIMENTS: JSON.stringify(names),
-    EXERCISES: JSON.stringify(catalog.experiments.flatMap(({ name, isExercise }) => (isExercise ? name : []))),
+    EXERCISES: JSON.stringify(catalog.experiments.filter(({ isExercise }) => isExercise).map(({ name }) => name)),
     // Written by scripts/storyboards.ts.
     STORYBOARDS: readFileSync(inWww("public/storyboards/index.json"), "utf8"),
     ENGINE_BYTES: statSync(inWww("pkg/steplog_bg.wasm")).size,

@@ -14,6 +14,8 @@ const NOT_INLINED_BYTES = 4096;
 
 export function writeBundlerEntry(dist: string): void {
   const write = (path: string, content: string | Buffer): void => writeFile(join(dist, path), content);
+
+  // The true lengths of the padded files.
   const lengths: Record<string, number> = {};
   const urls = dataFiles(join(dist, "site")).map((path) => {
     const content = readFileSync(join(dist, "site", decodeURIComponent(path)));
@@ -26,12 +28,14 @@ export function writeBundlerEntry(dist: string): void {
     const file = `./${isSmall ? "padded" : "site"}/${path}?no-inline`;
     return `  ${JSON.stringify(path)}: new URL(${JSON.stringify(file)}, import.meta.url),\n`;
   });
+
   // Before version 8, Vite's development server moves a dependency's .js files into its cache, which breaks such URLs.
   // It leaves a .jsx file in place; version 6 only if the import has a query.
   write(
     "site-urls.jsx",
     `export const urls = {\n${urls.join("")}};\nexport const lengths = ${JSON.stringify(lengths)};\n`,
   );
+
   const lookUp = (table: string): string => `async (path) => (await import("./site-urls.jsx?external")).${table}[path]`;
   write("locate.js", `globalThis.steplogFiles = { locate: ${lookUp("urls")}, lengthOf: ${lookUp("lengths")} };\n`);
   write("step-lab.js", 'import "./locate.js";\nimport "./site/step-lab.js";\n');

@@ -1,4 +1,5 @@
-// Puts the modules of a lesson and of the playground into a few chunks. One for each set of importers would take 35 requests.
+// Puts the modules of a lesson and of the playground into a few chunks. The default, which is a chunk for each set of
+// importers, would take 35 requests.
 import { join } from "node:path";
 import { type Plugin, type Rolldown, normalizePath } from "vite";
 
@@ -16,7 +17,7 @@ export const PLAYGROUND_MODULES = ["src/playground/playground.ts", "src/playgrou
   idOf,
 );
 
-/** What a page may load without a playground. A module goes into the chunk of the first that imports it. */
+/** The parts that a page may load without a playground. A module goes into the chunk of the first part that imports it. */
 const PARTS = {
   lesson: [LESSON],
   blocks: ["src/elements/shell-controls.ts", "src/elements/java-controls.ts", "src/elements/page-facts.ts"],
@@ -28,6 +29,7 @@ const PARTS = {
 
 function withImports(ids: string[], context: Rolldown.ChunkingContext): Set<string> {
   const all = new Set(ids);
+  // The loop also visits the ids that it adds.
   for (const id of all) {
     const module = context.getModuleInfo(id);
     if (!module) throw new Error(`the bundle has no ${id}`);
@@ -39,7 +41,8 @@ function withImports(ids: string[], context: Rolldown.ChunkingContext): Set<stri
 function chunkNames(context: Rolldown.ChunkingContext): Map<string, string> {
   const parts = Object.entries(PARTS).map(([name, paths]) => ({ name, ids: withImports(paths.map(idOf), context) }));
   const nameOf = (id: string): string => parts.find(({ ids }) => ids.has(id))?.name ?? "playground";
-  return new Map([...withImports([idOf(LESSON), ...PLAYGROUND_MODULES], context)].map((id) => [id, nameOf(id)]));
+  const ids = withImports([idOf(LESSON), ...PLAYGROUND_MODULES], context);
+  return new Map([...ids].map((id) => [id, nameOf(id)]));
 }
 
 export function onDemandChunks(): Rolldown.CodeSplittingGroup {
@@ -47,7 +50,7 @@ export function onDemandChunks(): Rolldown.CodeSplittingGroup {
   return { name: (id, context) => (names ??= chunkNames(context)).get(id), includeDependenciesRecursively: false };
 }
 
-/** Most chunks import the bundler's helpers. The first one to load would wait a round trip for them. */
+/** Makes the entry import the bundler's helpers. Otherwise the first chunk that needs them would wait a round trip. */
 export const earlyRuntime: Plugin = {
   name: "early-runtime",
   renderChunk(code, { isEntry }, _, { chunks }) {

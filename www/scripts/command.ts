@@ -13,11 +13,11 @@ export const targetDirectory = resolve(root, process.env["CARGO_TARGET_DIR"] ?? 
 interface RunOptions<Message> {
   lowPriority?: boolean;
   env?: NodeJS.ProcessEnv;
-  /** For Node: gets what it passes to `process.send`. */
+  /** Receives what a Node program passes to `process.send`. */
   onMessage?: (message: Message) => void;
 }
 
-/** Rejects if the command fails. Its output goes to the terminal. */
+/** Runs a command, and rejects if it fails. Its output goes to the terminal. */
 export async function run<Message>(program: string, args: string[], options: RunOptions<Message> = {}): Promise<void> {
   const { lowPriority, env, onMessage } = options;
   const child = spawn(...spawnable(program, args), {
@@ -28,10 +28,12 @@ export async function run<Message>(program: string, args: string[], options: Run
   });
   child.on("message", (message) => onMessage?.(message as Message));
   if (lowPriority && child.pid) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+
   const stop = (): boolean => child.kill();
   // By default, SIGTERM ends a process without its `exit` event.
   const exit = (): never => process.exit(128 + constants.signals.SIGTERM);
   process.once("exit", stop).once("SIGTERM", exit);
+
   const [code, signal] = await once(child, "exit").finally(() => process.off("exit", stop).off("SIGTERM", exit));
   if (code !== 0) throw new Error(`${program} ${args.join(" ")} failed (${signal ?? `exit code ${code}`})`);
 }

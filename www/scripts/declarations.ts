@@ -6,8 +6,8 @@ import ts from "typescript";
 import { writeFile } from "./write-file.js";
 
 /**
- * `entries` are TypeScript files in `www`. The output mirrors that directory. Its files are CommonJS, which both kinds
- * of module can import, and each entry also gets a .d.mts file that re-exports it.
+ * Emits the declarations of `entries`, which are TypeScript files in `www`. The output mirrors that directory. Its files
+ * are CommonJS, which both kinds of module can import, and each entry also gets a .d.mts file that re-exports it.
  */
 export function emitDeclarations(www: string, entries: string[], output: string): void {
   const { config } = ts.readConfigFile(join(www, "tsconfig.json"), ts.sys.readFile);
@@ -20,6 +20,7 @@ export function emitDeclarations(www: string, entries: string[], output: string)
     if (file.endsWith(".d.ts")) return readFileSync(file, "utf8");
     let text = "";
     const { diagnostics } = program.emit(program.getSourceFile(file), (_, emitted) => (text = emitted));
+
     const messages = diagnostics.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, "\n"));
     if (messages.length > 0) throw new Error(`${file}: ${messages.join("\n")}`);
     return text;

@@ -19,9 +19,10 @@ async function develop(files: string[]): Promise<never> {
   const pages = new LiveReload(siteDirectory);
   mkdirSync(siteDirectory, { recursive: true });
   const server = await serveSite(siteDirectory, portFrom("PORT", 8080), pages.middleware);
+
   for (;;) {
     const built = fingerprint(sources);
-    // A process of its own loads the new wasm and the edited scripts.
+    // The build runs in a new process, so that it loads the new wasm and the edited scripts.
     await pages.reloadAfter(run(process.execPath, ["www/build.mjs", "--draft", ...files])).then(
       () => console.log(`${server.resolvedUrls?.local[0]} is up to date. Ctrl-C stops the server.`),
       () => console.log("The build failed. The next edit starts another."),

@@ -19,7 +19,7 @@ import { inContext } from "./toml-file.js";
 const GROUPS_FILE = "book/lessons.toml";
 
 export interface Experiments extends Curriculum {
-  /** By name. */
+  /** The compiled experiments, by name. */
   compiled: Map<string, CompiledExperiment>;
   /** The text of each file, by name. */
   sources: Map<string, string>;
@@ -27,7 +27,7 @@ export interface Experiments extends Curriculum {
 
 const fileOf = (name: string): string => join(root, "book/experiments", name, "experiment.toml");
 
-/** `challenge-10` follows `challenge-9`. */
+/** Reads the built-in experiments, sorted by name with numbers in order: `challenge-10` follows `challenge-9`. */
 function builtInSources(): Sources {
   return readdirSync(join(root, "book/experiments"))
     .filter((name) => existsSync(fileOf(name)))
@@ -35,7 +35,7 @@ function builtInSources(): Sources {
     .map((name) => [name, readExperiment(fileOf(name))]);
 }
 
-/** What the package's `list` and `new` read. They are outside its site, because no page loads them. */
+/** Writes the files that the package's `list` and `new` read. They are outside its site, because no page loads them. */
 export function copySources(dist: string): void {
   const sources = builtInSources();
   loadEngine();
@@ -47,10 +47,12 @@ export function copySources(dist: string): void {
 export function compileExperiments(files: string[] = []): Experiments {
   loadEngine();
   setJavaLibrary(readJavaLibrary());
+
   const builtIn = builtInSources();
-  const own = files.map((file): [string, string, string] => [experimentName(file), file, readExperiment(file)]);
-  const all = compileCatalog({ experiments: builtIn, files: own });
-  const sources = new Map([...builtIn, ...own.map(([name, , text]) => [name, text] as const)]);
+  const extra = files.map((file): [string, string, string] => [experimentName(file), file, readExperiment(file)]);
+  const all = compileCatalog({ experiments: builtIn, files: extra });
+  const sources = new Map([...builtIn, ...extra.map(([name, , text]) => [name, text] as const)]);
+
   const curriculum = inContext(GROUPS_FILE, () =>
     readCurriculum(readFileSync(join(root, GROUPS_FILE), "utf8"), entries(all)),
   );
@@ -67,7 +69,9 @@ export function writeExperiments({ compiled, sources, ...curriculum }: Experimen
   const directory = join(root, "www/public/experiments");
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory);
+
   for (const { name, bytes } of compiled.values()) writeFileSync(join(directory, `${name}.bin`), bytes);
+
   const catalog: Catalog = { ...curriculum, experiments: entries([...compiled.values()]) };
   writeFileSync(join(directory, "index.json"), JSON.stringify(catalog));
   for (const [language, index] of Object.entries(experimentIndexes(catalog, sources)))

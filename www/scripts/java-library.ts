@@ -1,4 +1,4 @@
-// Packs the Java interpreter's class library into the file that the page downloads.
+// Bundles the Java interpreter's class library into the file that the page downloads.
 import { readFileSync, readdirSync } from "node:fs";
 import { join, sep } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -10,7 +10,7 @@ import { writeFile } from "./write-file.js";
 
 export const JAVA_SOURCES = "crate/java";
 
-/** In the order of the native build, which decides the numbers of the classes. */
+/** Reads the library's files in the same order as the native build, because the order decides the classes' numbers. */
 export function readJavaLibrary(): JavaLibrary {
   const directory = join(root, JAVA_SOURCES);
   const paths = readdirSync(directory, { recursive: true, encoding: "utf8" }).map((path) => path.replaceAll(sep, "/"));

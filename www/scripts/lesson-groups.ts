@@ -6,7 +6,7 @@ import type { Entry } from "../src/catalog/catalog.js";
 import type { Curriculum } from "../src/catalog/curriculum.js";
 import { bilingual, inContext, parseToml } from "./toml-file.js";
 
-/** src/site/topic-picture.ts has a style for each. */
+/** The marks that a cell of a topic's picture can have. src/site/topic-picture.ts has a style for each. */
 const MARKS = [
   ...["pending", "missing", "selected", "lost", "duplicate"],
   ...["aborted", "commit-marker", "abort-marker", "high-watermark"],
@@ -39,8 +39,30 @@ const file = z.strictObject({
 
 export function readCurriculum(text: string, experiments: Entry[]): Curriculum {
   const { route, recap, challenges, exercises, group: groups } = parseToml(text, file);
+
+  const listed = checkGroups(groups, experiments);
+  for (const name of [...route, ...Object.keys({ ...challenges, ...exercises })])
+    if (!listed.includes(name)) throw new Error(`no group has the lesson \`${name}\`${didYouMean(name, listed)}`);
+
   const known = experiments.map(({ name }) => name);
-  const listed = new Set<string>();
+  const checkExists = (kind: string, name: string): void => {
+    if (!known.includes(name)) throw new Error(`there is no ${kind} \`${name}\`${didYouMean(name, known)}`);
+  };
+  for (const name of Object.values(challenges)) checkExists("challenge", name);
+  for (const name of Object.values(exercises)) checkExists("exercise", name);
+
+  if (recap) {
+    checkExists("challenge", recap.challenge);
+    if (Object.keys(recap.summaries).join() !== route.join())
+      throw new Error(`[recap.summaries] must have the route's lessons, in order: ${route.join(", ")}`);
+  }
+  return { route, recap, groups, challenges, exercises };
+}
+
+/** Checks that the groups list only lessons that exist, and each of them once. Returns the names of those lessons. */
+function checkGroups(groups: Curriculum["groups"], experiments: Entry[]): string[] {
+  const known = experiments.map(({ name }) => name);
+  const listed: string[] = [];
   for (const { title, lessons } of groups)
     inContext(`the group "${title.en}"`, () => {
       if (lessons.length === 0) throw new Error("it has no lessons: add one, or remove the group");
@@ -48,18 +70,9 @@ export function readCurriculum(text: string, experiments: Entry[]): Curriculum {
         const entry = experiments.find((entry) => entry.name === name);
         if (!entry) throw new Error(`there is no experiment \`${name}\` that runs in a page${didYouMean(name, known)}`);
         if (entry.twinOf) throw new Error(`\`${name}\` is a twin: list its lesson \`${entry.twinOf}\` instead`);
-        if (listed.has(name)) throw new Error(`\`${name}\` is listed twice: remove one`);
-        listed.add(name);
+        if (listed.includes(name)) throw new Error(`\`${name}\` is listed twice: remove one`);
+        listed.push(name);
       }
     });
-  for (const name of [...route, ...Object.keys({ ...challenges, ...exercises })])
-    if (!listed.has(name)) throw new Error(`no group has the lesson \`${name}\`${didYouMean(name, [...listed])}`);
-  for (const [kind, byLesson] of Object.entries({ challenge: challenges, exercise: exercises }))
-    for (const name of Object.values(byLesson))
-      if (!known.includes(name)) throw new Error(`there is no ${kind} \`${name}\`${didYouMean(name, known)}`);
-  if (recap && !known.includes(recap.challenge))
-    throw new Error(`there is no challenge \`${recap.challenge}\`${didYouMean(recap.challenge, known)}`);
-  if (recap && Object.keys(recap.summaries).join() !== route.join())
-    throw new Error(`[recap.summaries] must have the route's lessons, in order: ${route.join(", ")}`);
-  return { route, recap, groups, challenges, exercises };
+  return listed;
 }

@@ -8,7 +8,7 @@ import { root } from "./root.mjs";
 
 const rustLicenses = join(root, "www/pkg/licenses.md");
 
-/** Only the npm command has these, so Vite does not see them. */
+/** The packages that only the npm command uses. Vite does not see them, so it does not collect their licences. */
 const BIN_PACKAGES = [
   "diff",
   "entities",
@@ -32,7 +32,7 @@ interface Crate {
   version: string;
   license: string | null;
   authors: string[];
-  /** Null for a crate of this workspace. */
+  /** Where the crate comes from, or null for a crate of this workspace. */
   source: string | null;
   manifest_path: string;
 }
@@ -42,7 +42,7 @@ const STANDARD_LIBRARY = `## The Rust standard library (MIT OR Apache-2.0)
 Copyright The Rust Project Contributors. Used under the Apache License, Version 2.0.
 `;
 
-/** Each file's name and text. */
+/** The name and the text of each licence file. */
 export function licenseFiles(thirdParty: string): [string, string][] {
   return [
     [LICENSE_FILES.license, readFileSync(join(root, "LICENSE"), "utf8")],
@@ -66,47 +66,67 @@ export async function writeRustLicenses(target: string): Promise<void> {
   writeFileSync(rustLicenses, await crateLicenses(target, selection));
 }
 
-/** Of the crates that a build links. `selection` is Cargo's options for its packages and features. */
+/** The licences of the crates that a build links, as Markdown. `selection` is Cargo's options for packages and features. */
 export async function crateLicenses(target: string, selection: string[]): Promise<string> {
+  const firstWithText = new Map<string, string>();
+  const sections = (await linkedCrates(target, selection)).map((crate) => crateSection(crate, firstWithText));
+  return ["\n# Rust crates\n", STANDARD_LIBRARY, ...sections].join("\n");
+}
+
+/** The crates from outside this workspace that a build links. */
+async function linkedCrates(target: string, selection: string[]): Promise<Crate[]> {
   const format = ["--edges=normal,no-proc-macro", "--prefix=none"];
   const tree = await output("cargo", ["tree", ...selection, `--target=${target}`, ...format]);
+  // Each line begins with a name and a version, as in `serde v1.0.0`.
   const linked = new Set(tree.split(/\r?\n/).map((line) => line.split(" ", 2).join(" ")));
+
   const metadata = await output("cargo", [
     "metadata",
     "--format-version=1",
     "--all-features",
     `--filter-platform=${target}`,
   ]);
-  const crates = (JSON.parse(metadata) as { packages: Crate[] }).packages.filter(
-    ({ name, version, source }) => source && linked.has(`${name} v${version}`),
+  const { packages } = JSON.parse(metadata) as { packages: Crate[] };
+  return packages.filter(({ name, version, source }) => source && linked.has(`${name} v${version}`));
+}
+
+/**
+ * Most crates have the same Apache licence, so each text is printed only once. `firstWithText` maps each text that has
+ * been printed to the file that had it.
+ */
+function crateSection(crate: Crate, firstWithText: Map<string, string>): string {
+  const { name, version, license, authors } = crate;
+  const paragraphs = authors.length > 0 ? [`Authors: ${authors.join(", ")}`] : [];
+
+  const directory = dirname(crate.manifest_path);
+  const files = readdirSync(directory, { withFileTypes: true }).filter(
+    (entry) => entry.isFile() && /^(licen[cs]e|copying|notice)/i.test(entry.name),
   );
-  /** The first crate with each text. Most have the same Apache licence. */
-  const seen = new Map<string, string>();
-  const sections = crates.map(({ name, version, license, authors, manifest_path }) => {
-    const directory = dirname(manifest_path);
-    const texts = readdirSync(directory, { withFileTypes: true })
-      .filter((entry) => entry.isFile() && /^(licen[cs]e|copying|notice)/i.test(entry.name))
-      .map(({ name: file }) => {
-        const text = readFileSync(join(directory, file), "utf8").trim();
-        const first = seen.get(text);
-        if (!first) seen.set(text, `${file} of ${name}`);
-        return first ? `${file}: the same as ${first}, above.` : `${file}:\n\n${text}`;
-      });
-    const credit = authors.length > 0 ? [`Authors: ${authors.join(", ")}`] : [];
-    return `## ${name} - ${version} (${license})\n\n${[...credit, ...texts].join("\n\n")}\n`;
-  });
-  return ["\n# Rust crates\n", STANDARD_LIBRARY, ...sections].join("\n");
+  for (const { name: file } of files) {
+    const text = readFileSync(join(directory, file), "utf8").trim();
+    const first = firstWithText.get(text);
+    if (first) {
+      paragraphs.push(`${file}: the same as ${first}, above.`);
+    } else {
+      firstWithText.set(text, `${file} of ${name}`);
+      paragraphs.push(`${file}:\n\n${text}`);
+    }
+  }
+
+  return `## ${name} - ${version} (${license})\n\n${paragraphs.join("\n\n")}\n`;
 }
 
 /** The package has its licence only in the first comment of its source, where Vite does not look. */
 function omggifLicense(): string {
   const source = readFileSync(join(root, "node_modules/omggif/omggif.js"), "utf8");
-  return `\n## The licence of omggif\n\n${/^.*?IN THE SOFTWARE\./s.exec(source)?.[0].replace(/^\/\/ ?/gm, "")}\n`;
+  const comment = /^.*?IN THE SOFTWARE\./s.exec(source)?.[0];
+  return `\n## The licence of omggif\n\n${comment?.replace(/^\/\/ ?/gm, "")}\n`;
 }
 
 function packageLicense(name: string): string {
   const directory = join(root, "node_modules", name);
   const read = (file: string): string => readFileSync(join(directory, file), "utf8");
   const { version, license } = JSON.parse(read("package.json")) as { version: string; license: string };
-  return `\n## ${name} - ${version} (${license})\n\n${read(readdirSync(directory).find((file) => /^license/i.test(file)) ?? "LICENSE")}`;
+  const licenseFile = readdirSync(directory).find((file) => /^license/i.test(file)) ?? "LICENSE";
+  return `\n## ${name} - ${version} (${license})\n\n${read(licenseFile)}`;
 }

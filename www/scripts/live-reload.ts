@@ -4,9 +4,10 @@ import { join } from "node:path";
 import type { Connect } from "vite";
 
 const VERSION_PATH = "/build-version";
+/** Matches the URL of a page, and captures its directory and its file name, if it has one. */
 const PAGE = /^((?:\/\w[\w-]*)*\/)(\w[\w-]*\.html)?(?:\?|$)/;
 
-/** It polls, because a browser has only six connections for all tabs. */
+/** The script that each page gets. It polls, because a browser has only six connections for all tabs. */
 const script = (version: string): string => `<script>
 setInterval(async () => {
   const version = await fetch("${VERSION_PATH}").then((response) => response.text(), () => "${version}");
@@ -23,18 +24,22 @@ export class LiveReload {
     this.#directory = directory;
   }
 
-  /** Rejects as the build does, and then reloads nothing. */
+  /** Reloads the pages when `build` succeeds. If it fails, this rejects too, and nothing is reloaded. */
   reloadAfter(build: Promise<void>): Promise<void> {
-    const done = build.then(() => void (this.#version = crypto.randomUUID()));
+    const done = build.then(() => {
+      this.#version = crypto.randomUUID();
+    });
     this.#building = done.catch(() => undefined);
     return done;
   }
 
-  /** A page waits for a build in progress, which empties the directory. */
+  /** Serves the pages with the script. A request waits for a build in progress, because that empties the directory. */
   readonly middleware: Connect.NextHandleFunction = (request, response, next) => {
-    const send = (type: string, body: string): void =>
-      void response.writeHead(200, { "Content-Type": `${type}; charset=utf-8`, "Cache-Control": "no-store" }).end(body);
+    const send = (type: string, body: string): void => {
+      response.writeHead(200, { "Content-Type": `${type}; charset=utf-8`, "Cache-Control": "no-store" }).end(body);
+    };
     if (request.url === VERSION_PATH) return send("text/plain", this.#version);
+
     const [, directory, file = "index.html"] = PAGE.exec(request.url ?? "") ?? [];
     if (directory === undefined) return next();
     this.#building

@@ -13,9 +13,10 @@ function texts(value: unknown, language: Language): string[] {
   );
 }
 
-/** An ellipsis stands for each `{expression}`, whose value only a run has. */
+/** Removes the markup. Each `{expression}` becomes an ellipsis, because only a run has its value. */
 function plain(text: string): string {
-  const filled = text.replace(/\{\{|\}\}|\{[^}]*\}/g, (part) => (/^(\{\{|\}\})$/.test(part) ? part.slice(1) : "…"));
+  // A doubled brace stands for a literal one.
+  const filled = text.replace(/\{\{|\}\}|\{[^}]*\}/g, (part) => (part === "{{" || part === "}}" ? part.slice(1) : "…"));
   return renderMarkup<string>(filled, { bold: (parts) => parts.join(""), code: (code) => code }).join("");
 }
 
@@ -25,12 +26,14 @@ export function narration(source: string): Record<Language, string[]> {
     challenge?: { task?: unknown };
     exercise?: { task?: unknown };
   };
+
   // Hints and explanations would give the solution away.
   const parts = [
     ...(step ?? []).flatMap(({ text, question }) => [text, question?.text]),
     challenge?.task,
     exercise?.task,
   ];
+
   const sentences = (language: Language): string[] => [...new Set(texts(parts, language).map(plain))];
   return { en: sentences("en"), zh: sentences("zh") };
 }

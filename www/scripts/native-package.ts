@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { EXECUTABLE, NATIVE_PACKAGE } from "../src/bin/native.js";
 import { output } from "./command.js";
 
-/** Resolves to the tarball, which is in `directory`. `licenses` are each file's name and text. */
+/** Writes the tarball to `directory`, and resolves to its path. `licenses` has each licence file's name and text. */
 export async function packNative(
   directory: string,
   binary: string,
@@ -20,14 +20,16 @@ export async function packNative(
     license: "Apache-2.0",
     os: [process.platform],
     cpu: [process.arch],
-    // Yarn would leave it in an archive, from which it cannot run.
+    // Otherwise Yarn would leave the binary in an archive, from which it cannot run.
     preferUnplugged: true,
   };
+
   mkdirSync(contents);
   writeFileSync(join(contents, "package.json"), JSON.stringify(manifest, undefined, 2));
   for (const [name, text] of licenses) writeFileSync(join(contents, name), text);
   copyFileSync(binary, join(contents, EXECUTABLE));
   chmodSync(join(contents, EXECUTABLE), 0o755);
+
   await output("npm", ["pack", contents, "--loglevel=warn", "--pack-destination", directory]);
   return join(directory, `${NATIVE_PACKAGE}-${version}.tgz`);
 }

@@ -54,6 +54,7 @@ export async function buildPackage(siteDirectory: string): Promise<void> {
   copySite(siteDirectory);
   copySources(dist);
   writeBundlerEntry(dist);
+
   await bundle({ platform: "browser", input: { browser: BROWSER_ENTRY } });
   await bundle({ ...FOR_NODE, input: { node: NODE_ENTRY, bin: join(www, "src/bin/main.ts") } });
   await bundle(
@@ -61,6 +62,7 @@ export async function buildPackage(siteDirectory: string): Promise<void> {
     { format: "cjs", strict: true, entryFileNames: "[name].cjs" },
   );
   chmodSync(join(dist, "bin.js"), 0o755);
+
   emitDeclarations(www, [BROWSER_ENTRY, NODE_ENTRY, join(www, "src/lab/element.d.ts")], join(dist, "types"));
   await run(process.execPath, [join(dist, "bin.js"), "html", "--output", join(siteDirectory, SINGLE_FILE)]);
 }
@@ -69,8 +71,12 @@ export async function buildPackage(siteDirectory: string): Promise<void> {
 function copySite(from: string): void {
   const omitted = ["book", "step-lab.css", SINGLE_FILE];
   cpSync(from, site, { recursive: true, filter: (file) => !omitted.includes(relative(from, file)) });
-  for (const page of readdirSync(site, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".html")))
-    writeFileSync(join(site, page), withoutLinks(readFileSync(join(site, page), "utf8"), "book"));
+
+  const files = readdirSync(site, { recursive: true, encoding: "utf8" });
+  for (const file of files.filter((file) => file.endsWith(".html"))) {
+    const page = join(site, file);
+    writeFileSync(page, withoutLinks(readFileSync(page, "utf8"), "book"));
+  }
 }
 
 /** The site's copy of a file of www/pkg. */
@@ -83,20 +89,19 @@ function packagedWasm(file: string): string {
   return `./site/assets/${found}`;
 }
 
-/** Not minified, so that stack traces in a user's tests are readable. */
+/** Points each `new URL("…/pkg/NAME.wasm")` at the site's copy, so that the package has that file only once. */
+const packagedWasmUrls: Plugin = {
+  name: "packaged-wasm",
+  renderChunk: (code) => code.replace(/(?<=URL(?:\$\d+)?\(")[./]+\/pkg\/(\w+\.wasm)/g, (_, file) => packagedWasm(file)),
+};
+
+/** Writes a bundle to dist. It is not minified, so that stack traces in a user's tests are readable. */
 async function bundle(options: InputOptions, output: OutputOptions = {}): Promise<void> {
   const bundler = await rolldown({
     ...options,
     tsconfig: join(www, "tsconfig.json"),
     moduleTypes: { ".toml": "text" },
-    plugins: [
-      removableClasses,
-      {
-        name: "packaged-wasm",
-        renderChunk: (code) =>
-          code.replace(/(?<=URL(?:\$\d+)?\(")[./]+\/pkg\/(\w+\.wasm)/g, (_, file) => packagedWasm(file)),
-      },
-    ],
+    plugins: [removableClasses, packagedWasmUrls],
   });
   await bundler.write({ dir: dist, chunkFileNames: "[name]-[hash].js", ...output }).finally(() => bundler.close());
 }

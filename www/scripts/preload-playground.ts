@@ -8,7 +8,7 @@ import type { Preloads } from "../src/site/preload.js";
 import { PLAYGROUND_FILES } from "../src/site/prepare-playground.js";
 import { PLAYGROUND_MODULES } from "./chunks.js";
 
-/** On its own: as a part of the site's bundle, it would wait for the chunks that it shares. */
+/** Bundles preload.ts separately. As a part of the site's bundle, it would wait for the chunks that it shares. */
 async function bundleScript(preloads: Preloads): Promise<string> {
   const input = join(import.meta.dirname, "../src/site/preload.ts");
   const { output } = (await build({
@@ -20,7 +20,7 @@ async function bundleScript(preloads: Preloads): Promise<string> {
   return output[0].code;
 }
 
-/** It is a file, because a host's Content-Security-Policy may forbid an inline script. */
+/** Adds the script as a file, because a host's Content-Security-Policy may forbid an inline script. */
 export function preloadPlayground(playgrounds: string[]): Plugin {
   return {
     name: "preload-playground",
@@ -30,8 +30,10 @@ export function preloadPlayground(playgrounds: string[]): Plugin {
       if (page?.type !== "asset") return;
       const engine = Object.keys(bundle).find((file) => /steplog_bg-.*\.wasm$/.test(file));
       if (!engine) throw new Error("the bundle has no engine");
+
       const chunks = chunksOf(bundle);
       const source = await bundleScript({ playgrounds, engine, chunks });
+
       const fileName = `preload-${createHash("sha256").update(source).digest("hex").slice(0, 8)}.js`;
       this.emitFile({ type: "asset", fileName, source });
       this.emitFile({
@@ -39,22 +41,23 @@ export function preloadPlayground(playgrounds: string[]): Plugin {
         fileName: PLAYGROUND_FILES,
         source: JSON.stringify([engine, ...chunks]),
       });
+
       page.source = String(page.source).replace("<script", `<script async src="./${fileName}"></script>\n    <script`);
     },
   };
 }
 
-/** Those of `PLAYGROUND_MODULES`, and all that they import. */
+/** The file names of the chunks that contain `PLAYGROUND_MODULES`, and of all chunks that those import. */
 function chunksOf(bundle: Rolldown.OutputBundle): string[] {
   const chunks = Object.values(bundle).filter((file) => file.type === "chunk");
-  const files = new Set(
-    chunks
-      .filter(({ moduleIds, facadeModuleId }) =>
-        [...moduleIds, facadeModuleId].some((id) => id && PLAYGROUND_MODULES.includes(id)),
-      )
-      .map(({ fileName }) => fileName),
-  );
-  for (const file of files)
-    for (const other of chunks.find(({ fileName }) => fileName === file)?.imports ?? []) files.add(other);
+  const hasPlaygroundModule = ({ moduleIds, facadeModuleId }: Rolldown.OutputChunk): boolean =>
+    PLAYGROUND_MODULES.some((id) => id === facadeModuleId || moduleIds.includes(id));
+  const files = new Set(chunks.filter(hasPlaygroundModule).map(({ fileName }) => fileName));
+
+  // The loop also visits the files that it adds.
+  for (const file of files) {
+    const imports = chunks.find(({ fileName }) => fileName === file)?.imports ?? [];
+    for (const imported of imports) files.add(imported);
+  }
   return [...files];
 }

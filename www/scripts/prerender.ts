@@ -22,8 +22,9 @@ type Attributes = Record<string, string>;
 /** Where a lab is in the book. */
 interface Place {
   language: Language;
-  /** The site's top directory, from the page. */
+  /** The relative path from the page to the site's top directory. */
   top: string;
+  /** Whether this is the first lab of its page that is not hidden. */
   isFirst: boolean;
 }
 
@@ -52,16 +53,19 @@ export async function prerender(site: string): Promise<void> {
     server: { middlewareMode: true, ws: false, watch: null },
     optimizeDeps: { noDiscovery: true },
   });
+
   try {
-    // For the Java class library.
+    // The engine reads the Java class library through these functions.
     const urlOf = (path: string): URL => pathToFileURL(join(site, path));
     globalThis.steplogFiles = {
       locate: async (path) => urlOf(path),
       read: (path) => new Response(readFileSync(urlOf(path))),
     };
+
     const renderer = (await vite.ssrLoadModule("/src/site/static-lab.ts")) as Renderer;
     writeFileSync(join(site, STYLESHEET), renderer.stylesheet);
     addPlayground(site, renderer);
+
     const book = new Book(site, renderer);
     for (const language of ["en", "zh"] as const) {
       const directory = join(site, "book", language);
@@ -73,7 +77,7 @@ export async function prerender(site: string): Promise<void> {
   }
 }
 
-/** src/site/preload.ts shows the picture. */
+/** Adds the playground's picture to the landing page, as templates. src/site/preload.ts shows it. */
 function addPlayground(site: string, renderer: Renderer): void {
   const page = join(site, "index.html");
   const opening = join(site, openingFile(DEFAULT_PLAYGROUND));
@@ -81,8 +85,10 @@ function addPlayground(site: string, renderer: Renderer): void {
   const templates = Object.entries({
     styles: escape(renderer.playgroundStylesheet),
     en: renderer.staticPlayground(stored, "en"),
+
     zh: renderer.staticPlayground(stored, "zh"),
   }).map(([part, content]) => `<template data-beside id="${DEFAULT_PLAYGROUND}-${part}">${content}</template>`);
+
   writeFileSync(
     page,
     readFileSync(page, "utf8").replace("</body>", () => `${templates.join("")}</body>`),
@@ -93,9 +99,9 @@ class Book {
   readonly #site: string;
   readonly #renderer: Renderer;
   readonly #facts: InstanceType<Renderer["Facts"]>;
-  /** By attributes: one run serves every page in both languages. */
+  /** The rendered labs, by their attributes. One run serves every page in both languages. */
   readonly #labs = new Map<string, Record<Language, StaticLab>>();
-  /** Preloading them saves two round trips. */
+  /** The script files that a lesson needs. Preloading them saves two round trips. */
   readonly #chunks: string[];
 
   constructor(site: string, renderer: Renderer) {
@@ -108,33 +114,40 @@ class Book {
   async fill(file: string, language: Language): Promise<void> {
     const top = relative(dirname(file), this.#site);
     let page = readFileSync(file, "utf8");
+
     try {
       page = await replaceElements(page, "step-fact", (attributes) => this.#fact(attributes, language));
-      let labs = 0;
-      page = await replaceElements(page, "step-lab", async (attributes, children, startTag) => {
-        const filled = await this.#lab(attributes, children, {
-          language,
-          top,
-          isFirst: !("hidden" in attributes) && labs++ === 0,
-        });
-        return `${startTag}${filled}</step-lab>`;
-      });
+      page = await this.#fillLabs(page, language, top);
     } catch (error) {
       throw new Error(`${relative(this.#site, file)}: ${messageOf(error)}`, { cause: error });
     }
-    if (page.includes("</step-lab>")) {
-      const preloads = [
-        `<link rel="preload" as="style" href="${top}/${STYLESHEET}">`,
-        ...this.#chunks.map((chunk) => `<link rel="modulepreload" href="${top}/${chunk}">`),
-      ];
-      const first = /<step-lab (?!hidden)[^>]*experiment="([^"]+)"/.exec(page);
-      const storyboards = `storyboards/${first?.[1]}.bin`;
-      const isInView = first && first.index - page.indexOf("<main") < FIRST_SCREEN_CHARACTERS;
-      if (isInView && existsSync(join(this.#site, storyboards)))
-        preloads.push(`<link rel="preload" as="fetch" crossorigin href="${top}/${storyboards}">`);
-      page = page.replace("</head>", `${preloads.join("")}</head>`);
-    }
+
+    if (page.includes("</step-lab>")) page = page.replace("</head>", `${this.#preloads(page, top)}</head>`);
     writeFileSync(file, page);
+  }
+
+  #fillLabs(page: string, language: Language, top: string): Promise<string> {
+    let hasVisibleLab = false;
+    return replaceElements(page, "step-lab", async (attributes, children, startTag) => {
+      const isFirst = !hasVisibleLab && !("hidden" in attributes);
+      if (isFirst) hasVisibleLab = true;
+      return `${startTag}${await this.#lab(attributes, children, { language, top, isFirst })}</step-lab>`;
+    });
+  }
+
+  /** The tags that preload what a page's labs need. The first lab's storyboards are included if it is in view. */
+  #preloads(page: string, top: string): string {
+    const preloads = [
+      `<link rel="preload" as="style" href="${top}/${STYLESHEET}">`,
+      ...this.#chunks.map((chunk) => `<link rel="modulepreload" href="${top}/${chunk}">`),
+    ];
+
+    const first = /<step-lab (?!hidden)[^>]*experiment="([^"]+)"/.exec(page);
+    const storyboards = `storyboards/${first?.[1]}.bin`;
+    const isInView = first && first.index - page.indexOf("<main") < FIRST_SCREEN_CHARACTERS;
+    if (isInView && existsSync(join(this.#site, storyboards)))
+      preloads.push(`<link rel="preload" as="fetch" crossorigin href="${top}/${storyboards}">`);
+    return preloads.join("");
   }
 
   #compiled(experiment: string): Uint8Array {
@@ -157,29 +170,34 @@ class Book {
     return `<span data-fact="${experiment}/${name}">${escape(figure)}</span>`;
   }
 
-  /** A playground, or a lab with its own file, keeps its children. */
+  /** Renders the content of a `<step-lab>`. A playground, or a lab with its own file, keeps its children. */
   async #lab(attributes: Attributes, children: string, { language, top, isFirst }: Place): Promise<string> {
     const { experiment, lang, mode, theme } = attributes;
     if (!experiment || mode === "playground") return children;
+
     const key = JSON.stringify(attributes);
     const rendered =
       this.#labs.get(key) ??
       (await this.#renderer.staticLab(this.#compiled(experiment), this.#storyboards(experiment), attributes));
     this.#labs.set(key, rendered);
+
     const { opening, narration, end } = rendered[languageOfTag(lang || language)];
-    // Closed, so that a script that searches the lab finds only the live picture.
+
+    // The shadow root is closed, so that a script that searches the lab finds only the live picture.
     const shadow = (content: string): string =>
       `<template shadowrootmode="closed"><link rel="stylesheet" href="${top}/${STYLESHEET}">${content}</template>`;
+
     const host = (content: string): string =>
       `<div class="picture" inert${theme ? ` theme="${theme}"` : ""}>${content}</div>`;
     const picture = (content: string): string => host(shadow(content));
+
     // Parsing every picture would delay the first lab. With script, <noscript> is plain text; see site/book/labs.ts.
     const first = isFirst ? picture(opening) : host(`<noscript>${picture(opening)}</noscript>`);
     return `${first}<noscript>${narration}${picture(end)}${children}</noscript>`;
   }
 }
 
-/** mdBook writes every attribute value in double quotes. These elements do not nest. */
+/** Replaces each `name` element of a page. These elements do not nest, and mdBook quotes every attribute with `"`. */
 async function replaceElements(
   page: string,
   name: string,

@@ -17,7 +17,7 @@ export interface Progress {
 
 const progress: Progress = { steps: [], hasPage: false };
 
-/** Resolves once it has been sent, since the work that follows may not yield for a long time. */
+/** Resolves once the progress has been sent, since the work that follows may not yield for a long time. */
 function sendProgress(): Promise<void> {
   return new Promise((resolve) => (process.send ? process.send(progress, () => resolve()) : resolve()));
 }
@@ -38,9 +38,11 @@ export async function step<Result>(name: string, work: () => Promise<Result>): P
   progress.steps.push(current);
   console.log(`── ${name}`);
   await sendProgress();
+
   const print = (): void => console.log(`── ${describe(current)}`);
   const reminder = setInterval(print, REMINDER_MS);
   const result = await work().finally(() => clearInterval(reminder));
+
   current.finishedAt = Date.now();
   print();
   await sendProgress();

@@ -9,17 +9,17 @@ import { root } from "./root.mjs";
 import { inContext, parseToml } from "./toml-file.js";
 import { writeFile } from "./write-file.js";
 
-/** Below the manual, because the npm package lacks the book. */
+/** The script that redirects. It is in the manual's directory, because the npm package lacks the book. */
 const SCRIPT = "manual/redirect.js";
 
 const FILE = "redirects.toml";
-/** By page and anchor. All URLs are relative to the site. */
+/** The new URL of each page and anchor. All URLs are relative to the site. */
 const REDIRECTS = z.record(z.string(), z.record(z.string(), z.string()));
 
 export const readRedirects = (): z.infer<typeof REDIRECTS> =>
   inContext(FILE, () => parseToml(readFileSync(join(import.meta.dirname, FILE), "utf8"), REDIRECTS));
 
-/** A reader without scripts gets the link. */
+/** The page that replaces a removed one. Its link is for readers without scripts. */
 const removedPage = (target: string): string => `<!doctype html>
 <html lang="en">
 <head>
@@ -31,18 +31,22 @@ const removedPage = (target: string): string => `<!doctype html>
 </html>
 `;
 
-/** For the pages in these directories of the site. */
+/** Writes the redirects of the pages in these directories of the site. */
 export async function writeRedirects(site: string, ...directories: ("book" | "manual")[]): Promise<void> {
   const input = join(root, "www/src/site/book/redirect.ts");
   await build({ input, output: { file: join(site, SCRIPT), minify: true } });
+
   for (const [page, targets] of Object.entries(readRedirects())) {
     if (!directories.some((directory) => page.startsWith(`${directory}/`))) continue;
     const relative = (url: string): string => posix.relative(posix.dirname(page), url);
     const table = Object.fromEntries(Object.entries(targets).map(([anchor, url]) => [anchor, relative(url)]));
+
     const file = join(site, page);
     const pageTarget = table[""];
-    if (existsSync(file) === (pageTarget !== undefined))
+    const isRemoved = !existsSync(file);
+    if (isRemoved !== (pageTarget !== undefined))
       throw new Error(`${FILE}: ${page} needs the key "" if it has been removed, and only then`);
+
     const html = pageTarget === undefined ? readFileSync(file, "utf8") : removedPage(pageTarget);
     const tags = `<meta name="redirects" content="${escapeAttribute(JSON.stringify(table))}">
 <script type="module" src="${relative(SCRIPT)}"></script>

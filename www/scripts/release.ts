@@ -56,10 +56,12 @@ async function binaryArchives(
   const binary = resolve(given ?? join(targetDirectory, "release", EXECUTABLE));
   await tryCommand(binary);
   if (glibc !== undefined) await checkGlibc(binary, glibc);
+
   const target = await output("rustc", ["--print", "host-tuple"]);
   const files: Zippable = { [EXECUTABLE]: [readFileSync(binary), EXECUTABLE_ENTRY] };
   const licenses = licenseFiles(await crateLicenses(target, ["--package=steplog"]));
   for (const [name, text] of licenses) files[name] = Buffer.from(text);
+
   const file = join(scratch, `steplog-${version}-${target}.zip`);
   writeFileSync(file, zipSync(files));
   return [file, await packNative(scratch, binary, version, licenses)];
@@ -75,11 +77,14 @@ async function release(scratch: string): Promise<void> {
     },
     allowPositionals: true,
   });
+
   const { binary, glibc, tag = `v${version}`, out = join(targetDirectory, "assets") } = values;
   const asset = positionals.join(" ");
-  if (asset !== "binary" && (asset !== "tarball" || binary || glibc)) throw new Error(USAGE);
+  const isValid = asset === "binary" || (asset === "tarball" && !binary && !glibc);
+  if (!isValid) throw new Error(USAGE);
   if (tag !== `v${version}`)
     throw new Error(`The tag is ${tag}, but package.json has ${version}. Change the version, or tag v${version}.`);
+
   const files = asset === "tarball" ? [await tarball(scratch)] : await binaryArchives(scratch, binary, glibc);
   mkdirSync(out, { recursive: true });
   for (const file of files) {

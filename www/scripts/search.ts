@@ -10,7 +10,7 @@ import type { Catalog } from "../src/catalog/catalog.js";
 import { isChallenge } from "../src/catalog/location.js";
 import type { SearchDocument, SearchIndex } from "../src/site/search.js";
 import { plainText } from "./book/html.js";
-import { sectionsOf } from "./book/sections.js";
+import { type Section, sectionsOf } from "./book/sections.js";
 import { narration } from "./narration.js";
 import { root } from "./root.mjs";
 import { inContext, parseToml } from "./toml-file.js";
@@ -33,14 +33,17 @@ const REFERENCES = ["claims.html", "listings.html", "questions.html"];
 const readWords = (): z.infer<typeof wordsFile> =>
   inContext(WORDS_FILE, () => parseToml(readFileSync(join(root, WORDS_FILE), "utf8"), wordsFile));
 
-/** `sources` has the text of each experiment's file. */
+/** Indexes the experiments. `sources` has the text of each experiment's file. */
 export function experimentIndexes(catalog: Catalog, sources: Map<string, string>): Record<Language, SearchIndex> {
   const { keywords, ...words } = readWords();
   const known = [...sources.keys(), ...readdirSync(join(root, "book/en/src"))];
-  for (const key of Object.keys(keywords).filter((key) => !known.includes(key)))
-    throw new Error(`${WORDS_FILE}: there is no experiment or chapter \`${key}\`${didYouMean(key, known)}`);
+  const unknown = Object.keys(keywords).find((key) => !known.includes(key));
+  if (unknown !== undefined)
+    throw new Error(`${WORDS_FILE}: there is no experiment or chapter \`${unknown}\`${didYouMean(unknown, known)}`);
+
   const lessons = catalog.groups.flatMap(({ lessons }) => lessons);
   const entries = catalog.experiments.map((entry) => ({ ...entry, steps: narration(sources.get(entry.name) ?? "") }));
+
   const index = (language: Language, other: Language): SearchIndex => ({
     ...words,
     documents: entries.map(({ name, title, about, steps }) => ({
@@ -52,7 +55,7 @@ export function experimentIndexes(catalog: Catalog, sources: Map<string, string>
         title[other],
         ...(keywords[name] ?? []),
         // A topic's name leads to its first lesson.
-        ...catalog.groups.flatMap(({ title, lessons }) => (lessons[0] === name ? [title.en, title.zh] : [])),
+        ...catalog.groups.filter(({ lessons }) => lessons[0] === name).flatMap(({ title }) => [title.en, title.zh]),
       ],
       text: [about[language], ...steps[language]].join(" ").replace(/\s+/g, " ").trim(),
       weight: lessons.includes(name) ? WEIGHT.explanation : WEIGHT.other,
@@ -61,46 +64,70 @@ export function experimentIndexes(catalog: Catalog, sources: Map<string, string>
   return { en: index("en", "zh"), zh: index("zh", "en") };
 }
 
-/** `site` is the built site, with the book in its `book` directory and the chapters' figures filled in. */
+/** Indexes the book. `site` is the built site, with the book in its `book` directory and its figures filled in. */
 export async function indexBook(site: string): Promise<void> {
   const { keywords, ...words } = readWords();
   const read = (path: string): string => readFileSync(join(site, path), "utf8");
-  const homes = JSON.parse(read("book/sections.json")) as BookSections;
-  const tasks = (JSON.parse(read("experiments/index.json")) as Catalog).experiments
+  const explainingSections = JSON.parse(read("book/sections.json")) as BookSections;
+  const catalog = JSON.parse(read("experiments/index.json")) as Catalog;
+  const tasks = catalog.experiments
     .filter(({ name, isExercise }) => isExercise || isChallenge(name))
     .map(({ name }) => name);
+
   for (const language of ["en", "zh"] as const) {
     const experiments = (JSON.parse(read(`experiments/search-${language}.json`)) as SearchIndex).documents;
-    // The list of experiments has only their titles.
-    const pages = readdirSync(join(site, "book", language)).filter((page) => /^(?!experiments\.).*\.html$/.test(page));
-    const sections = pages.flatMap((page) =>
-      sectionsOf(page, read(`book/${language}/${page}`)).map(({ url, title, chapter, html }): SearchDocument => {
-        const explained = experiments.filter(({ id }) => homes[language][id]?.url === url);
-        const lessons = explained.filter(({ weight }) => weight === WEIGHT.explanation);
-        const hasOnlyTasks = explained.length > 0 && explained.every(({ id }) => tasks.includes(id));
-        return {
-          id: url,
-          title,
-          context: url === page ? "" : chapter,
-          keywords: [
-            ...(keywords[url.replace(/\.html$/, ".md")] ?? []),
-            ...explained.flatMap(({ id }) => keywords[id] ?? []),
-            ...lessons.flatMap(({ title, keywords }) => [title, ...keywords]),
-          ],
-          text: [prose(html), ...lessons.map(({ text }) => text)].join(" "),
-          weight: REFERENCES.includes(page) || hasOnlyTasks ? WEIGHT.other : WEIGHT.explanation,
-        };
-      }),
-    );
-    const others = experiments
-      .filter(({ weight }) => weight === WEIGHT.other)
-      .map((document) => ({ ...document, id: `experiments/${document.id}.html`, context: document.id }));
-    const index: SearchIndex = { ...words, documents: [...sections, ...others] };
+
+    const documents: SearchDocument[] = [];
+    for (const page of readdirSync(join(site, "book", language)).filter(isIndexedPage)) {
+      for (const section of sectionsOf(page, read(`book/${language}/${page}`))) {
+        const explained = experiments.filter(({ id }) => explainingSections[language][id]?.url === section.url);
+        documents.push(sectionDocument(section, { page, explained, keywords, tasks }));
+      }
+    }
+
+    // A lesson is found through the section that explains it. Every other experiment is found through its own page.
+    for (const document of experiments.filter(({ weight }) => weight === WEIGHT.other))
+      documents.push({ ...document, id: `experiments/${document.id}.html`, context: document.id });
+
+    const index: SearchIndex = { ...words, documents };
     writeFileSync(join(site, "book", language, "search.json"), JSON.stringify(index));
   }
 }
 
-/** A page's `title` is the one in the contents, so that Chinese words also find an untranslated page. */
+/** The list of experiments is left out, because it has only their titles. */
+const isIndexedPage = (file: string): boolean => file.endsWith(".html") && !file.startsWith("experiments.");
+
+interface SectionContext {
+  page: string;
+  /** The experiments that the section explains. */
+  explained: SearchDocument[];
+  /** The keywords of book/search.toml, by experiment or chapter. */
+  keywords: Record<string, string[]>;
+  /** The names of the exercises and challenges. */
+  tasks: string[];
+}
+
+function sectionDocument(
+  { url, title, chapter, html }: Section,
+  { page, explained, keywords, tasks }: SectionContext,
+): SearchDocument {
+  const lessons = explained.filter(({ weight }) => weight === WEIGHT.explanation);
+  const hasOnlyTasks = explained.length > 0 && explained.every(({ id }) => tasks.includes(id));
+  return {
+    id: url,
+    title,
+    context: url === page ? "" : chapter,
+    keywords: [
+      ...(keywords[url.replace(/\.html$/, ".md")] ?? []),
+      ...explained.flatMap(({ id }) => keywords[id] ?? []),
+      ...lessons.flatMap((lesson) => [lesson.title, ...lesson.keywords]),
+    ],
+    text: [prose(html), ...lessons.map(({ text }) => text)].join(" "),
+    weight: REFERENCES.includes(page) || hasOnlyTasks ? WEIGHT.other : WEIGHT.explanation,
+  };
+}
+
+/** Indexes the manual. A page's `title` is the one in the contents, so that Chinese words find an untranslated page. */
 export function manualIndex(pages: { url: string; title: string; html: string }[]): SearchIndex {
   const { ignored, synonyms } = readWords();
   const documents = pages.flatMap((page) =>
@@ -117,7 +144,7 @@ export function manualIndex(pages: { url: string; title: string; html: string }[
   return { ignored, synonyms, documents };
 }
 
-/** Without the labs, whose pictures have every label of the player, the notes below them, and hidden code. */
+/** A section's text, without labs (whose pictures have every label of the player), the notes below them, or hidden code. */
 const prose = (html: string): string =>
   plainText(
     html.replace(

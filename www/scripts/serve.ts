@@ -36,10 +36,15 @@ async function serve(port: number, state: Built): Promise<string> {
   const server = await serveSite(siteDirectory, port, (request, response, next) => {
     if (state.live && request.url?.startsWith("/api/"))
       return requestHandler(siteDirectory, state.live.routes)(request, response);
-    if (/^\/(book|manual)\b/.test(request.url ?? "") ? state.hasBook : state.live) return next();
+
+    const isForBook = /^\/(book|manual)\b/.test(request.url ?? "");
+    const isBuilt = isForBook ? state.hasBook : state.live;
+    if (isBuilt) return next();
+
     response.writeHead(503, { "Content-Type": "text/html", "Cache-Control": "no-store", "Retry-After": "2" });
     response.end(progressPage(state.steps));
   });
+
   const url = server.resolvedUrls?.local[0] ?? `http://127.0.0.1:${port}/`;
   if (port !== 0 && Number(new URL(url).port || 80) !== port)
     console.log(`Port ${port} is in use, so the page gets another.`);
@@ -62,7 +67,7 @@ async function startBrokers(port: number): Promise<Live> {
   return liveView(await listeningCluster({ brokers: LIVE_BROKERS }, { port, advice: BROKER_PORT_ADVICE, live: true }));
 }
 
-/** In a process of its own, since some steps would keep the page and the brokers from responding for many seconds. */
+/** Builds in a separate process, since some steps would keep the page and the brokers from responding for many seconds. */
 function build(files: string[], state: Built): { page: Promise<void>; site: Promise<void> } {
   const reports = new EventEmitter();
   const site = run(process.execPath, ["www/build.mjs", "--quick", ...files.map((file) => resolve(file))], {
@@ -71,14 +76,14 @@ function build(files: string[], state: Built): { page: Promise<void>; site: Prom
       if (hasPage) reports.emit("page");
     },
   });
-  // A site that is up to date has skipped every step.
+  // If the site is up to date, the build skips every step, and ends without reporting the page.
   return { page: Promise.race([site, once(reports, "page").then(() => undefined)]), site };
 }
 
 export async function start(files: string[]): Promise<void> {
   const port = portFrom("PORT", 8080);
   const brokerPort = portFrom("BROKER_PORT", 9092, LIVE_BROKERS);
-  // Fails before the build, not after it.
+  // An unreadable file is reported before the long build.
   files.forEach(readExperiment);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(0));
 
@@ -86,15 +91,18 @@ export async function start(files: string[]): Promise<void> {
   const url = await serve(port, state);
   if (brokerPort !== 0) await checkBrokerPorts(brokerPort);
   console.log(`Building, which first takes a few minutes. ${url} shows the progress, and then the page.`);
+
   const { page, site } = build(files, state);
   await page;
   state.live = await startBrokers(brokerPort);
+
   console.log(`page    ${url} (lessons and playground)`);
   for (const file of files) console.log(`${file}  ${url}?experiment=${encodeURIComponent(experimentName(file))}`);
   console.log(`live    ${url}${state.live.page} (these brokers and their clients)`);
   console.log(`broker  ${state.live.cluster.addresses.join(",")} (in memory)`);
   console.log(LIVE_NOTICE);
   console.log("Ctrl-C stops the page and the brokers.");
+
   await site;
   state.hasBook = true;
   console.log(`The book and the manual are ready too: ${url}`);

@@ -9,7 +9,7 @@ import { dataFiles } from "./site-files.js";
 
 const www = join(root, "www");
 
-/** The site's script without code splitting. It names the wasm files as the site's script does. */
+/** Bundles the site's script without code splitting. The result names the wasm files as the site's script does. */
 export async function bundleSingleFileScript(site: string): Promise<void> {
   const { output } = (await build({
     root: www,

@@ -55,7 +55,10 @@ interface SiteOptions {
   files: string[];
 }
 
-/** With `onPageReady`, all that the lessons and the playground can do without waits until that has been called. */
+/**
+ * Compiles the wasm and the tools, and then builds the site. `onPageReady` is called as soon as the lessons and the
+ * playground work. If it is given, everything that they do not need is built after that call.
+ */
 export async function buildSite(options: SiteOptions, onPageReady?: () => Promise<void>): Promise<void> {
   const profile = options.kind === "published" ? "web-dist" : "dev";
   const compileMdBook = () => step("Compile mdBook", () => compileXtask("book", profile === "dev"));
@@ -63,10 +66,13 @@ export async function buildSite(options: SiteOptions, onPageReady?: () => Promis
     await step("Compile wasm-bindgen", () => compileXtask("bind", profile === "dev"));
     if (!onPageReady) await compileMdBook();
   };
+
   // The engine takes longest, and for a third of that time it uses one core. The tools then get the other.
   await Promise.all([step("Compile the engine to wasm", () => compileWasm(profile)), compileTools()]);
   await step("Write the wasm's bindings", () => bindWasm(profile));
-  await assembleSite(options, onPageReady && (() => onPageReady().then(compileMdBook)));
+
+  const beforeBook = onPageReady ? () => onPageReady().then(compileMdBook) : undefined;
+  await assembleSite(options, beforeBook);
 }
 
 /** Builds the site and the package from the wasm of an earlier build. */
@@ -79,6 +85,7 @@ export function assembleSite({ kind, files }: SiteOptions, beforeBook?: () => Pr
     "www/public/storyboards",
     ...(kind === "published" ? ["dist"] : []),
   ];
+
   return unlessUpToDate("site", { inputs, outputs, variant: kind }, async () => {
     const [experiments, index] = await step("Render the experiments", () => renderExperiments({ kind, files }));
     await step("Bundle the page", () => bundlePage(siteDirectory));
@@ -98,6 +105,7 @@ async function renderExperiments({ kind, files }: SiteOptions): Promise<[Experim
   // These import the wasm's bindings, which do not exist when this module is loaded.
   const { compileExperiments, writeExperiments } = await import("./experiments.js");
   const { writeIndexAndOpenings } = await import("./storyboards.js");
+
   const experiments = compileExperiments(files);
   writeExperiments(experiments);
   writeJavaLibrary();
@@ -117,7 +125,7 @@ async function bundlePage(outDir: string): Promise<void> {
   await bundleSingleFileScript(outDir);
 }
 
-/** It loads the TypeScript compiler, which takes seconds. */
+/** Imports package.ts only on demand, because it loads the TypeScript compiler, which takes seconds. */
 const buildPackage = async (site: string): Promise<void> => (await import("./package.js")).buildPackage(site);
 
 /** Builds only the package, from the wasm and experiments of an earlier build. */

@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 export function spawnable(program, args) {
   if (program === "node") return [process.execPath, args];
   if (process.platform !== "win32" || !["npm", "npx"].includes(program)) return [program, args];
+
   const directories = [
     dirname(process.env.npm_execpath ?? ""),
     join(dirname(process.execPath), "node_modules/npm/bin"),

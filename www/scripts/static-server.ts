@@ -8,7 +8,7 @@ import { type Connect, type PreviewServer, preview } from "vite";
 
 import { LOOPBACK, listenOnIpv6Too } from "../src/cluster/loopback.js";
 
-/** Vite compresses only text. */
+/** The files that this server compresses itself, because Vite compresses only text. */
 const BINARY_FILE = /^\/experiments\/[\w-]+\.bin$/;
 
 function gzipBinaries(directory: string): Connect.NextHandleFunction {
@@ -16,6 +16,7 @@ function gzipBinaries(directory: string): Connect.NextHandleFunction {
   return (request, response, next) => {
     const path = request.url ?? "";
     if (!BINARY_FILE.test(path) || !request.headers["accept-encoding"]?.includes("gzip")) return next();
+
     const send = async (file: string): Promise<void> => {
       const { size, mtimeMs } = await stat(file);
       const etag = `W/"${size}-${mtimeMs}"`;
@@ -26,17 +27,23 @@ function gzipBinaries(directory: string): Connect.NextHandleFunction {
         ETag: etag,
         Vary: "Accept-Encoding",
       };
-      if (request.headers["if-none-match"] === etag) return void response.writeHead(304, headers).end();
+
+      if (request.headers["if-none-match"] === etag) {
+        response.writeHead(304, headers).end();
+        return;
+      }
+
       if (cache.get(path)?.etag !== etag) cache.set(path, { etag, body: readFile(file).then(promisify(gzip)) });
       const body = await cache.get(path)?.body;
       response.writeHead(200, headers).end(body);
     };
+
     // Vite reports a missing file.
     send(join(directory, path)).catch(() => next());
   };
 }
 
-/** The page's relative links need the trailing slash. */
+/** Adds the trailing slash to the URL of a directory, because the page's relative links need it. */
 function redirectDirectories(directory: string): Connect.NextHandleFunction {
   return (request, response, next) => {
     const [, path, query = ""] = /^((?:\/\w[\w.-]*)+)(\?.*)?$/.exec(request.url ?? "") ?? [];
@@ -69,6 +76,7 @@ export async function serveSite(
       },
     ],
   });
+
   const ipv6 = listenOnIpv6Too(server.httpServer);
   server.httpServer.once("close", ipv6.close);
   await ipv6.settled;

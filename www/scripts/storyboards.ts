@@ -14,17 +14,19 @@ import { root } from "./root.mjs";
 export const storyboardDirectory = join(root, "www/public/storyboards");
 
 /**
- * Writes what the page is bundled with. Call `loadEngine` first. Without `withLessons`, and until `writeStoryboards`
- * has run, the page's engine makes the lessons' storyboards.
+ * Writes the files that the page is bundled with. Call `loadEngine` first. The page's engine makes the lessons'
+ * storyboards itself if `withLessons` is false, and until `writeStoryboards` has run.
  */
 export function writeIndexAndOpenings(experiments: CompiledExperiment[], withLessons: boolean): StoryboardIndex {
   const lessons = experiments.filter(({ narrated, runModes }) => withLessons && narrated && runModes.includes("page"));
   const hash = createHash("sha256").update(readFileSync(join(root, "www/pkg/steplog_bg.wasm")));
   for (const { bytes } of lessons) hash.update(bytes);
   const index: StoryboardIndex = { version: hash.digest("hex").slice(0, 16), lessons: lessons.map(({ name }) => name) };
+
   rmSync(storyboardDirectory, { recursive: true, force: true });
   mkdirSync(storyboardDirectory);
   writeFileSync(join(storyboardDirectory, "index.json"), JSON.stringify(index));
+
   for (const { name, bytes } of experiments.filter(({ name }) => isPlayground(name)))
     writeFileSync(join(root, "www/public", openingFile(name)), gzipSync(JSON.stringify(openingOf(bytes, index))));
   return index;

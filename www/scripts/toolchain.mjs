@@ -35,11 +35,17 @@ export function rust() {
   rustTargets("wasm32-unknown-unknown");
 }
 
-/** The npm packages of package-lock.json. Compares versions, because every checkout changes file times. */
+/** Installs the npm packages of package-lock.json. It compares versions, because every checkout changes file times. */
 export function packages() {
-  const read = (...path) => existsSync(join(root, ...path)) && JSON.parse(readFileSync(join(root, ...path), "utf8"));
-  const missing = ([path, { version, optional }]) =>
-    path && !optional && read(path, "package.json").version !== version;
-  if (Object.entries(read("package-lock.json").packages).some(missing))
+  // The lock file lists the project itself under the empty path.
+  const isMissing = ([path, { version, optional }]) =>
+    path !== "" && !optional && readJson(path, "package.json")?.version !== version;
+  if (Object.entries(readJson("package-lock.json").packages).some(isMissing))
     install("npm packages", "npm", "ci", "--no-audit", "--no-fund");
+}
+
+/** Parses a file of the repository. It returns undefined if the file does not exist. */
+function readJson(...path) {
+  const file = join(root, ...path);
+  return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
 }

@@ -33,9 +33,10 @@ export async function unlessUpToDate(
   work: () => Promise<void>,
 ): Promise<void> {
   const stamp = join(targetDirectory, "stamps", name);
-  // Taken first, so that an edit during the work is noticed next time.
+  // The inputs are hashed before the work, so that an edit during the work is noticed next time.
   const before = variant + fingerprint(inputs);
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === before + fingerprint(outputs)) return;
+
   rmSync(stamp, { force: true });
   await work();
   writeFile(stamp, before + fingerprint(outputs));

@@ -27,7 +27,7 @@ const MODULES = [
 
 type Module = (typeof MODULES)[number];
 
-/** What rustc emits by default. Browsers have supported all of it since 2022. */
+/** The wasm features that rustc emits by default. Browsers have supported all of them since 2022. */
 const WASM_FEATURES = [
   "bulk-memory",
   "nontrapping-float-to-int",
@@ -40,7 +40,7 @@ const WASM_FEATURES = [
 export const compileWasm = (profile: Profile): Promise<void> =>
   profile === "dev" ? compileLocal() : compilePublished();
 
-/** The examples in crate/wasm. RUSTFLAGS would replace the flags of .cargo/config.toml, which optimize them. */
+/** Compiles the examples in crate/wasm. RUSTFLAGS is unset, or it would replace the optimizing flags of .cargo/config.toml. */
 function compileLocal(): Promise<void> {
   const examples = MODULES.map(({ name }) => `--example=${name}-wasm`);
   return run("cargo", ["build", "--target", TARGET, ...examples], { env: { RUSTFLAGS: undefined } });
@@ -50,6 +50,7 @@ async function compilePublished(): Promise<void> {
   // Keeps the builder's home directory out of panic messages.
   const cargoHome = process.env["CARGO_HOME"] ?? join(homedir(), ".cargo");
   const rustflags = JSON.stringify([`--remap-path-prefix=${cargoHome}=cargo`]);
+
   for (const { crate, features, publishedFlags } of MODULES)
     await run("cargo", [
       ...["rustc", "--package", crate, "--lib", "--crate-type=cdylib", "--features", features],
@@ -63,10 +64,12 @@ export function bindWasm(profile: Profile): Promise<void> {
     const file = profile === "dev" ? `debug/examples/${name}_wasm` : `${profile}/${crate.replaceAll("-", "_")}`;
     return join(targetDirectory, TARGET, `${file}.wasm`);
   };
+
   const bind = async (module: Module): Promise<void> => {
     await xtask("bind", compiled(module), module.name, BINDINGS);
     if (profile === "web-dist") await optimize(join(BINDINGS, `${module.name}_bg.wasm`));
   };
+
   const inputs = [
     ...MODULES.map(compiled),
     ...["wasm", "function-order", "licenses"].map((name) => `www/scripts/${name}.ts`),

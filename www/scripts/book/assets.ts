@@ -1,11 +1,12 @@
-// Bundles the script and stylesheet of the book and the manual. Each has a copy, since the npm package lacks the book.
+// Bundles the script and stylesheet of the book and the manual. Each gets its own copy of the bundle, because the npm
+// package has the manual but not the book.
 import { join } from "node:path";
 import { type Rolldown, build } from "vite";
 
 import { noPreloadHelper } from "../no-preload-helper.js";
 import { root } from "../root.mjs";
 
-/** File names in the directory above the two languages. */
+/** The names of the bundled files, which are in the parent directory of the two languages. */
 export interface Assets {
   script: string;
   stylesheet: string;
@@ -31,10 +32,12 @@ export async function bundleAssets(outDir: string): Promise<Assets> {
       },
     },
   })) as Rolldown.RolldownOutput;
-  const named = (pattern: RegExp): string => {
+
+  const fileMatching = (pattern: RegExp): string => {
     const file = output.find(({ fileName }) => pattern.test(fileName));
     if (!file) throw new Error(`The book's bundle has no file like ${pattern}`);
     return file.fileName;
   };
-  return { script: named(/^book-.*\.js$/), stylesheet: named(/\.css$/) };
+
+  return { script: fileMatching(/^book-.*\.js$/), stylesheet: fileMatching(/\.css$/) };
 }

@@ -7,29 +7,27 @@ import type { Language } from "../../src/messages/language.js";
 import { root } from "../root.mjs";
 
 export interface Link {
-  /** Relative to the book of its language. */
+  /** The page's path in the book of its language. */
   url: string;
   title: string;
 }
 
 export interface Part {
-  /** Empty for the first part, whose heading names the file. */
+  /** The part's heading. It is empty for the first part, whose heading is the title of SUMMARY.md itself. */
   title: string;
   pages: Link[];
 }
 
+/** Matches `[Title](name.md)`, and captures the title and the name. */
+const CHAPTER_LINK = /\[(.+)\]\((.+)\.md\)/g;
+
 export function readContents(language: Language): Part[] {
   const summary = readFileSync(join(root, "book", language, "src/SUMMARY.md"), "utf8");
-  return summary
-    .split(/^# /m)
-    .slice(1)
-    .map((part, index) => ({
-      title: index === 0 ? "" : part.slice(0, part.indexOf("\n")),
-      pages: [...part.matchAll(/\[(.+)\]\((.+)\.md\)/g)].map(([, title = "", name]) => ({
-        url: `${name}.html`,
-        title,
-      })),
-    }));
+  const parts = summary.split(/^# /m).slice(1);
+  return parts.map((part, index) => ({
+    title: index === 0 ? "" : part.slice(0, part.indexOf("\n")),
+    pages: [...part.matchAll(CHAPTER_LINK)].map(([, title = "", name]) => ({ url: `${name}.html`, title })),
+  }));
 }
 
 interface Position {
@@ -42,6 +40,7 @@ interface Position {
   children: Link[];
 }
 
+/** Renders the table of contents as HTML, for the page at `position`. */
 export function contents(parts: Part[], position: Position): string {
   const item = ({ url, title }: Link): string => {
     const current = url === position.url ? ' aria-current="page"' : "";
@@ -50,5 +49,6 @@ export function contents(parts: Part[], position: Position): string {
     return `<li><a href="${href}"${current}>${escape(title)}</a>${children}</li>`;
   };
   const list = (links: Link[]): string => `<ol>${links.map(item).join("")}</ol>`;
-  return parts.map(({ title, pages }) => `${title && `<p>${escape(title)}</p>`}${list(pages)}`).join("");
+
+  return parts.map(({ title, pages }) => (title ? `<p>${escape(title)}</p>` : "") + list(pages)).join("");
 }

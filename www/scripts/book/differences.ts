@@ -15,9 +15,11 @@ const file = z.object({ deliberate: z.object({ behaviour: z.array(difference.ext
 
 export function differences(language: Language): string {
   const { deliberate } = inContext(FILE, () => file.parse(JSON.parse(readFileSync(join(root, FILE), "utf8"))));
-  const paragraphs = deliberate.behaviour.map((en) => {
-    const title = language === "zh" ? en.zh.case : en.case.replace(/^[a-z]/, (initial) => initial.toUpperCase());
-    return `<p><strong>${escape(title)}</strong><br>${escape((language === "zh" ? en.zh : en).reason)}</p>\n`;
+
+  const paragraphs = deliberate.behaviour.map((entry) => {
+    const title = language === "zh" ? entry.zh.case : entry.case.replace(/^[a-z]/, (initial) => initial.toUpperCase());
+    const reason = language === "zh" ? entry.zh.reason : entry.reason;
+    return `<p><strong>${escape(title)}</strong><br>${escape(reason)}</p>\n`;
   });
   return paragraphs.join("");
 }

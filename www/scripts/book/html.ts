@@ -1,3 +1,5 @@
+// Extracts the text from HTML that the build has generated.
+
 /** The entities that mdBook and `escape` write. */
 const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', nbsp: "\u00a0", "#39": "'" };
 

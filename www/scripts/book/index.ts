@@ -24,6 +24,7 @@ const OUT = join(root, "book/out");
 export async function renderBook(experiments: Experiments): Promise<void> {
   const listings = compareListings(experiments);
   const scratch = mkdtempSync(join(tmpdir(), "steplog-book-"));
+
   const renderText = (language: Language): Promise<void> => {
     const insertions = [
       { placeholder: "<!-- system diagram -->", text: systemDiagram(language) },
@@ -36,17 +37,21 @@ export async function renderBook(experiments: Experiments): Promise<void> {
     writeFileSync(file, JSON.stringify(insertions));
     return xtask("book", join(root, "book", language), file, join(scratch, language));
   };
+
   try {
     rmSync(OUT, { recursive: true, force: true });
     const [assets] = await Promise.all([bundleAssets(OUT), renderText("en"), renderText("zh")]);
+
     const writePages = (language: Language): BookSections[Language] => {
       const parts = readContents(language);
       const { pages, sections } = readPages({ experiments, language, parts, directory: join(scratch, language) });
+
       mkdirSync(join(OUT, language, "experiments"), { recursive: true });
       for (const page of pages)
         writeFileSync(join(OUT, language, page.url), layout(page, { name: "book", language, parts, assets }));
       return sections;
     };
+
     const sections: BookSections = { en: writePages("en"), zh: writePages("zh") };
     writeFileSync(join(OUT, "sections.json"), JSON.stringify(sections));
   } finally {

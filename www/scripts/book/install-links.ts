@@ -8,11 +8,15 @@ import { textContent } from "./html.js";
 const COMMAND = /^(\$ )?(npx )?steplog [a-z]/m;
 const LAB_OR_CODE = /<step-lab\b.*?<\/step-lab>|<pre>.*?<\/pre>|<code>.*?<\/code>/gs;
 
-/** The first command of a page's text gets the link. So does each that a lab shows in its place, as without script. */
+/**
+ * Adds the link after the first command in a page's text. It also adds it to each lab whose fallback content, which is
+ * shown without script, has a command.
+ */
 export function withInstallLinks(page: string, url: string, language: Language): string {
   const target = posix.relative(posix.dirname(`book/${language}/${url}`), installPage(language));
   const link = `<a href="${target}">${installMessages[language].link}</a>`;
   const inline = language === "zh" ? `（${link}）` : ` (${link})`;
+
   let hasLink = false;
   return page.replace(LAB_OR_CODE, (part) => {
     if (part.startsWith("<step-lab")) return part.replace(/<code>steplog .*?<\/code>/, (code) => code + inline);

@@ -10,7 +10,7 @@ interface Group {
   after: string;
 }
 
-/** A lab's group is its section, and the following ones for as long as they quote or drive that lab. */
+/** Wraps each lab with its section, and with the following sections for as long as they quote or drive that lab. */
 export function groupLabs(chapter: string): string {
   const parts: (Group | string)[] = [];
   for (const section of chapter.split(/(?=<h2 )/)) {
@@ -22,17 +22,27 @@ export function groupLabs(chapter: string): string {
   return parts.map((part) => (typeof part === "string" ? part : groupHtml(part))).join("");
 }
 
-/** The paragraph before a section's second lab introduces that one. */
+/** Divides a section into one group for each of its labs. */
 function groupsOf(section: string): Group[] {
+  // `LESSON` captures the lab, so `rest` alternates between a lab and the text after it.
   const [introduction = "", ...rest] = section.split(LESSON);
+
   const groups: Group[] = [];
-  for (let at = 0, before = introduction; at < rest.length; at += 2) {
+  let before = introduction;
+  for (let at = 0; at < rest.length; at += 2) {
     const [lab = "", text = ""] = rest.slice(at);
-    const end = (at + 2 < rest.length && LAST_PARAGRAPH.exec(text)?.index) || text.length;
+    const isLastLab = at + 2 >= rest.length;
+    const end = isLastLab ? text.length : nextIntroductionStart(text);
     groups.push({ before, lab, after: text.slice(0, end) });
     before = text.slice(end);
   }
   return groups;
+}
+
+/** The last paragraph of the text between two labs introduces the second lab, unless it is all of that text. */
+function nextIntroductionStart(text: string): number {
+  const start = LAST_PARAGRAPH.exec(text)?.index ?? 0;
+  return start > 0 ? start : text.length;
 }
 
 function refersTo(section: string, lab: string): boolean {

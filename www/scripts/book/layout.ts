@@ -8,7 +8,7 @@ import { type Link, type Part, contents } from "./contents.js";
 
 export interface Page extends Link {
   html: string;
-  /** Its entry in the contents, and the links below that entry. */
+  /** The page's entry in the contents, and the links below that entry. */
   expanded: string;
   children: Link[];
   previous: Link | undefined;
@@ -18,7 +18,7 @@ export interface Page extends Link {
 }
 
 export interface Volume {
-  /** Its directory in the site. */
+  /** The volume's directory in the site. */
   name: "book" | "manual";
   language: Language;
   parts: Part[];
@@ -29,21 +29,25 @@ const icon = (path: string): string => `<svg viewBox="0 0 16 16" aria-hidden="tr
 const MENU_ICON = icon("M2 3.5h12M2 8h12M2 12.5h12");
 const SEARCH_ICON = icon("M11 11l3.5 3.5M12 7A5 5 0 1 1 2 7a5 5 0 0 1 10 0");
 
-/** prerender.ts looks for `</head>` and `<main>`. Only the stylesheet blocks rendering. */
+/** Renders a whole HTML page. prerender.ts looks for its `</head>` and `<main>`. Only the stylesheet blocks rendering. */
 export function layout(page: Page, { name, language, parts, assets }: Volume): string {
   const text = bookMessages[language];
   const other = language === "en" ? "zh" : "en";
   const up = "../".repeat(page.url.split("/").length - 1);
   const site = `${up}../../`;
-  const turn = (rel: "prev" | "next", to: Link | undefined): string =>
-    to ? `<a rel="${rel}" href="${up}${to.url}"><small>${text[rel]}</small> ${escape(to.title)}</a>` : "";
+
   const { title, searchHint } = text[name];
+
+  const adjacentLink = (rel: "prev" | "next", to: Link | undefined): string =>
+    to ? `<a rel="${rel}" href="${up}${to.url}"><small>${text[rel]}</small> ${escape(to.title)}</a>` : "";
+
   const volumeLink = (to: Volume["name"]): string => {
-    // See optional-links.ts.
+    // optional-links.ts finds the links to the book by this attribute.
     const marker = to === "book" ? " data-book" : "";
     const current = to === name ? ' aria-current="true"' : "";
     return `<a${marker} href="${site}${to}/${language}/index.html"${current}>${text[to].link}</a>`;
   };
+
   return `<!doctype html>
 <html lang="${language}"${page.html.includes('class="with-lab"') ? ' class="has-labs"' : ""}>
 <head>
@@ -75,7 +79,7 @@ ${volumeLink("manual")}
 <main>
 ${page.html}
 </main>
-<nav class="turn" aria-label="${text.adjacent}">${turn("prev", page.previous)}${turn("next", page.next)}</nav>
+<nav class="turn" aria-label="${text.adjacent}">${adjacentLink("prev", page.previous)}${adjacentLink("next", page.next)}</nav>
 </div>
 </body>
 </html>

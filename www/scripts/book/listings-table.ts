@@ -1,10 +1,9 @@
-// The output listings as an HTML table. It has no blank lines, so Markdown leaves it alone. book/theme/head.hbs has
-// its styles.
+// The output listings as an HTML table. It has no blank lines, so Markdown leaves it alone.
 import { escape } from "../../src/basics/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
 import type { Compared } from "./listings.js";
 
-/** On a phone, a row with a longer cell shows its cells one below the other. */
+/** The most characters of a short cell. On a phone, a row with a longer cell shows its cells one below the other. */
 const SHORT_CELL_MAX = 14;
 
 const COLUMNS = ["steplog", "Kafka 4.3.0"];
@@ -36,9 +35,12 @@ function body({ id, title, experiment, tool, recordings, rows, note }: Compared,
 
 function row({ name, ours, kafka }: Compared["rows"][number]): string {
   const isLong = [ours, kafka].some((text) => [...text].length > SHORT_CELL_MAX);
-  const classes = [isLong && "long", ours !== kafka && "differs"].filter(Boolean).join(" ");
+  const classes = [];
+  if (isLong) classes.push("long");
+  if (ours !== kafka) classes.push("differs");
+
   const cells = [ours, kafka].map(
     (text, index) => `<td data-label="${COLUMNS[index]}"><samp>${escape(text).replaceAll("\n", "<br>")}</samp></td>`,
   );
-  return `<tr class="${classes}"><th scope="row">${escape(name)}</th>${cells.join("")}</tr>`;
+  return `<tr class="${classes.join(" ")}"><th scope="row">${escape(name)}</th>${cells.join("")}</tr>`;
 }

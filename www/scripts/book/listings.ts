@@ -14,10 +14,11 @@ import { TOOL_OUTPUT, consoleOutput, figureIn, recordedOutput, tool } from "./to
 const FILE = "book/listings.toml";
 
 const figure = z.strictObject({
-  /** With a tool: the field or column. */
+  /** The row's label. If the listing has a tool, it is also the field or column to read from the tool's output. */
   name: z.string(),
-  /** Without a tool: an expression over the finished run, and a source in tests/oracle/facts. */
+  /** An expression over the finished run. Only a listing without a tool has one. */
   ours: z.string().optional(),
+  /** A source in tests/oracle/facts. Only a listing without a tool has one. */
   kafka: z.string().optional(),
   /** Whether our value may differ from Kafka's. */
   varies: z.boolean().optional(),
@@ -27,9 +28,9 @@ const listing = z.strictObject({
   id: z.string(),
   title: bilingual,
   experiment: z.string(),
-  /** Runs after the experiment. Both our figures and Kafka's are then taken from its output. */
+  /** A tool that runs after the experiment. Both our figures and Kafka's are then taken from its output. */
   tool: tool.optional(),
-  /** Required if the two values of any figure differ. */
+  /** The explanation that is required if the two values of any figure differ. */
   note: bilingual.optional(),
   figures: z.array(figure).min(1),
 });
@@ -56,12 +57,12 @@ export function compareListings(experiments: Experiments, text = readFileSync(jo
     const files = listing.figures.map(({ kafka = TOOL_OUTPUT }) => kafka.replace(/#.*/, ""));
     return { ...listing, rows: rows(listing, bytes, run), recordings: [...new Set(files)].sort() };
   };
+
   try {
-    return inContext(FILE, () =>
-      parseToml(text, z.strictObject({ listing: z.array(listing) })).listing.map((listing) =>
-        inContext(listing.id, () => compare(listing)),
-      ),
-    );
+    return inContext(FILE, () => {
+      const file = parseToml(text, z.strictObject({ listing: z.array(listing) }));
+      return file.listing.map((listing) => inContext(listing.id, () => compare(listing)));
+    });
   } finally {
     for (const run of runs.values()) run.free();
   }
@@ -72,12 +73,14 @@ function rows({ experiment, tool, note, figures }: Listing, compiled: Uint8Array
     kafka: recordedOutput(experiment, tool),
     ours: consoleOutput(compiled, run.elapsedUs(), tool),
   };
+
   const row = ({ name, ours, kafka }: z.infer<typeof figure>): Row => {
     if (tool && printed && !ours && !kafka)
       return { name, ours: figureIn(printed.ours, tool, name), kafka: figureIn(printed.kafka, tool, name) };
     if (!tool && ours && kafka) return { name, ours: cell(run.evaluate(ours)), kafka: recorded(kafka) };
     throw new Error("give either `ours` and `kafka`, or the listing a `tool`");
   };
+
   return figures.map((figure) => inContext(figure.name, () => checked(row(figure), Boolean(figure.varies && note))));
 }
 
@@ -85,6 +88,7 @@ function checked(row: Row, mayDiffer: boolean): Row {
   if (!row.ours.trim()) throw new Error("our cell is empty");
   if (!row.kafka.trim()) throw new Error("Kafka's cell is empty");
   if (row.ours === row.kafka || mayDiffer) return row;
+
   const remedy = "fix it, or set `varies` and explain why in `note`";
   throw new Error(`ours is ${JSON.stringify(row.ours)}, but Kafka's is ${JSON.stringify(row.kafka)}: ${remedy}`);
 }

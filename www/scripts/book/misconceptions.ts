@@ -17,7 +17,7 @@ const misconception = z.strictObject({
   id: z.string(),
   myth: bilingual,
   truth: bilingual,
-  /** Has a `{name}` for each of `values`. */
+  /** A text with a `{name}` for each of `values`. */
   evidence: bilingual,
   /** Sources in the recordings, by name. */
   values: z.record(z.string(), z.string()),
@@ -64,6 +64,7 @@ export function markdown(entry: Misconception, experiments: Experiments, languag
   const labels = LABELS[language];
   const title = escape(findExperiment(experiments, lab).title[language]);
   const mode = commands ? ' data-mode="playground"' : "";
+
   return [
     `### ${labels.myth}${myth[language]} {#${id}}`,
     truth[language],
@@ -81,11 +82,11 @@ function evidence({ evidence, values }: Misconception, language: Language): stri
     const value = recorded(source);
     if (!text.includes(`{${name}}`)) throw new Error(`the evidence in ${language} lacks {${name}}`);
     if (!value) throw new Error(`${source} is empty`);
-    text = text.replaceAll(
-      `{${name}}`,
-      () => `<b>${escape(language === "zh" ? value.replaceAll(", ", "、") : value)}</b>`,
-    );
+
+    const shown = language === "zh" ? value.replaceAll(", ", "、") : value;
+    text = text.replaceAll(`{${name}}`, () => `<b>${escape(shown)}</b>`);
   }
+
   if (text.includes("{")) throw new Error(`the evidence in ${language} has a placeholder that is not in \`values\``);
   return text;
 }

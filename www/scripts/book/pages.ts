@@ -22,6 +22,9 @@ import { explainingSections, sectionsOf } from "./sections.js";
 
 const EXPERIMENT_LIST = "experiments.html";
 
+/** Matches a lab that is not hidden, and captures the name of its experiment. */
+const VISIBLE_LAB = /<step-lab (?!hidden)[^>]*experiment="([^"]+)".*?<\/step-lab>/gs;
+
 interface Sources {
   experiments: Experiments;
   language: Language;
@@ -40,24 +43,31 @@ export function readPages(sources: Sources): { pages: Page[]; sections: Record<s
       source: `book/${language}/src/${url}`,
       url: `book/${language}/${url}`,
     });
+
   // The appendices embed and link experiments only as examples.
   const explaining = (parts[0]?.pages ?? []).flatMap(({ url }) => sectionsOf(url, read(url)));
   const sections = explainingSections([...experiments.compiled.values()], explaining);
-  const texts = [
-    ...parts.flatMap(({ pages }) => pages.map((link) => chapter(link, read(link.url), sources))),
-    ...listedExperiments(experiments).map((name) =>
-      experimentPage(name, read(`experiments/${name}.html`), sections[name], sources),
-    ),
-  ].map((text) => ({ ...text, html: withInstallLinks(text.html, text.url, language) }));
-  return { pages: texts.map((text, at) => ({ ...text, previous: texts[at - 1], next: texts[at + 1] })), sections };
+
+  const chapters = parts.flatMap(({ pages }) => pages).map((link) => chapter(link, read(link.url), sources));
+  const experimentPages = listedExperiments(experiments).map((name) =>
+    experimentPage(name, read(`experiments/${name}.html`), sections[name], sources),
+  );
+  const texts = [...chapters, ...experimentPages].map((text) => ({
+    ...text,
+    html: withInstallLinks(text.html, text.url, language),
+  }));
+
+  const pages = texts.map((text, at) => ({ ...text, previous: texts[at - 1], next: texts[at + 1] }));
+  return { pages, sections };
 }
 
 function chapter(link: Link, text: string, sources: Sources): Text {
-  const html = labelProseTables(highlightBlocks(text), sources.language).replace(
-    /<step-lab (?!hidden)[^>]*experiment="([^"]+)".*?<\/step-lab>/gs,
-    (lab, name: string) =>
-      lab + (lab.includes('mode="playground"') ? onPaper(name, sources) : lessonLink(name, "../../", sources)),
-  );
+  const formatted = labelProseTables(highlightBlocks(text), sources.language);
+  const html = formatted.replace(VISIBLE_LAB, (lab, name: string) => {
+    const isPlayground = lab.includes('mode="playground"');
+    return lab + (isPlayground ? onPaper(name, sources) : lessonLink(name, "../../", sources));
+  });
+
   const children = sectionsOf(link.url, text).filter(({ level }) => level === 2);
   const isAppendix = !sources.parts[0]?.pages.includes(link);
   return { ...link, html: isAppendix ? html : groupLabs(html), expanded: link.url, children };
@@ -71,15 +81,16 @@ function experimentPage(name: string, text: string, section: BookSection | undef
   });
   const place = section && [...new Set([section.chapter, section.title])].join(" › ");
   const exercises = listedExercises(experiments);
+
   const links = [
     exercises.includes(name) ? onPaper(name, sources) : "",
     place ? captioned(catalogMessages[language].readInBook, `../${section.url}`, place) : "",
     lessonLink(name, "../../../", sources),
   ];
-  const siblings = [...experiments.groups.map(({ lessons }) => lessons), exercises].find((names) =>
-    names.includes(name),
-  ) ?? [name];
   const html = text.replace("<pre>", () => `${links.join("")}<pre>`);
+
+  const groups = [...experiments.groups.map(({ lessons }) => lessons), exercises];
+  const siblings = groups.find((names) => names.includes(name)) ?? [name];
   return { ...linkTo(name), html, expanded: EXPERIMENT_LIST, children: siblings.map(linkTo) };
 }
 
@@ -102,7 +113,7 @@ function lessonLink(experiment: string, site: string, { experiments, language }:
   return captioned(caption, site + experimentUrl(lesson.name, language), lesson.title[language], lesson.name);
 }
 
-/** The book's script marks a link with `data-lesson` once the reader has finished that lesson. */
+/** A paragraph with a caption and a link. With `lesson`, the book's script marks the link once that lesson is finished. */
 function captioned(caption: string, url: string, title: string, lesson?: string): string {
   const data = lesson ? ` data-lesson="${lesson}"` : "";
   return `\n<p class="lesson-link">${caption} · <a href="${escape(url)}"${data}>${escape(title)}</a></p>\n`;

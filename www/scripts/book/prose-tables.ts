@@ -3,7 +3,7 @@ import { escapeAttribute } from "../../src/basics/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
 import { plainText } from "./html.js";
 
-/** A table whose cells are no longer than this has figures, and keeps its columns. */
+/** A table whose cells are no longer than this is a table of figures, and keeps its columns on a phone. */
 const FIGURE_LENGTH_MAX = 14;
 
 const cellsOf = (row: string): string[] => (row.match(/<t[dh]\b.*?<\/t[dh]>/gs) ?? []).map(plainText);
@@ -12,7 +12,9 @@ export function labelProseTables(page: string, language: Language): string {
   const colon = language === "zh" ? "：" : ":";
   return page.replace(/<table>.*?<\/table>/gs, (table) => {
     const [header = [], ...rows] = (table.match(/<tr>.*?<\/tr>/gs) ?? []).map(cellsOf);
-    if (rows.every((row) => row.slice(1).every((cell) => cell.length <= FIGURE_LENGTH_MAX))) return table;
+    const hasOnlyFigures = rows.every((row) => row.slice(1).every((cell) => cell.length <= FIGURE_LENGTH_MAX));
+    if (hasOnlyFigures) return table;
+
     let cells = 0;
     return table.replace("<table>", '<table class="prose">').replace(/<td\b/g, (start) => {
       const column = cells++ % header.length;

@@ -11,24 +11,30 @@ const FACTS = "tests/oracle/facts";
 /** Every text that a pattern with `{a,b}` stands for, the first brace changing slowest. */
 export function choices(pattern: string): string[] {
   const [, before, list, after] = /^(.*?)\{(.*?)\}(.*)$/.exec(pattern) ?? [];
-  return list?.split(",").flatMap((choice) => choices(`${before}${choice}${after}`)) ?? [pattern];
+  if (list === undefined) return [pattern];
+  return list.split(",").flatMap((choice) => choices(`${before}${choice}${after}`));
 }
 
 /** The value at a JSON pointer, or undefined. */
 export function valueAt(json: unknown, pointer: string): unknown {
-  const keys = pointer.split("/").slice(1);
-  const child = (value: unknown, key: string): unknown =>
-    typeof value === "object" && value && Object.hasOwn(value, key) ? Reflect.get(value, key) : undefined;
-  return keys.map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~")).reduce(child, json);
+  let value = json;
+  for (const escapedKey of pointer.split("/").slice(1)) {
+    const key = escapedKey.replaceAll("~1", "/").replaceAll("~0", "~");
+    if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
+    value = Reflect.get(value, key);
+  }
+  return value;
 }
 
-/** One value for each element that `*` stands for. Choices become an array. A missing value is undefined. */
+/** Finds one value for each element that `*` stands for. Choices become an array. A missing value is undefined. */
 function find(json: unknown, pointer: string): unknown[] {
   const [, before, after = ""] = /^(.*?)\/\*(.*)$/.exec(pointer) ?? [];
+
   if (before !== undefined) {
     const elements = valueAt(json, before);
     return Array.isArray(elements) ? elements.flatMap((element) => find(element, after)) : [undefined];
   }
+
   const values = choices(pointer).map((choice) => valueAt(json, choice));
   return values.length === 1 || values.includes(undefined) ? values : [values];
 }
@@ -41,18 +47,21 @@ export function readRecording(file: string): unknown {
 export function recorded(source: string): string {
   const [file = "", pointer] = source.split("#");
   if (pointer === undefined) throw new Error(`${source} is not FILE#POINTER`);
+
   const runs = find(readRecording(file), pointer);
   if (runs.length === 0 || runs.includes(undefined)) throw new Error(`${source} points at nothing`);
+
   if (new Set(runs.map((run) => JSON.stringify(run))).size === 1) return cell(runs[0]);
   if (runs.every((run) => typeof run === "number")) return `${Math.min(...runs)}–${Math.max(...runs)}`;
   throw new Error(`${source} differs between the runs: point at one of them`);
 }
 
-/** A list of words or numbers is one line. Other lists have a line for each item. */
+/** Formats a value for a table cell. A list of words or numbers is one line. Other lists have a line for each item. */
 export function cell(value: unknown): string {
   if (value === null) return "";
   if (typeof value === "string") return value;
   if (!Array.isArray(value)) return JSON.stringify(value);
+
   const items = value.map(cell);
   return items.join(items.some((item) => /\s/.test(item)) ? "\n" : ", ");
 }

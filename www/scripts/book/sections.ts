@@ -13,18 +13,22 @@ export interface Section extends BookSection {
 /** A heading as mdBook writes it. The headings in a lab's picture have no link. */
 const HEADING = /<h([1-3]) id="([^"]+)"><a class="header"[^>]*>(.*?)<\/a><\/h\1>/gs;
 
-/** `html` is the page's text, or the whole page. */
+/** Splits `html`, which is the text of the page at the URL `page` or that whole page, at its headings. */
 export function sectionsOf(page: string, html: string): Section[] {
   const headings = [...html.matchAll(HEADING)];
   const end = html.includes("</main>") ? html.indexOf("</main>") : undefined;
   const chapter = plainText(headings[0]?.[3] ?? "");
-  return headings.map(({ 0: heading, 1: level, 2: id, 3: title = "", index }, number) => ({
-    url: number === 0 ? page : `${page}#${id}`,
-    chapter,
-    title: plainText(title),
-    level: Number(level),
-    html: html.slice(index + heading.length, headings[number + 1]?.index ?? end),
-  }));
+
+  return headings.map((match, number) => {
+    const [heading, level, id, title = ""] = match;
+    return {
+      url: number === 0 ? page : `${page}#${id}`,
+      chapter,
+      title: plainText(title),
+      level: Number(level),
+      html: html.slice(match.index + heading.length, headings[number + 1]?.index ?? end),
+    };
+  });
 }
 
 /**
@@ -37,14 +41,15 @@ export function explainingSections(
 ): Record<string, BookSection> {
   const embedding = (name: string | undefined): Section | undefined =>
     sections.find(({ html }) => embeddedExperiments(html).some((embedded) => embedded === name));
-  const found = experiments.flatMap(({ name, fullSize, twinOf }) => {
-    const section =
-      embedding(name) ??
-      embedding(fullSize ?? twinOf ?? experiments.find((lesson) => lesson.fullSize === name)?.name) ??
-      sections.find(({ html }) => html.includes(`href="experiments/${name}.html"`));
-    return section ? [[name, { url: section.url, chapter: section.chapter, title: section.title }] as const] : [];
-  });
-  return Object.fromEntries(found);
+
+  const explaining: Record<string, BookSection> = {};
+  for (const { name, fullSize, twinOf } of experiments) {
+    const related = fullSize ?? twinOf ?? experiments.find((lesson) => lesson.fullSize === name)?.name;
+    const link = `href="experiments/${name}.html"`;
+    const section = embedding(name) ?? embedding(related) ?? sections.find(({ html }) => html.includes(link));
+    if (section) explaining[name] = { url: section.url, chapter: section.chapter, title: section.title };
+  }
+  return explaining;
 }
 
 const embeddedExperiments = (html: string): string[] => html.match(/(?<=<step-lab [^>]*experiment=")[^"]+/g) ?? [];

@@ -4,7 +4,7 @@ import { escape } from "../../src/basics/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
 import { readContents } from "./contents.js";
 
-/** By partition. Broker N + 1 leads partition N. */
+/** The log end offset of each partition. Broker N + 1 leads partition N. */
 const LOG_ENDS = [5, 3, 4];
 
 const en = {
@@ -78,7 +78,7 @@ const CHAPTERS = {
 const box = (classes: string, ...content: string[]): string => `<div class="${classes}">${content.join(" ")}</div>`;
 const columns = (draw: (partition: number) => string): string[] => LOG_ENDS.map((_, partition) => draw(partition));
 
-/** The cells from `unread` on are drawn empty. */
+/** Draws a partition's log. The cells from offset `unread` on are drawn empty. */
 function log(partition: number, unread = Infinity): string {
   const cell = (offset: number): string => `<span${offset < unread ? "" : ' class="unread"'}>${offset}</span>`;
   return box("log", ...Array.from({ length: LOG_ENDS[partition] ?? 0 }, (_, offset) => cell(offset)));
@@ -104,14 +104,17 @@ function chapterLinks(names: string[], language: Language): string {
 
 export function systemDiagram(language: Language): string {
   const text = { en, zh }[language];
+
   const part = (name: keyof typeof CHAPTERS, ...rows: string[]): string =>
     box(
       "part",
       box("legend", text[name].text, chapterLinks(CHAPTERS[name], language)),
       `<div class="drawing" role="img" aria-label="${text[name].alt}">${rows.join(" ")}</div>`,
     );
+
   const arrows = (kind: "write" | "read"): string =>
     `<div class="row arrows ${kind}" aria-hidden="true">${columns(() => box("arrow", text[kind])).join(" ")}</div>`;
+
   const group = (id: "billing" | "shipping", offsets: number[], assignment: number[][]): string => {
     const progress = (partition: number): string =>
       box("progress", log(partition, offsets[partition]), `${text.offset} ${offsets[partition]}`);
@@ -120,8 +123,10 @@ export function systemDiagram(language: Language): string {
     );
     return box("row frame", box("name", `${text.group} <code>${id}</code>`), ...members);
   };
+
   const controller = (state: "active" | "standby"): string =>
     box(`card ${state}`, box("name", text.controller), text[state]);
+
   const partitionNames = box("row partitions", ...columns((partition) => `<code>orders-${partition}</code>`));
   return [
     '<figure class="system">',

@@ -4,11 +4,12 @@ import { z } from "zod";
 import { Session } from "../../pkg/steplog.js";
 import { cell, readRecording } from "./recordings.js";
 
-/** Has the output of Kafka's tools, by experiment and command. */
+/** The recording with the output of Kafka's tools, by experiment and command. */
 export const TOOL_OUTPUT = "chapters.json";
 
-/** Simulated time after the programs' end for their last requests, and then for the command. */
+/** The simulated time that the programs' last requests get after the programs have ended. */
 const SETTLE_US = 1_000_000;
+/** The simulated time that the command gets. */
 const COMMAND_US = 10_000_000;
 
 export const tool = z.strictObject({
@@ -38,13 +39,18 @@ export function consoleOutput(compiled: Uint8Array, endUs: number, { command }: 
     session.work(Infinity);
     session.seek(us);
   };
+
   try {
     goTo(endUs + SETTLE_US);
     session.apply({ kind: "console", terminal: 0, line: command });
     goTo(endUs + SETTLE_US + COMMAND_US);
+
     const { running, lines } = session.terminal(0);
     if (running) throw new Error(`\`${command}\` did not end`);
-    return lines.flatMap(({ kind, text }) => (kind === "stdout" ? text : [])).join("\n");
+    return lines
+      .filter(({ kind }) => kind === "stdout")
+      .flatMap(({ text }) => text)
+      .join("\n");
   } finally {
     session.free();
   }
@@ -56,8 +62,15 @@ export function figureIn(output: string, { format, grep, skip = 0, take = Infini
   const kept = output.split(/\r?\n/).filter(isKept);
   const lines = kept.slice(skip, skip + take);
   if (format === "lines") return cell(lines.map((line) => line.replaceAll("\t", " ")));
+
   const rows = lines.map((line) => line.trim().split(/\s+/));
-  if (format === "columns") return cell(rows.slice(1).flatMap((row) => row[rows[0]?.indexOf(name) ?? -1] ?? []));
-  const labelled = rows.filter((words) => words.includes(`${name}:`));
-  return cell(labelled.flatMap((words) => words[words.indexOf(`${name}:`) + 1] ?? []));
+  if (format === "columns") {
+    const [header = [], ...body] = rows;
+    const column = header.indexOf(name);
+    return cell(body.flatMap((row) => row[column] ?? []));
+  }
+
+  const label = `${name}:`;
+  const labelled = rows.filter((words) => words.includes(label));
+  return cell(labelled.flatMap((words) => words[words.indexOf(label) + 1] ?? []));
 }

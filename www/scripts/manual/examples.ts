@@ -12,14 +12,18 @@ const readIfPresent = (path: string): string =>
   existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : "";
 
 const exampleNames = (): string[] =>
-  readdirSync(join(root, EXAMPLES), { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? entry.name : [],
-  );
+  readdirSync(join(root, EXAMPLES), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name);
 
-/** Without what Git ignores. The build also runs from an archive of the sources, where it cannot ask Git. */
+/**
+ * Lists an example's files, without those that Git ignores. It reads the .gitignore files itself, because the build also
+ * runs from an archive of the sources, which is not a Git repository.
+ */
 function filesOf(name: string): string[] {
   const ignored = ignore().add(".gitignore");
   for (const directory of [EXAMPLES, `${EXAMPLES}/${name}`]) ignored.add(readIfPresent(`${directory}/.gitignore`));
+
   const below = (directory: string): string[] =>
     readdirSync(join(root, EXAMPLES, name, directory), { withFileTypes: true }).flatMap((entry) => {
       const path = directory + entry.name + (entry.isDirectory() ? "/" : "");
@@ -29,12 +33,14 @@ function filesOf(name: string): string[] {
   return below("").sort();
 }
 
-/** Relative to the repository. */
+/** The files of all examples, relative to the repository. */
 export const exampleFiles = (): string[] =>
   exampleNames().flatMap((name) => filesOf(name).map((file) => `${EXAMPLES}/${name}/${file}`));
 
 function listing(file: string, text: string): string {
-  const fence = "`".repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
+  // The fence must be longer than any run of backticks in the text.
+  const backtickRuns = (text.match(/`+/g) ?? []).map(({ length }) => length);
+  const fence = "`".repeat(Math.max(2, ...backtickRuns) + 1);
   return `## \`${file}\` {#${fileAnchor(file)}}\n\n${fence}${extname(file).slice(1)}\n${text.trimEnd()}\n${fence}`;
 }
 
@@ -44,7 +50,9 @@ function examplePage(name: string): string {
     `# Example: ${name}`,
     `These files are in \`${EXAMPLES}/${name}\`, in the repository and below \`node_modules/steplog\`.`,
     read("README.md").replace(/^# .*/, ""),
-    ...filesOf(name).flatMap((file) => (file === "README.md" ? [] : listing(file, read(file)))),
+    ...filesOf(name)
+      .filter((file) => file !== "README.md")
+      .map((file) => listing(file, read(file))),
   ].join("\n\n");
 }
 

@@ -17,7 +17,9 @@ export async function renderManual(site: string): Promise<void> {
   const files = manualFiles();
   const sources = readSources(files.filter(isPage));
   const [assets, texts] = await Promise.all([bundleAssets(join(site, "manual")), renderTexts(sources)]);
+
   for (const { source, url } of files.filter((file) => !isPage(file))) cpSync(join(root, source), join(site, url));
+
   for (const language of ["en", "zh"] as const) {
     const directory = join(site, "manual", language);
     const { parts, pages, searched } = arrange(texts, language);
@@ -28,9 +30,9 @@ export async function renderManual(site: string): Promise<void> {
 }
 
 interface SiteFile {
-  /** Relative to the repository. */
+  /** The file's path in the repository. */
   source: string;
-  /** Relative to the site. */
+  /** The file's path in the site. */
   url: string;
 }
 
@@ -38,7 +40,7 @@ interface Source extends SiteFile {
   markdown: string;
 }
 
-/** Nothing, if the site does not show the file. */
+/** The file with its URL, as a list of one. The list is empty if the site does not show the file. */
 function inSite(source: string): SiteFile[] {
   const url = urlInSite(source);
   return url ? [{ source, url }] : [];
@@ -61,6 +63,7 @@ const readSources = (pages: SiteFile[]): Source[] => [
 async function renderTexts(sources: Source[]): Promise<Text[]> {
   const scratch = mkdtempSync(join(tmpdir(), "steplog-manual-"));
   const chapter = (url: string): string => url.replace(/\.html$/, ".md");
+
   try {
     cpSync(join(import.meta.dirname, "book.toml"), join(scratch, "book.toml"));
     cpSync(join(root, "book/theme"), join(scratch, "theme"), { recursive: true });
@@ -69,8 +72,10 @@ async function renderTexts(sources: Source[]): Promise<Text[]> {
       join(scratch, "src/SUMMARY.md"),
       sources.map(({ source, url }) => `- [${source}](${chapter(url)})\n`).join(""),
     );
+
     writeFile(join(scratch, "insertions.json"), "[]");
     await xtask("book", scratch, join(scratch, "insertions.json"), join(scratch, "out"));
+
     return sources.map(({ source, url }) => ({
       url,
       html: linkToManual(readFileSync(join(scratch, "out", url), "utf8"), { source, url }),

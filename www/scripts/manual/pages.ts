@@ -26,38 +26,45 @@ interface Manual {
   searched: (Text & Link)[];
 }
 
-/** The URLs of `all` are relative to the site, and those of the result to the manual of this language. */
+/** Arranges the manual. The URLs in `all` are relative to the site, and those in the result to this language's manual. */
 export function arrange(all: Text[], language: Language): Manual {
   const texts = new Map(all.map(({ url, html }) => [posix.relative(`manual/${language}`, url), html]));
-  const isOwn = (url: string): boolean => !url.startsWith("../");
+  const otherLanguage = language === "en" ? "zh" : "en";
+
   const listed = partsOf(texts.get(FRONT_PAGE) ?? "");
   const parts = [{ title: "", pages: [{ url: FRONT_PAGE, title: bookMessages[language].overview }] }, ...listed];
-  const order = parts.flatMap(({ pages }) => pages).filter(({ url }) => isOwn(url));
+  const order = parts.flatMap(({ pages }) => pages).filter(({ url }) => isInThisLanguage(url));
   const examples = listedLinks(texts.get(EXAMPLE_LIST) ?? "").map((link) => ({ ...link, url: `examples/${link.url}` }));
 
   const page = ([url, html]: [string, string]): Page => {
     const sections = sectionsOf(url, html);
+    const subsections = url === FRONT_PAGE ? [] : sections.filter(({ level }) => level === 2);
+    const isExample = url.startsWith("examples/");
     const at = order.findIndex((link) => link.url === url);
     return {
       url,
       title: sections[0]?.title ?? url,
-      html:
-        url === FRONT_PAGE
-          ? asCards(html)
-          : scrollable(labelProseTables(listCommands(highlightBlocks(linkPictures(html))), language)),
-      ...(url.startsWith("examples/")
-        ? { expanded: EXAMPLE_LIST, children: examples }
-        : { expanded: url, children: url === FRONT_PAGE ? [] : sections.filter(({ level }) => level === 2) }),
+      html: url === FRONT_PAGE ? asCards(html) : formatPage(html, language),
+      expanded: isExample ? EXAMPLE_LIST : url,
+      children: isExample ? examples : subsections,
       previous: order[at - 1],
       next: at < 0 ? undefined : order[at + 1],
-      inOtherLanguage: texts.has(`../${language === "en" ? "zh" : "en"}/${url}`) ? url : FRONT_PAGE,
+      inOtherLanguage: texts.has(`../${otherLanguage}/${url}`) ? url : FRONT_PAGE,
     };
   };
+
   return {
     parts,
-    pages: [...texts].filter(([url]) => isOwn(url)).map(page),
+    pages: [...texts].filter(([url]) => isInThisLanguage(url)).map(page),
     searched: listed.flatMap(({ pages }) => pages.map((link) => ({ ...link, html: texts.get(link.url) ?? "" }))),
   };
+}
+
+const isInThisLanguage = (url: string): boolean => !url.startsWith("../");
+
+function formatPage(html: string, language: Language): string {
+  const highlighted = highlightBlocks(linkPictures(html));
+  return scrollable(labelProseTables(listCommands(highlighted), language));
 }
 
 const partsOf = (frontPage: string): Part[] =>
@@ -71,14 +78,14 @@ const listedLinks = (html: string): Link[] =>
     title: plainText(title),
   }));
 
-/** mdBook puts a picture twice into a checkbox's label, for a zoom that needs its own theme. A link enlarges it too. */
+/** Replaces mdBook's zoom, which needs its theme and has each picture twice in a checkbox's label, with a plain link. */
 const linkPictures = (html: string): string =>
   html.replace(/<label class="checkbox-label">.*?(<img src="([^"]+)"[^>]*>).*?<\/label>/gs, '<a href="$2">$1</a>');
 
-/** What follows a prompt, with its continued lines. */
+/** Captures the command that follows a prompt, with its continuation lines. */
 const COMMANDS = /^\$ ((?:.*\\\n)*.*)/gm;
 
-/** The Copy button of a terminal session takes only these. */
+/** Lists the commands of each terminal session in an attribute, so that its Copy button copies only them. */
 const listCommands = (html: string): string =>
   html.replace(/(<code class="language-console[^"]*")>(.*?)(?=<\/code>)/gs, (_, tag: string, session: string) => {
     const commands = Array.from(textContent(session).matchAll(COMMANDS), ([, command]) => command).join("\n");
@@ -90,6 +97,6 @@ function asCards(frontPage: string): string {
   return `${introduction}<div class="parts">${parts.map((part) => `<section>${part}</section>`).join("")}</div>`;
 }
 
-/** The keyboard can scroll a wide block only if it takes the focus. */
+/** Makes code blocks and tables focusable, because the keyboard can scroll a wide block only if it has the focus. */
 const scrollable = (html: string): string =>
   html.replace(/<pre><code[^>]*|<div class="table-wrapper"/g, '$& tabindex="0"');

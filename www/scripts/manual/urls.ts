@@ -16,14 +16,15 @@ const FIXED: Record<string, string> = {
   NOTICE: LICENSE_FILES.notice,
 };
 
-/** mdBook turns `.md` in a link into `.html`, so both give the same anchor. */
+/** The anchor of a file on an example's page. mdBook turns `.md` in a link into `.html`, so both give the same anchor. */
 export const fileAnchor = (file: string): string => `file-${file.replace(/\.(md|html)$/, "").replace(/\W+/g, "-")}`;
 
-/** `path` is relative to the repository, and the result to the site. */
+/** Maps a path in the repository to its URL in the site. It is undefined if the site does not show the file. */
 export function urlInSite(path: string): string | undefined {
   const [, chinese, page] = /^docs\/(zh\/)?(.+)\.md$/.exec(path) ?? [];
   if (page) return `manual/${chinese ? "zh" : "en"}/${page === "README" ? "index" : page}.html`;
   if (/^docs\/.+\.(webp|gif)$/.test(path)) return path.replace("docs", "manual");
+
   const [, example, file = "README.md"] = /^tests\/examples\/([^/]+)(?:\/(.+))?$/.exec(path) ?? [];
   if (example) return `manual/en/examples/${example}.html${file === "README.md" ? "" : `#${fileAnchor(file)}`}`;
   return FIXED[path];

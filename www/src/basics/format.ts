@@ -1,6 +1,6 @@
-// How numbers and instants are written. Out: short texts with a fixed number of digits, so that a running clock does not wobble.
+// Formats numbers and times as short texts. The number of digits is fixed, so that a running clock keeps its width.
 
-/** `3.000 120 s`: to the µs, thousands apart by a thin space. */
+/** Formats a time to the microsecond, with a thin space after the milliseconds: `3.000 120 s`. */
 export function clock(us: number): string {
   const sign = us < 0 ? "−" : "";
   const seconds = Math.trunc(Math.abs(us) / 1e6);
@@ -8,29 +8,36 @@ export function clock(us: number): string {
   return `${sign}${seconds}.${micros.slice(0, 3)}\u2009${micros.slice(3)} s`;
 }
 
-/** `3.000 s`: for axes and sentences, where the µs would be noise. */
+/** Formats a time to the millisecond, for axes and sentences: `3.000 s`. */
 export function seconds(us: number): string {
   return `${signed((us / 1e6).toFixed(3))} s`;
 }
 
-/** `4.98 s`, `120 ms`. */
+/** Formats a length of time: `4.98 s`, or `120 ms` below one second. */
 export function duration(us: number): string {
   return us < 1e6 ? `${Math.round(us / 1e3)} ms` : `${(us / 1e6).toFixed(2)} s`;
 }
 
-/** With a true minus sign. */
+/** Formats a number with a true minus sign in place of the hyphen. */
 export function signed(value: number | string): string {
   return String(value).replace("-", "−");
 }
 
-/** `27 335`: thousands apart by a thin space. */
+/** Formats a number with a thin space between the thousands: `27 335`. */
 export function grouped(value: number): string {
   return signed(String(value).replace(/\B(?=(\d{3})+$)/g, "\u2009"));
 }
 
-/** `12.5 ms`, `10.4 s`: the time since the start, as short as it can be read. */
+/** Formats the time since the start with about three significant digits: `12.5 ms`, `10.4 s`. */
 export function elapsed(us: number): string {
-  return us < 1e6 ? `${Number((us / 1e3).toFixed(us < 1e5 ? 1 : 0))} ms` : `${(us / 1e6).toFixed(us < 1e7 ? 2 : 1)} s`;
+  if (us < 1e6) {
+    const decimals = us < 1e5 ? 1 : 0;
+    // `Number` drops a trailing `.0`.
+    return `${Number((us / 1e3).toFixed(decimals))} ms`;
+  }
+
+  const decimals = us < 1e7 ? 2 : 1;
+  return `${(us / 1e6).toFixed(decimals)} s`;
 }
 
 export function valueText(value: number | string | boolean | undefined): string {

@@ -5,12 +5,20 @@ interface Styles<T> {
   code(text: string): T;
 }
 
-/** Everything that is not markup is text. */
+const BOLD = /\*\*(?:\\.|[^\\])+?\*\*/;
+const CODE = /`(?:\\.|[^\\`])+`/;
+const PLAIN = /(?:\\.|[^\\*`])+/;
+/** The final `.` matches a stray asterisk, backtick or backslash. */
+const TOKEN = new RegExp(`${BOLD.source}|${CODE.source}|${PLAIN.source}|.`, "gs");
+
+const unescape = (part: string): string => part.replace(/\\(.)/gs, "$1");
+
+/** Splits a text into its parts. Bold text and code are rendered by `styles`, and all else stays a string. */
 export function renderMarkup<T>(text: string, styles: Styles<T>): (T | string)[] {
-  const unescape = (part: string): string => part.replace(/\\(.)/gs, "$1");
-  const parts = text.match(/\*\*(?:\\.|[^\\])+?\*\*|`(?:\\.|[^\\`])+`|(?:\\.|[^\\*`])+|./gs) ?? [];
+  const parts = text.match(TOKEN) ?? [];
   return parts.map((part) => {
     if (part.startsWith("**")) return styles.bold(renderMarkup(part.slice(2, -2), styles));
-    return part.length > 1 && part.startsWith("`") ? styles.code(unescape(part.slice(1, -1))) : unescape(part);
+    if (part.length > 1 && part.startsWith("`")) return styles.code(unescape(part.slice(1, -1)));
+    return unescape(part);
   });
 }

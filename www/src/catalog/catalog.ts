@@ -1,11 +1,11 @@
-// The list of experiments, experiments/index.json: and the order of the lessons.
+// Loads the list of experiments, experiments/index.json, and puts its lessons in order.
 
 import { fetchSiteFile } from "../engine/assets.js";
 import type { Text } from "../engine/index.js";
 import { once } from "../engine/once.js";
 import { learningOrder, type Curriculum, type Group } from "./curriculum.js";
 
-/** Written by scripts/experiments.ts. */
+/** The content of experiments/index.json, which scripts/experiments.ts writes. */
 export interface Catalog extends Curriculum {
   experiments: Entry[];
 }
@@ -24,7 +24,7 @@ export interface Entry {
 
 export interface ListedLesson extends Entry {
   group: Group;
-  /** Its place in the learning order, from 1. */
+  /** The lesson's position in the learning order, from 1. */
   number: number;
 }
 

@@ -5,12 +5,12 @@ import type { Text } from "../engine/index.js";
 export interface Curriculum {
   /** The lessons to take first. */
   route: string[];
-  /** What ends the route. The summaries are by lesson. */
+  /** The recap that ends the route: a challenge, and a summary of each lesson by its name. */
   recap?: { challenge: string; summaries: Partial<Record<string, Text>> } | undefined;
   groups: Group[];
-  /** By lesson: the challenge that follows it. */
+  /** The challenge that follows each lesson, by the lesson's name. */
   challenges: Partial<Record<string, string>>;
-  /** By lesson: the exercise that follows it. */
+  /** The exercise that follows each lesson, by the lesson's name. */
   exercises: Partial<Record<string, string>>;
 }
 
@@ -45,7 +45,7 @@ export interface Picture {
   caption: Text;
 }
 
-/** scripts/lesson-groups.ts lists the marks. */
+/** A cell of a topic's picture. scripts/lesson-groups.ts lists the possible marks. */
 export interface Cell {
   text: string;
   mark?: string | undefined;

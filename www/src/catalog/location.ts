@@ -1,4 +1,4 @@
-// Which experiment the page's URL asks for, and the URL that asks for one.
+// Reads the experiment and the language from the page's URL, and builds the URL of an experiment.
 
 import { type Language, languageOfTag } from "../messages/language.js";
 

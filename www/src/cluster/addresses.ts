@@ -5,7 +5,7 @@ import { messageOf } from "../messages/error-message.js";
 import { firstPort, text } from "./arguments.js";
 import type { ListenOptions } from "./types.js";
 
-/** `names` are those of the options in errors. */
+/** Checks the options of `listen`. `names` has the name by which an error refers to each option. */
 export function clientAddresses(
   { port = 0, bind, advertise }: ListenOptions,
   brokers: number,

@@ -17,7 +17,7 @@ export function wrongType(name: string, expected: string, value: unknown): TypeE
   return new TypeError(`${name} must be ${expected}, not ${describe(value)}`);
 }
 
-/** By tag rather than `instanceof`, which fails across the realms that some test runners create. */
+/** Checks a value's type by its tag, because `instanceof` fails across the realms that some test runners create. */
 export const isA = (tag: string, value: unknown) => Object.prototype.toString.call(value) === `[object ${tag}]`;
 
 export function entries(name: string, value: unknown): [string, unknown][] {
@@ -41,9 +41,10 @@ export function optionalInteger(name: string, value: unknown, min: number, max: 
   return value === undefined ? undefined : integer(name, value, min, max);
 }
 
-/** The first of `count` consecutive ports, or 0. */
+/** Checks the first of `count` consecutive ports, which may be 0. */
 export function firstPort(name: string, value: unknown, count: number): number {
   if (typeof value === "number" && value > PORT_MAX) throw new RangeError(`${name} ${value}: ports end at ${PORT_MAX}`);
+
   const first = integer(name, value, 0, PORT_MAX);
   const last = first + count - 1;
   if (last <= PORT_MAX) return first;
@@ -76,7 +77,7 @@ const encoder = new TextEncoder();
 /** The engine takes only this realm's `Uint8Array`. Under jsdom and Jest, `Buffer` and `TextEncoder` have another. */
 const inThisRealm = ({ buffer, byteOffset, length }: Uint8Array) => new Uint8Array(buffer, byteOffset, length);
 
-/** `undefined` stands for Kafka's null. */
+/** Converts a key, a value or a header to bytes. The result `undefined` stands for Kafka's null. */
 export function bytes(name: string, data: unknown): Uint8Array | undefined {
   if (data === null) return undefined;
   if (typeof data === "string") return inThisRealm(encoder.encode(data));

@@ -38,12 +38,15 @@ export interface Listeners {
 export const BROKERS_MAX = 16;
 const INTERNAL_TOPICS = ["__consumer_offsets", "__transaction_state", "__share_group_state"];
 const TOPIC_OPTIONS = ["partitions", "replicationFactor", "config"];
-/** For a start or a shutdown, in addition to the expiry of the broker's previous session. */
+/** The time that a start or a shutdown may take, in addition to the expiry of the broker's previous session. */
 const STATE_CHANGE_TIMEOUT_MS = 60_000;
-/** The engine counts microseconds, which must stay exact in a JavaScript number. */
+/** The limit of `advance`. The engine counts microseconds, which must stay exact in a JavaScript number. */
 const ADVANCE_MAX_MS = 1e12;
+const PROPAGATION_TIMEOUT_MS = 1_000;
+/** The command line's `--topic NAME:PARTITIONS[:REPLICAS]`. No topic name has a colon. */
+const COMMAND_LINE_TOPIC = /^(.+?):(\d+)(?::\d+)?$/;
 
-/** `live` selects the defaults of `steplog lab --listen`. */
+/** Starts a cluster and creates its topics. `live` selects the defaults of `steplog lab --listen`. */
 export async function startCluster(
   options: api.ClusterOptions | undefined,
   platform: Platform,
@@ -59,24 +62,16 @@ export async function startCluster(
     record: check.oneOf("record", record, [true, false]),
     live,
   };
+
   check.optionalInteger("startTime", startTime, 0, check.TIME_MAX);
   if (!Array.isArray(topics)) throw check.wrongType("topics", "an array", topics);
-  const newTopics = topics.map((topic: NonNullable<api.ClusterOptions["topics"]>[number], index) => {
-    if (typeof topic === "string") {
-      // The form of the command line's --topic. No topic name has a colon.
-      const [, name, partitions] = /^(.+?):(\d+)(?::\d+)?$/.exec(topic) ?? [];
-      if (name === undefined) return { name: topic };
-      const instead = `{ name: ${JSON.stringify(name)}, partitions: ${partitions} }`;
-      throw check.wrongType(`topics[${index}]`, `a topic name or an object such as ${instead}`, topic);
-    }
-    check.checkOptions(`topics[${index}]`, topic ?? null, ["name", ...TOPIC_OPTIONS]);
-    return { ...topic, name: check.text(`topics[${index}].name`, topic.name) };
-  });
+  const newTopics = topics.map(checkedTopic);
 
   await platform.loadEngine();
   const clock = new WallClock(startTime, platform.systemTime);
   const engine = new EmbeddedCluster({ ...setup, startTime: clock.startTime });
   const cluster = new WasmCluster(new EventLoop(engine, clock, platform.createChannel), platform, setup);
+
   try {
     for (const { id } of cluster.brokers) await cluster.started(id);
     await cluster.metadataPropagated();
@@ -88,10 +83,26 @@ export async function startCluster(
   return cluster;
 }
 
-/** The members that `api.Cluster` lacks are for this package only. */
+type TopicEntry = NonNullable<api.ClusterOptions["topics"]>[number];
+
+/** Checks an entry of the option `topics`, and returns it as an object. */
+function checkedTopic(topic: TopicEntry, index: number): api.TopicOptions & { name: string } {
+  if (typeof topic !== "string") {
+    check.checkOptions(`topics[${index}]`, topic ?? null, ["name", ...TOPIC_OPTIONS]);
+    return { ...topic, name: check.text(`topics[${index}].name`, topic.name) };
+  }
+
+  const [, name, partitions] = COMMAND_LINE_TOPIC.exec(topic) ?? [];
+  if (name === undefined) return { name: topic };
+
+  const instead = `{ name: ${JSON.stringify(name)}, partitions: ${partitions} }`;
+  throw check.wrongType(`topics[${index}]`, `a topic name or an object such as ${instead}`, topic);
+}
+
+/** The cluster that `createCluster` returns. The members that `api.Cluster` lacks are for this package only. */
 export class WasmCluster implements api.Cluster {
   readonly hasRecording: boolean;
-  /** The keys that it was started with. */
+  /** The config that the cluster was started with. */
   readonly config: Record<string, string>;
   readonly #loop: EventLoop;
   readonly #platform: Platform;
@@ -178,6 +189,7 @@ export class WasmCluster implements api.Cluster {
       const { partition, offset, timestamp } = await explainTimeout(this.#loop, sent, topic);
       return { topic, partition, offset, timestamp };
     };
+
     if (!Array.isArray(data)) return send(sendRequest(topic, { ...options, value: data as api.Data }));
     const sends = sendRequests(topic, data, options).map(send);
     // A failure is reported only when no record is in flight.
@@ -236,7 +248,7 @@ export class WasmCluster implements api.Cluster {
 
   async shutdown(broker: number): Promise<void> {
     await this.#command(broker, "shut-down");
-    await this.#leaves(broker, "stopping");
+    await this.#stateAfter(broker, "stopping");
   }
 
   powerCut(broker: number): Promise<void> {
@@ -274,6 +286,7 @@ export class WasmCluster implements api.Cluster {
   async listen(options: api.ListenOptions = {}): Promise<string[]> {
     check.checkOptions("the options of listen", options, ["port", "bind", "advertise"]);
     if (this.#listeners) throw new Error("the cluster is already listening");
+
     this.#listeners = this.#createInternalTopics().then(() => this.#platform.listen(this.#loop, options));
     try {
       this.#addresses = (await this.#listeners).addresses;
@@ -296,18 +309,21 @@ export class WasmCluster implements api.Cluster {
   }
 
   async started(broker: number): Promise<void> {
-    const state = await this.#leaves(broker, "starting");
+    const state = await this.#stateAfter(broker, "starting");
     if (state !== "running") throw new Error(`broker ${broker} did not start: it is ${state}`);
   }
 
   /** Waits until the reachable brokers have the controller's metadata, so that the next request cannot overtake it. */
   async metadataPropagated(): Promise<void> {
-    for (let waited = 0; waited < 1_000 && !this.#loop.engine.isMetadataPropagated(); waited++) {
+    for (let waited = 0; waited < PROPAGATION_TIMEOUT_MS && !this.#loop.engine.isMetadataPropagated(); waited++) {
       await this.#loop.sleep(1);
     }
   }
 
-  /** A broker creates them at the first lookup of a coordinator, which fails. Real clients log that and back off. */
+  /**
+   * Creates the internal topics before a real client needs them. A broker creates them at the first lookup of a
+   * coordinator, and that lookup fails. A real client would log the failure and back off.
+   */
   async #createInternalTopics(): Promise<void> {
     if (this.brokers.some(({ state, isolated }) => state !== "running" || isolated)) return;
     const admin = this.#client("admin");
@@ -337,12 +353,12 @@ export class WasmCluster implements api.Cluster {
   async #command(broker: number, command: NodeCommand): Promise<void> {
     check.integer("the broker id", broker, 1, this.brokers.length);
     this.#loop.input((engine) => engine.commandBroker(broker, command));
-    // Long enough for the resets to reach the broker's peers.
+    // This is long enough for the connection resets to reach the broker's peers.
     await this.#loop.sleep(1);
   }
 
-  /** Returns the state that follows. */
-  async #leaves(broker: number, state: "starting" | "stopping"): Promise<api.Broker["state"]> {
+  /** Waits until the broker has left `state`, and returns its new state. */
+  async #stateAfter(broker: number, state: "starting" | "stopping"): Promise<api.Broker["state"]> {
     const timeoutMs = STATE_CHANGE_TIMEOUT_MS + this.#loop.engine.sessionTimeout();
     if (await this.#loop.waitFor(() => this.#state(broker) !== state, timeoutMs)) return this.#state(broker);
     throw new Error(`broker ${broker} is still ${state} after ${timeoutMs} ms`);

@@ -12,7 +12,7 @@ import type { ConsumedRecord, ConsumeOptions } from "./types.js";
 const POLL_MS = 50;
 const REPLICATION_POLL_MS = 5;
 const COUNT_TIMEOUT_MS = 10_000;
-/** The time for one request, however short `timeout` is. */
+/** The least time that one request gets, however short `timeout` is. */
 const CALL_TIMEOUT_MS_MIN = 1_000;
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -24,6 +24,7 @@ export async function consume(
 ): Promise<ConsumedRecord<string | Uint8Array>[]> {
   const { offset, limit, waitMs, encoding, config } = settingsOf(options);
   const deadline = loop.engine.elapsed() + (waitMs ?? 0);
+
   // The application under test may have yet to create the topic.
   if (waitMs !== undefined) await loop.waitFor(() => loop.engine.partitions(topic).length > 0, waitMs);
   const all = partitionsOf(loop, topic).map(({ partition }) => partition);
@@ -34,6 +35,7 @@ export async function consume(
   try {
     const timeoutMs = Number(config["default.api.timeout.ms"]);
     const reader = new TopicReader(loop, client, { topic, partitions, offset, limit, timeoutMs });
+
     // The first request waits for the leaders, and gives a send with acks=0 the time to arrive.
     await reader.endOffsets();
     await replicated(loop, topic, partitions, timeoutMs);
@@ -46,6 +48,7 @@ export async function consume(
       await loop.sleep(POLL_MS);
       await reader.readToEnd();
     }
+
     if (options.group !== undefined) await reader.commit();
     return reader.records.sort((a, b) => a.partition - b.partition).map((record) => decoded(topic, record, encoding));
   } finally {
@@ -59,10 +62,12 @@ function settingsOf(options: ConsumeOptions) {
   const limit = optionalInteger("limit", options.limit, 0, INT32_MAX);
   const count = optionalInteger("count", options.count, 0, INT32_MAX);
   const timeout = optionalInteger("timeout", options.timeout, 0, INT32_MAX);
+
   if (count !== undefined && limit !== undefined) throw new TypeError("give either count, which waits, or limit");
   if (count === undefined && timeout !== undefined)
     throw new TypeError("timeout needs count, the number of records to wait for");
   const waitMs = count === undefined ? undefined : (timeout ?? COUNT_TIMEOUT_MS);
+
   return {
     offset: optionalInteger("offset", options.offset, 0, Number.MAX_SAFE_INTEGER),
     limit: count ?? limit ?? Infinity,
@@ -80,7 +85,10 @@ function settingsOf(options: ConsumeOptions) {
 
 function decoded(topic: string, record: FetchedRecord, encoding: string): ConsumedRecord<string | Uint8Array> {
   const { partition, offset, timestamp, key, value, headers } = record;
-  const decode = (data?: Uint8Array) => (data && encoding === "utf8" ? decoder.decode(data) : (data ?? null));
+  const decode = (data?: Uint8Array): string | Uint8Array | null => {
+    if (!data) return null;
+    return encoding === "utf8" ? decoder.decode(data) : data;
+  };
   return {
     topic,
     partition,
@@ -103,6 +111,7 @@ async function replicated(loop: EventLoop, topic: string, partitions: number[], 
     const offsets = replicating(partition);
     return offsets ? { partition, end: offsets.end } : [];
   });
+
   const isBehind = () => targets.some(({ partition, end }) => (replicating(partition)?.start ?? end) < end);
   while (isBehind() && loop.engine.elapsed() < deadline) await loop.sleep(REPLICATION_POLL_MS);
 }
@@ -133,7 +142,7 @@ class TopicReader {
     return (await this.loop.call(this.client, { type: "endOffsets", topic, partitions }, "offsets")).offsets;
   }
 
-  /** Stops early at the limit. */
+  /** Reads each partition up to its current end offset, or until the limit of records is reached. */
   async readToEnd(): Promise<void> {
     for (const { partition, offset: end } of await this.endOffsets()) {
       if (this.records.length === this.selection.limit) return;
@@ -152,7 +161,7 @@ class TopicReader {
     if (offsets.length > 0) await this.loop.call(this.client, { type: "commit", offsets }, "offsets");
   }
 
-  /** Returns the offset to continue from. */
+  /** Reads one partition up to `end` or the limit of records, and returns the offset to continue from. */
   async #read(partition: number, from: number | undefined, end: number): Promise<number> {
     const { loop, client, records } = this;
     const { topic, limit, timeoutMs } = this.selection;
@@ -165,8 +174,11 @@ class TopicReader {
     while (next < end) {
       const polled = await loop.call(client, { type: "poll", timeoutMs: POLL_MS }, "records");
       for (const record of polled.records) {
-        if (record.offset < end && records.push(record) === limit) return record.offset + 1;
+        if (record.offset >= end) continue;
+        records.push(record);
+        if (records.length === limit) return record.offset + 1;
       }
+
       // The position also moves past transaction markers and aborted records.
       const previous = next;
       next = Math.min(await position(), end);

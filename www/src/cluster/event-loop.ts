@@ -4,13 +4,13 @@ import type { ClientReply, ClientRequest, ClusterEvent, EmbeddedCluster, JavaExc
 import { KafkaError } from "./kafka-error.js";
 import type { WallClock } from "./wall-clock.js";
 
-/** A few milliseconds of work. */
+/** The number of events in a slice, which takes a few milliseconds. */
 const EVENTS_PER_SLICE = 2_000;
 /** How far the clock may run ahead of real time. Without it, every hop between brokers would wait for a timer. */
 const LOOKAHEAD_MS = 2;
 const POLL_MS = 10;
 
-/** Node's and the browser's `MessageChannel` both fit. */
+/** Creates a `MessageChannel`. Node's and the browser's both fit this type. */
 export type CreateChannel = () => Record<"port1" | "port2", Port>;
 
 interface Port {
@@ -26,14 +26,14 @@ export interface RealTime {
   createAlarm(ring: () => void): Alarm;
 }
 
-/** It keeps the process alive until it is closed. */
+/** A timer that keeps the process alive until it is closed. */
 export interface Alarm {
-  /** Has no effect if it is due earlier. */
+  /** Sets the alarm, unless it is already due earlier. */
   ringWithin(ms: number): void;
   close(): void;
 }
 
-/** While the cluster follows real time. */
+/** The state that exists while the cluster's clock follows real time. */
 interface Following {
   realTime: RealTime;
   /** The cluster's elapsed time minus the monotonic clock. */
@@ -45,7 +45,7 @@ function toError({ name, message, cause }: JavaException): KafkaError {
   return new KafkaError(name, message, cause && toError(cause));
 }
 
-/** A panic is thrown with its message. Only a failed allocation ends in this trap. */
+/** A panic is thrown with its message, so only a failed allocation ends in wasm's `unreachable` trap. */
 const isOutOfMemory = (error: unknown): boolean => String(error).startsWith("RuntimeError: unreachable");
 
 function failure(cause: unknown): Error {
@@ -100,6 +100,7 @@ export class EventLoop {
     this.#listeners.push(listener);
   }
 
+  /** Gives the engine work, and schedules a slice to process it. */
   input<T>(give: (engine: EmbeddedCluster) => T): T {
     try {
       const result = give(this.engine);
@@ -151,7 +152,7 @@ export class EventLoop {
     this.#schedule();
   }
 
-  /** Unlike a microtask, this lets the callers of settled promises continue first. Fake timers do not stop it. */
+  /** Runs `task` in a new task. Unlike a microtask, that lets awaiting callers continue first. Fake timers do not stop it. */
   inNextTask(task: () => void): void {
     const { port1, port2 } = this.#createChannel();
     port1.addEventListener("message", () => {
@@ -169,7 +170,7 @@ export class EventLoop {
     this.#engine.free();
   }
 
-  /** The engine was interrupted within a call, so it cannot be freed. */
+  /** Closes the loop after a failure. The engine was interrupted within a call, so it cannot be freed. */
   #fail(cause: unknown): Error {
     const error = failure(cause);
     this.#end(error);
@@ -215,6 +216,7 @@ export class EventLoop {
   #runSlice(): void {
     const following = this.#following;
     if (!following && this.#pending.size === 0) return;
+
     const limit = following ? this.#followClocks(following) + LOOKAHEAD_MS : Infinity;
     for (const event of this.#engine.run(limit, EVENTS_PER_SLICE)) {
       if (event.type === "reply") {
@@ -224,6 +226,7 @@ export class EventLoop {
         for (const listener of this.#listeners) listener(event);
       }
     }
+
     const next = this.#engine.nextEventAt();
     if (next === undefined || this.#isScheduled) return;
     if (next <= limit) this.#schedule();

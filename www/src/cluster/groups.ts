@@ -23,7 +23,7 @@ export function describeGroup({ engine }: EventLoop, id: string): GroupDescripti
   };
 }
 
-/** These take a request, because the share coordinators have them. `admin` is the client that sends it. */
+/** Requests a share group's offsets, which the share coordinators have. `admin` is the client that sends the request. */
 export async function shareOffsets(loop: EventLoop, admin: number, group: GroupDescription): Promise<GroupOffset[]> {
   const reply = await loop.call(admin, { type: "shareOffsets", group: group.id }, "shareOffsets");
   const stored = reply.offsets.map(({ offset, lag = null, ...partition }) => ({
@@ -31,6 +31,7 @@ export async function shareOffsets(loop: EventLoop, admin: number, group: GroupD
     committed: offset,
     lag,
   }));
+
   const onlyAssigned = group.offsets.filter((one) => stored.every((other) => comparePartitions(one, other) !== 0));
   return [...stored, ...onlyAssigned].sort(comparePartitions);
 }

@@ -9,9 +9,9 @@ import { warn } from "./warnings.js";
 
 export class Interceptor {
   readonly #loop: EventLoop;
-  /** By id. A handle stays readable after the cluster is closed. */
+  /** The last known status of each fault, by id. It keeps a handle readable after the cluster is closed. */
   readonly #statuses = new Map<number, FaultStatus>();
-  /** The ids from `inject`. A test helper warns of its own faults. */
+  /** The ids of the faults that `inject` has added. A test helper prints the warnings for its own faults. */
   readonly #injected: number[] = [];
 
   constructor(loop: EventLoop) {
@@ -23,11 +23,13 @@ export class Interceptor {
     const pairs = toPairs("the fault", fault);
     const id = loop.input((engine) => withTypeError(() => engine.inject(pairs)));
     this.#injected.push(id);
+
     const status = (): FaultStatus => {
       this.#refresh();
       return this.#statuses.get(id) as FaultStatus;
     };
     const isActive = (): boolean => !loop.isClosed && status().active;
+
     return {
       text: status().text,
       get hits() {
@@ -48,7 +50,7 @@ export class Interceptor {
     return withTypeError(() => engine.requests(pairs)).map((json) => JSON.parse(json) as LoggedRequest);
   }
 
-  /** Call it before the loop is closed. */
+  /** Warns of each injected fault that never happened. Call this before the loop is closed. */
   close(): void {
     this.#refresh();
     for (const status of this.#injected.splice(0).map((id) => this.#statuses.get(id)))
@@ -60,7 +62,7 @@ export class Interceptor {
   }
 }
 
-/** A string is the text form, which the engine parses. */
+/** Converts a fault or a filter to keys and values. A string is the text form, which the engine parses itself. */
 function toPairs(name: string, given: unknown): Record<string, string> | string {
   if (typeof given === "string") return given;
   const pairs = entries(name, given).flatMap(([key, value]) => {

@@ -6,7 +6,7 @@ import type { EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";
 import { partitionsOf } from "./topics.js";
 
-/** In addition to the expiry of a failed broker's session. */
+/** How long to wait for a change of leader, in addition to the expiry of a failed broker's session. */
 const TIMEOUT_MS = 30_000;
 
 export class PartitionLeader {
@@ -22,17 +22,21 @@ export class PartitionLeader {
     return this.#state.leader as number;
   }
 
-  /** As an operator does it: a reassignment makes the broker the preferred replica, and an election follows. */
+  /** Moves the leadership as an operator does: a reassignment makes `broker` the preferred replica, and an election follows. */
   async moveTo(broker: number, admin: number): Promise<void> {
     const { loop, topic, partition } = this;
     if (!this.#isAvailable(broker)) throw new Error(`broker ${broker} must be running, and not isolated, to lead`);
     const leader = await this.find();
     if (leader === broker) return;
+
+    // `broker` moves to the front of the replicas. If it has no replica yet, it takes over the leader's.
     const replaced = this.#state.replicas.includes(broker) ? broker : leader;
     const replicas = [broker, ...this.#state.replicas.filter((replica) => replica !== replaced)];
     await loop.call(admin, { type: "reassign", topic, partition, replicas }, "done");
+
     const isInSync = () => this.#state.replicas.join() === replicas.join() && this.#state.isr.includes(broker);
     await this.#waitFor(`broker ${broker} to join the ISR`, isInSync);
+
     if (this.#state.leader !== broker) await loop.call(admin, { type: "electLeader", topic, partition }, "done");
     const leads = () => this.#state.leader === broker && loop.engine.isMetadataPropagated();
     await this.#waitFor(`broker ${broker} to become the leader`, leads);

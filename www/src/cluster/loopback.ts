@@ -7,7 +7,7 @@ import { warn } from "./warnings.js";
 export const LOOPBACK = "127.0.0.1";
 
 export interface Ipv6Listener {
-  /** Resolves when it listens, or has found that it cannot. */
+  /** Resolves when the listener is bound, or has failed to bind. */
   settled: Promise<unknown>;
   close(): void;
 }
@@ -22,6 +22,7 @@ export function listenOnIpv6Too(server: Server): Ipv6Listener {
         `Another process listens on [::1]:${port}, and clients of localhost may reach it instead. Stop it, or choose another port.`,
       );
   });
+
   const settled = new Promise((resolve) =>
     ipv6.once("listening", resolve).once("error", resolve).once("close", resolve),
   );

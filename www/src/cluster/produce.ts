@@ -13,7 +13,7 @@ export function producerConfig(options: ProduceOptions): Record<string, string> 
   return config;
 }
 
-/** `defaults` apply to every record. */
+/** Builds a request for each record. `defaults` apply to every record that does not override them. */
 export function sendRequests(topic: string, records: readonly unknown[], defaults: ProduceOptions): SendRequest[] {
   return Array.from(records, (record, index) => {
     const name = `records[${index}]`;
@@ -23,7 +23,7 @@ export function sendRequests(topic: string, records: readonly unknown[], default
   });
 }
 
-/** In an error, `suffix` follows the name of the field. */
+/** Builds the request for one record. In an error message, `suffix` follows the name of the invalid field. */
 export function sendRequest(topic: string, record: ProducerRecord, suffix = ""): SendRequest {
   return {
     type: "send",

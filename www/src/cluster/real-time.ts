@@ -16,19 +16,23 @@ const monotonic = performance.now.bind(performance);
 export const realTime: RealTime = { monotonic, createAlarm };
 
 function createAlarm(ring: () => void): Alarm {
-  // Its value never changes, so a wait ends at its timeout.
+  // The timer is a wait on this cell. The cell's value never changes, so each wait ends at its timeout.
   const cell = new Int32Array(new SharedArrayBuffer(4));
-  // Unlike a timer, a wait does not keep the process alive.
+  // Unlike a timer, a wait does not keep the process alive. An open port does.
   const { port1 } = new MessageChannel();
   port1.ref();
   let dueAt = Infinity;
+
   return {
     async ringWithin(ms) {
       const at = monotonic() + ms;
       if (at >= dueAt) return;
+
       dueAt = at;
       await Atomics.waitAsync(cell, 0, 0, Math.ceil(ms)).value;
+      // The alarm may have been set again, or closed, during the wait.
       if (dueAt !== at) return;
+
       dueAt = Infinity;
       ring();
     },

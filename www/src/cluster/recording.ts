@@ -5,13 +5,14 @@ import { describeFinding, englishFindingMessages } from "../messages/findings.js
 import type { Recording } from "../report/write.js";
 import type { Finding } from "./types.js";
 
-/** A shorter chunk is the last. */
+/** The size of the chunks in which the engine returns a recording. A shorter chunk is the last one. */
 const CHUNK_BYTES = 1 << 20;
 
-/** A copy, so the cluster may run on or close while it is written. */
+/** Copies the recording, so that the cluster may run on or close while the copy is written. */
 export function copyRecording(engine: EmbeddedCluster): Recording {
   const chunks: Uint8Array[] = [];
-  for (let from = 0; ;) {
+  let from = 0;
+  for (;;) {
     const chunk = engine.recording(from);
     chunks.push(chunk);
     if (chunk.length < CHUNK_BYTES) return { bytes: chunks, findings: engine.findings() };
@@ -29,8 +30,11 @@ export function examine(engine: EmbeddedCluster): Examination {
   const result: Examination = { findings: [], incomplete: undefined };
   for (const finding of engine.findings()) {
     const text = describeFinding(finding, englishFindingMessages);
-    if (finding.kind === "incomplete") result.incomplete = `${result.incomplete ?? `${text.title}.`} ${text.detail}`;
-    else
+    if (finding.kind === "incomplete") {
+      // The title appears once, followed by the detail of each limit.
+      result.incomplete ??= `${text.title}.`;
+      result.incomplete += ` ${text.detail}`;
+    } else {
       result.findings.push({
         kind: finding.kind,
         severity: finding.severity,
@@ -43,6 +47,7 @@ export function examine(engine: EmbeddedCluster): Examination {
         partition: finding.partition?.partition ?? null,
         offset: finding.offset ?? null,
       });
+    }
   }
   return result;
 }

@@ -9,9 +9,9 @@ export type SendRequest = Extract<ClientRequest, { type: "send" }>;
 
 /** The default `buffer.memory`. Further records wait without being copied. */
 const BUFFER_BYTES = 32 << 20;
-/** A batch can allocate twice its size. The request and the broker's receive buffer are the other two. */
+/** How often a record can be in memory: twice in a batch's allocation, in the request, and in the broker's buffer. */
 const COPIES = 4;
-/** Records that are sent together share a probe up to this size, which is far below the reserve that it leaves. */
+/** Records that are sent together share one probe of the memory, up to this size. A probe leaves a far larger reserve. */
 const UNPROBED_BYTES_MAX = 256 << 10;
 /** An allowance for a waiting record's own memory, so that empty ones count too. */
 const RECORD_OVERHEAD_BYTES = 1 << 10;
@@ -29,6 +29,7 @@ export class SendGuard {
     const data = [request.key, request.value, ...request.headers.map(({ value }) => value)];
     const bytes = data.reduce((sum, part) => sum + (part?.length ?? 0), 0);
     this.#checkMemory(bytes);
+
     this.#pendingBytes += bytes;
     try {
       return await this.#loop.call(producer, request, "acked");
@@ -42,6 +43,7 @@ export class SendGuard {
   #checkMemory(bytes: number): void {
     this.#unprobedBytes += bytes + RECORD_OVERHEAD_BYTES;
     if (this.#unprobedBytes <= UNPROBED_BYTES_MAX) return;
+
     const needed = bytes + COPIES * Math.min(this.#pendingBytes + bytes, BUFFER_BYTES);
     const reason = this.#loop.engine.reasonToRejectRecord(Math.min(needed, INT32_MAX));
     if (reason !== undefined) throw new KafkaError("PolicyViolationException", reason);

@@ -15,13 +15,13 @@ import { realTime } from "./real-time.js";
 import type { ListenOptions } from "./types.js";
 import { warn } from "./warnings.js";
 
-/** A socket is not read while so many of its bytes wait for the broker, which may be paused. */
+/** A socket is not read while more than this many of its bytes wait for the broker, which may be paused. */
 const BACKLOG_BYTES_MAX = 1 << 20;
 const RESERVED_FILES = 32;
 
 interface Port {
   number: number;
-  /** Absent while the broker refuses connections. */
+  /** The listening server. It is absent while the broker refuses connections. */
   server?: Server | undefined;
   ipv6?: Ipv6Listener;
   bound?: Promise<void>;
@@ -29,7 +29,9 @@ interface Port {
 
 interface Connection {
   socket: Socket;
+  /** The bytes that have been read from the socket. */
   received: number;
+  /** How many of those bytes the engine has passed on to the broker. */
   forwarded: number;
 }
 
@@ -41,6 +43,7 @@ export async function listen(loop: EventLoop, options: ListenOptions): Promise<L
         'Leave it out: useFakeTimers({ toNotFake: ["nextTick"] })',
     );
   }
+
   const listeners = new TcpListeners(loop, addresses);
   try {
     await listeners.start();
@@ -51,7 +54,7 @@ export async function listen(loop: EventLoop, options: ListenOptions): Promise<L
   return listeners;
 }
 
-/** sinon fakes the `process.nextTick` that Node itself calls. Jest fakes a copy, which is harmless. */
+/** Whether Node's streams work. sinon fakes the `process.nextTick` that they call. Jest fakes a copy, which is harmless. */
 function streamsWork(loop: EventLoop): Promise<boolean> {
   return new Promise((resolve) => {
     new PassThrough().once("close", () => resolve(true)).destroy();
@@ -59,7 +62,7 @@ function streamsWork(loop: EventLoop): Promise<boolean> {
   });
 }
 
-/** Half of the process's open files, as for a native broker. Only Linux reports that limit. */
+/** The limit of sockets: half of the process's open files, as for a native broker. Only Linux reports that number. */
 function socketsMax(): number {
   try {
     const openFiles = /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1];
@@ -79,7 +82,7 @@ class TcpListeners implements Listeners {
   addresses: string[] = [];
   readonly #loop: EventLoop;
   readonly #clients: ClientAddresses;
-  /** By broker id. */
+  /** Each broker's port, by broker id. */
   readonly #ports = new Map<number, Port>();
   readonly #connections = new Map<number, Connection>();
   #nextConnection = 0;
@@ -97,14 +100,17 @@ class TcpListeners implements Listeners {
       this.#ports.set(id, port);
       await this.#bind(id, port);
     }
+
     const ports = Uint16Array.from(this.#ports.values(), ({ number }) => number);
     this.addresses = this.#loop.engine.advertise(this.#clients, ports);
     this.#loop.engine.limitSockets(socketsMax());
+
     this.#loop.onEvent((event) => this.#handle(event));
     this.#loop.onClose = (failure) => {
       if (failure) warn(`The brokers have stopped: ${failure.message}`);
       this.close();
     };
+
     this.#loop.followRealTime(realTime);
     this.#isServing = true;
     this.#followBrokers();
@@ -125,6 +131,7 @@ class TcpListeners implements Listeners {
     const { boundHost } = this.#clients;
     const server = createServer({ noDelay: true }, (socket) => this.#accept(broker, socket));
     port.server = server;
+
     // Node emits only "close" for a server that is closed before it listens.
     const closed = new Promise((resolve) => server.once("close", resolve));
     try {
@@ -134,10 +141,12 @@ class TcpListeners implements Listeners {
       const { message, code } = cause as NodeJS.ErrnoException;
       throw Object.assign(new Error(`broker ${broker} cannot listen: ${message}`, { cause }), { code });
     }
+
     // A failed accept, for example without free file descriptors, affects only that client.
     server.on("error", () => {});
     if (!server.listening) return;
     port.number ||= (server.address() as AddressInfo).port;
+
     if (![LOOPBACK, "0.0.0.0"].includes(boundHost)) return;
     port.ipv6 = listenOnIpv6Too(server);
     await port.ipv6.settled;
@@ -160,10 +169,15 @@ class TcpListeners implements Listeners {
   #accept(broker: number, socket: Socket): void {
     // "close" follows every error.
     socket.on("error", () => {});
-    if (!this.#isServing) return void socket.destroy();
+    if (!this.#isServing) {
+      socket.destroy();
+      return;
+    }
+
     const id = this.#nextConnection++;
     const connection = { socket, received: 0, forwarded: 0 };
     this.#connections.set(id, connection);
+
     const input = (give: (engine: EmbeddedCluster) => void) => {
       try {
         if (this.#connections.has(id)) this.#loop.input(give);
@@ -177,6 +191,7 @@ class TcpListeners implements Listeners {
       this.#connections.delete(id);
       socket.destroySoon();
     };
+
     input((engine) => engine.openSocket(id, broker));
     socket.on("data", (bytes) => {
       input((engine) => engine.writeSocket(id, bytes));
@@ -189,8 +204,10 @@ class TcpListeners implements Listeners {
 
   #handle(event: ClusterEvent): void {
     if (event.type === "brokersChanged") return this.#followBrokers();
-    const connection = "socket" in event && this.#connections.get(event.socket);
+
+    const connection = "socket" in event ? this.#connections.get(event.socket) : undefined;
     if (!connection) return;
+
     const { socket } = connection;
     if (event.type === "data") {
       if (!socket.write(event.bytes)) this.#loop.input((engine) => engine.pauseSocket(event.socket, true));

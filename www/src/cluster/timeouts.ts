@@ -5,14 +5,17 @@ import { KafkaError } from "./kafka-error.js";
 
 const PARTITIONS_LISTED_MAX = 5;
 
-/** `topic` is the one that the call uses. */
+/** Awaits `call`, and adds the reasons to its timeout. `topic` is the topic that the call uses, if any. */
 export async function explainTimeout<T>(loop: EventLoop, call: Promise<T>, topic?: string): Promise<T> {
   try {
     return await call;
   } catch (error) {
     if (!(error instanceof KafkaError) || error.name !== "TimeoutException" || loop.isClosed) throw error;
-    const reasons = [...unavailableBrokers(loop), ...(topic === undefined ? [] : offlinePartitions(loop, topic))];
+
+    const reasons = unavailableBrokers(loop);
+    if (topic !== undefined) reasons.push(...offlinePartitions(loop, topic));
     if (reasons.length === 0) throw error;
+
     const cause = error.cause instanceof KafkaError ? error.cause : undefined;
     throw new KafkaError(error.name, `${error.message} (${reasons.join("; ")})`, cause);
   }

@@ -60,7 +60,7 @@ export interface ProduceOptions {
   config?: Config;
 }
 
-/** Its fields override the options of `produce`. */
+/** A record for `produce`. Its fields override that call's options. */
 export interface ProducerRecord extends Pick<ProduceOptions, "key" | "headers" | "partition" | "timestamp"> {
   value: Data;
 }
@@ -70,7 +70,7 @@ export type Records = readonly (Data | ProducerRecord)[];
 export interface RecordMetadata {
   topic: string;
   partition: number;
-  /** −1 with `acks: 0`. */
+  /** The record's offset, or −1 with `acks: 0`. */
   offset: number;
   timestamp: number;
 }
@@ -140,10 +140,10 @@ export interface GroupOffset {
 
 /** Selects requests of real clients. Every given field must match. */
 export interface RequestFilter {
-  /** As in Kafka's protocol guide, such as `"Produce"`. */
+  /** The name of the API, as in Kafka's protocol guide, such as `"Produce"`. */
   api?: string;
   topic?: string;
-  /** Of `topic`, or else of any topic. */
+  /** A partition of `topic`, or of any topic if `topic` is not given. */
   partition?: number;
   group?: string;
   clientId?: string;
@@ -153,7 +153,7 @@ export interface RequestFilter {
 export type RequestFault = RequestFilter & {
   /** How many matching requests pass first. Default: 0. */
   skip?: number;
-  /** How many requests it affects, or `Infinity`. Default: 1. */
+  /** How many requests the fault affects, or `Infinity`. Default: 1. */
   times?: number;
 } & (
     | {
@@ -170,7 +170,7 @@ export type RequestFault = RequestFilter & {
     | {
         /** Responds with an error, for the selected partitions or the whole request. What fails has no effect. */
         kind: "error";
-        /** Such as `"NOT_LEADER_OR_FOLLOWER"`. */
+        /** The name of the error, such as `"NOT_LEADER_OR_FOLLOWER"`. */
         error: string;
       }
   );
@@ -178,11 +178,11 @@ export type RequestFault = RequestFilter & {
 export interface InjectedFault {
   /** The text form, such as `cut-after api=Produce skip=1`. */
   readonly text: string;
-  /** How many requests it has affected so far. */
+  /** How many requests the fault has affected so far. */
   readonly hits: number;
-  /** Whether it can affect more. */
+  /** Whether the fault can affect more requests. */
   readonly active: boolean;
-  /** Has no effect on a fault that is not active. */
+  /** Ends the fault. This has no effect on a fault that is not active. */
   cancel(): Promise<void>;
 }
 
@@ -200,7 +200,7 @@ export interface LoggedRequest {
   outcome: "pending" | "responded" | "no-response" | "disconnected";
   /** The names of the error codes in the response. */
   errors: string[];
-  /** The injected fault that affected it. */
+  /** The injected fault that affected the request. */
   fault: RequestFault["kind"] | null;
   /** The body, in the format of Kafka's request log. `null` if it is malformed. */
   request: Record<string, unknown> | null;
@@ -232,7 +232,7 @@ export interface Finding {
   /** The name of the lesson that explains it, for `steplog explain`. */
   lesson: string;
   count: number;
-  /** Its time on a report's timeline, in milliseconds. */
+  /** The finding's time on a report's timeline, in milliseconds. */
   elapsed: number;
   client: string | null;
   group: string | null;
@@ -314,7 +314,10 @@ export interface Cluster extends AsyncDisposable {
   inject(fault: RequestFault | string): Promise<InjectedFault>;
   /** The recent requests of real clients, oldest first. */
   requests(filter?: RequestFilter): Promise<LoggedRequest[]>;
-  /** Needs `record`. Rejects if a limit makes them incomplete; the error's `findings` has those that were found. */
+  /**
+   * What has gone wrong for real clients. Needs `record`. Rejects if a limit makes the list incomplete; the error's
+   * `findings` then has those that were found.
+   */
   findings(): Promise<Finding[]>;
   /** Node only, and needs `record`. Writes the run so far, with its record values, as one HTML file that works offline. */
   saveReport(path: string, options?: ReportOptions): Promise<void>;

@@ -12,9 +12,9 @@ export class WallClock {
   readonly #systemTime: () => number;
   /** Whether `startTime` was left to its default. */
   readonly #followsDate: boolean;
-  /** How far this clock is ahead of the system's, once it follows that. */
+  /** How far this clock is ahead of the system's clock, once it follows real time. */
   #lead: number;
-  /** The part of the lead that `advance` has added since then. */
+  /** The part of the lead that `advance` has added. */
   #advanced = 0;
 
   /** Unlike `Date.now`, `systemTime` is not affected by fake timers. */
@@ -40,7 +40,7 @@ export class WallClock {
     this.#advanced += ms;
   }
 
-  /** Repeats a jump of the host's clock, such as after a laptop's sleep. Returns whether there was one. */
+  /** Follows a jump of the host's clock, such as after a laptop's sleep. Returns whether there was a jump. */
   follow(elapsed: number): boolean {
     const jump = this.#expected() - this.at(elapsed);
     const hasJumped = Math.abs(jump) > CLOCK_TOLERANCE_MS;
@@ -48,12 +48,15 @@ export class WallClock {
     return hasJumped;
   }
 
-  /** How far a real client's timestamps can be behind. One in this process reads `Date.now()`, which may be fake. */
+  /** How far a real client's timestamps can be behind. A client in this process reads `Date.now()`, which may be fake. */
   leadOverClients(elapsed: number): number {
     return this.at(elapsed) - Math.min(this.#systemTime(), Date.now());
   }
 
-  /** Brokers reject timestamps that are far ahead of their clock, so the later of the clients' clocks counts. */
+  /**
+   * The time that this clock should show. Brokers reject timestamps that are far ahead of their clock, so it follows
+   * the later of the two clocks that a client may read.
+   */
   #expected(): number {
     const bySystem = this.#systemTime() + this.#lead;
     return this.#followsDate ? Math.max(bySystem, Date.now() + this.#advanced) : bySystem;

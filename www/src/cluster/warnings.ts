@@ -1,4 +1,4 @@
-// Warns of what no call and no real client can report.
+// Prints warnings of problems that neither a call nor a real client can report.
 
 import type { ClusterEvent } from "../../pkg/steplog.js";
 import type { EventLoop } from "./event-loop.js";
@@ -8,17 +8,23 @@ export function warn(message: string): void {
   console.warn(`steplog: warning: ${message}`);
 }
 
-/** Each warning is printed once for a cluster. */
+/** Prints each of a cluster's warnings once. */
 export function printWarnings(loop: EventLoop): void {
   const printed = new Set<string>();
   loop.onEvent((event) => {
     const message = warningOf(event, loop);
     if (message === undefined) return;
-    const subject =
-      event.type === "oldRecords" ? `retention of ${event.topic}` : event.type === "warning" ? message : event.type;
+
+    const subject = subjectOf(event, message);
     if (!printed.has(subject)) warn(message);
     printed.add(subject);
   });
+}
+
+/** Warnings with the same subject count as repeats, even if their numbers differ. */
+function subjectOf(event: ClusterEvent, message: string): string {
+  if (event.type === "oldRecords") return `retention of ${event.topic}`;
+  return event.type === "warning" ? message : event.type;
 }
 
 function warningOf(event: ClusterEvent, loop: EventLoop): string | undefined {
@@ -28,10 +34,10 @@ function warningOf(event: ClusterEvent, loop: EventLoop): string | undefined {
       return `Rejecting records with POLICY_VIOLATION. ${event.reason}`;
     case "warning":
       return event.reason;
-    // Prevention would mean changing the client's timestamps or Kafka's retention.
+    // Preventing this would mean changing the client's timestamps or Kafka's retention.
     case "oldRecords": {
       const { topic, ageMs, retentionMs } = event;
-      // The producer chose an old timestamp.
+      // If the clocks are close, the producer chose an old timestamp itself.
       if (loop.leadOverClients <= Math.max(retentionMs / 2, CLOCK_TOLERANCE_MS)) return undefined;
       return (
         `A new record of topic "${topic}" is already ${ageMs} ms old by the cluster's clock, so retention.ms=${retentionMs} ` +

@@ -32,13 +32,13 @@ export class CodeBlock {
     this.frame = outerFrame(pre);
   }
 
-  /** The blocks that have text. A `<pre>` with only line numbers has none. */
+  /** The blocks that have text. That excludes a `<pre>` with only line numbers. */
   static inside(parent: ParentNode): CodeBlock[] {
     const blocks = [...parent.querySelectorAll("pre")].map((pre) => new CodeBlock(pre));
     return blocks.filter(({ text }) => text.trim() !== "");
   }
 
-  /** In lower case. Undefined if the markup names none. */
+  /** The block's language in lower case, or undefined if the markup names none. */
   get language(): string | undefined {
     return this.#label?.replace(/^diff-/, "");
   }
@@ -52,15 +52,16 @@ export class CodeBlock {
     return undefined;
   }
 
-  /** Whether it is the hidden set-up of the next block. */
+  /** Whether this block is the hidden set-up of the next one. */
   get isSetup(): boolean {
     return this.code.closest("[data-step-setup]") !== null;
   }
 
-  /** Of a diff, the text after the change. */
+  /** The block's text. For a diff, that is the text after the change. */
   get text(): string {
     const lines = withoutNumbers(linesOf(this.code));
     const shown = dedent(lines.map(textOf).join("\n"));
+
     // Expressive Code replaces the signs of a diff with classes.
     const removed = lines.filter((line) => line.some(({ text, isRemoved }) => isRemoved && text));
     const hasSigns = removed.every((line) => textOf(line).startsWith("-"));
@@ -71,13 +72,16 @@ export class CodeBlock {
 
 const textOf = (line: Piece[]): string => line.map(({ text }) => text).join("");
 
+/** Removes the line numbers, if every line begins with its number. The last line may be empty instead. */
 function withoutNumbers(lines: Piece[][]): Piece[][] {
-  const numbers = lines.map((line) => line.find(({ text }) => text));
-  const first = Number(numbers[0]?.text);
-  const isNumbered = numbers.every((piece, index) =>
-    piece ? LINE_NUMBER.test(piece.text) && Number(piece.text) === first + index : index === lines.length - 1,
-  );
-  return isNumbered ? lines.map((line, index) => line.filter((piece) => piece !== numbers[index])) : lines;
+  const firstPieces = lines.map((line) => line.find(({ text }) => text));
+  const firstNumber = Number(firstPieces[0]?.text);
+  const isNumbered = firstPieces.every((piece, index) => {
+    if (!piece) return index === lines.length - 1;
+    return LINE_NUMBER.test(piece.text) && Number(piece.text) === firstNumber + index;
+  });
+
+  return isNumbered ? lines.map((line, index) => line.filter((piece) => piece !== firstPieces[index])) : lines;
 }
 
 /** A removed line leaves no blank one, which would end a continued command or be sent as a record. */
@@ -86,9 +90,12 @@ function withoutRemoved(line: Piece[]): string[] {
   return kept.trim() === "" && line.some(({ isRemoved }) => isRemoved) ? [] : [kept];
 }
 
-/** Some highlighters do not name a block's language. An option such as `--topic` is no removed line. */
+/** Whether a block is a unified diff. `label` is its language, which some highlighters do not name. */
 export function isUnifiedDiff(text: string, label: string | undefined): boolean {
-  if (!/^(?!--\w)[-+]/m.test(text)) return false;
+  // A line that begins with an option, such as `--topic`, is not a removed line.
+  const hasChangedLine = /^(?!--\w)[-+]/m.test(text);
+  if (!hasChangedLine) return false;
+
   if (label) return DIFF_LANGUAGE.test(label);
   return text.split("\n").every((line) => /^([-+ ]|$)/.test(line) || DIFF_HEADER.test(line));
 }
@@ -105,24 +112,27 @@ function outerFrame(element: Element): Element {
   return frame ? outerFrame(frame) : element;
 }
 
-/** A line ends at a newline, a `<br>`, or the end of a row or of a top-level `<div>`. */
+/** Splits code into lines. A line ends at a newline, a `<br>`, or the end of a row, a list item or a top-level `<div>`. */
 function linesOf(code: Element): Piece[][] {
   const lines: Piece[][] = [[]];
   const visit = (node: Node, isInRemoved: boolean): void => {
-    const count = lines.length;
+    const linesBefore = lines.length;
     const isMarked = node !== code && node instanceof HTMLElement && marksRemoval(node.localName, node.className);
     const isRemoved = isInRemoved || isMarked;
-    // The line may have no text.
+    // An empty piece records the removal even if the line has no text.
     if (isMarked) lines.at(-1)?.push({ text: "", isRemoved });
+
     if (node instanceof Text)
       for (const [index, text] of node.data.split("\n").entries()) {
         if (index > 0) lines.push([]);
         if (text) lines.at(-1)?.push({ text, isRemoved });
       }
     node.childNodes.forEach((child) => visit(child, isRemoved));
+
     const endsLine = /^(BR|TR|LI)$/.test(node.nodeName) || (node.nodeName === "DIV" && node.parentNode === code);
-    if (endsLine && lines.length === count) lines.push([]);
+    if (endsLine && lines.length === linesBefore) lines.push([]);
   };
+
   visit(code, false);
   return lines;
 }

@@ -1,4 +1,4 @@
-/** As Lit's decorator, except that a page may load several copies of the script. The first defines the element. */
+/** Like Lit's decorator, but a page may load several copies of the script. The first copy defines the element. */
 export function customElement(name: string): (element: CustomElementConstructor) => void {
   return (element) => {
     if (!customElements.get(name)) customElements.define(name, element);

@@ -8,7 +8,10 @@ export class FocusKeeper implements ReactiveController {
   readonly #alternatives: string | undefined;
   #previous: Element | undefined;
 
-  /** `fallback` selects what then gets the focus. `alternatives` selects controls that replace each other, and pass it on. */
+  /**
+   * `fallback` selects the element that gets the focus when its control is removed. `alternatives` selects controls
+   * that replace each other. If one of those is removed, its replacement gets the focus instead.
+   */
   constructor(host: ReactiveElement, fallback: string, alternatives?: string) {
     this.#host = host;
     this.#fallback = fallback;
@@ -31,6 +34,7 @@ export class FocusKeeper implements ReactiveController {
     this.#restore(this.#fallback);
   }
 
+  /** Focuses the first match of `selector`, unless the focus is in the element already. */
   #restore(selector: string): void {
     for (const root of [this.#host.shadowRoot, this.#host])
       if (!this.#focused) root?.querySelector<HTMLElement>(selector)?.focus({ preventScroll: true });

@@ -1,4 +1,4 @@
-// Where the reader of a page gets steplog. It is on no registry, so every `steplog` command in a page comes with this.
+// Tells the reader of a page where to get steplog. It is on no registry, so every `steplog` command in a page needs this.
 
 import { html, type TemplateResult } from "lit";
 
@@ -10,21 +10,21 @@ import type { Language } from "../messages/language.js";
 const writtenAddress = (): string | undefined =>
   document.querySelector(`[${DOWNLOAD}]`)?.getAttribute(DOWNLOAD) ?? undefined;
 
-/** The author's address, if it is valid. */
+/** The download address that the page's author has given, if it is valid. */
 export function downloadAddress(): URL | undefined {
   const address = writtenAddress();
   if (address === undefined || !isDownloadAddress(address)) return undefined;
   try {
     return new URL(address, document.baseURI);
   } catch {
-    // Nothing is relative to a page such as about:blank.
+    // A relative address cannot be resolved against a page such as about:blank.
     return undefined;
   }
 }
 
 export const hasInvalidAddress = (): boolean => writtenAddress() !== undefined && !downloadAddress();
 
-/** For a text that only mentions a command. A single file and a bundler's output have no manual. */
+/** A link to the download or the manual. A single file and a bundler's output have no manual, so they may get a text. */
 export function howToGetSteplog(language: Language): TemplateResult | string {
   const text = installMessages[language];
   const url = downloadAddress() ?? (globalThis.steplogFiles ? undefined : siteUrl(installPage(language)));

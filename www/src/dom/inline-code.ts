@@ -12,5 +12,6 @@ function inlineCode(code: string): TemplateResult {
 }
 
 export function withInlineCode(text: string): (string | TemplateResult)[] {
-  return text.split(/`([^`]+)`/).map((part, index) => (index % 2 ? inlineCode(part) : part));
+  // `split` puts the captured code at the odd indexes.
+  return text.split(/`([^`]+)`/).map((part, index) => (index % 2 === 1 ? inlineCode(part) : part));
 }

@@ -1,9 +1,9 @@
 // Fetches what a button or a link needs before its click.
 
-/** With the value `off`, on any element around the button or the lab. */
+/** The attribute that turns prefetching off. Set it to `off` on any element around the button or the lab. */
 export const PREFETCH = "data-step-prefetch";
 
-/** A reader who only scrolls past has not stopped to read. It also leaves the network to the page's first lab. */
+/** The delay keeps a reader who scrolls past from loading anything, and leaves the network to the page's first lab. */
 const IN_VIEW_MS = 1000;
 const IDLE_MS_MAX = 2000;
 
@@ -11,10 +11,13 @@ const IDLE_MS_MAX = 2000;
 export const isPrerendering = (): boolean => "prerendering" in document && document.prerendering === true;
 
 export function mayPrefetch(element: Element): boolean {
-  const { connection } = navigator as { connection?: { saveData?: boolean } };
-  const root = element.getRootNode();
   const value = element.closest(`[${PREFETCH}]`)?.getAttribute(PREFETCH);
-  return root instanceof ShadowRoot && !value ? mayPrefetch(root.host) : !connection?.saveData && value !== "off";
+  // `closest` stops at a shadow root, so the search continues at its host.
+  const root = element.getRootNode();
+  if (!value && root instanceof ShadowRoot) return mayPrefetch(root.host);
+
+  const { connection } = navigator as { connection?: { saveData?: boolean } };
+  return value !== "off" && !connection?.saveData;
 }
 
 /**
@@ -23,6 +26,7 @@ export function mayPrefetch(element: Element): boolean {
  */
 export function prefetchInView(element: Element, load: () => Promise<unknown>): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
+
   const start = (): void => {
     observer.disconnect();
     const tryLoad = (): void => void load().catch(() => undefined);
@@ -30,11 +34,13 @@ export function prefetchInView(element: Element, load: () => Promise<unknown>): 
     if ("requestIdleCallback" in globalThis) requestIdleCallback(tryLoad, { timeout: IDLE_MS_MAX });
     else setTimeout(tryLoad);
   };
+
   const observer = new IntersectionObserver((entries) => {
     clearTimeout(timer);
     if (entries.at(-1)?.isIntersecting && mayPrefetch(element)) timer = setTimeout(start, IN_VIEW_MS);
   });
   observer.observe(element);
+
   return () => {
     clearTimeout(timer);
     observer.disconnect();

@@ -2,15 +2,18 @@
 
 import { html, type TemplateResult } from "lit";
 
-/** It fits wherever a name is shown. */
+/** A name of this length fits wherever names are shown. */
 const WHOLE_CHARACTERS_MAX = 14;
 const LABEL_CHARACTERS_MAX = 32;
 
-/** As much of the start as the element has room for, and always the last characters. theme.ts has the style. */
+/** Shows as much of the start as the element has room for, and always the last characters. theme.ts has the style. */
 export function shortName(name: string, endCharacters: number): TemplateResult | string {
   const characters = [...name];
   if (characters.length <= Math.max(WHOLE_CHARACTERS_MAX, endCharacters + 2)) return name;
-  const separator = characters.slice(-endCharacters, -endCharacters / 2).findIndex((one) => "-._".includes(one));
+
+  // The end begins at a separator, if there is one in its first half. `split` is negative, so it counts from the end.
+  const firstHalfOfEnd = characters.slice(-endCharacters, -endCharacters / 2);
+  const separator = firstHalfOfEnd.findIndex((character) => "-._".includes(character));
   const split = Math.max(0, separator) - endCharacters;
   const start = characters.slice(0, split).join("");
   const end = characters.slice(split).join("");
@@ -22,10 +25,12 @@ export function shortNamesIn(label: string): string {
   return label.replace(/[\w.-]+/g, (word) => (word.includes("-") ? shortText(word, LABEL_CHARACTERS_MAX) : word));
 }
 
-/** For text that CSS cannot shorten. */
+/** Replaces the middle of a long name with an ellipsis. This is for text that CSS cannot shorten. */
 export function shortText(name: string, charactersMax: number): string {
   const characters = [...name];
   if (characters.length <= charactersMax) return name;
-  const start = Math.floor(charactersMax / 3);
-  return `${characters.slice(0, start).join("")}…${characters.slice(start + 1 - charactersMax).join("")}`;
+
+  const startLength = Math.floor(charactersMax / 3);
+  const endLength = charactersMax - startLength - 1;
+  return `${characters.slice(0, startLength).join("")}…${characters.slice(-endLength).join("")}`;
 }

@@ -3,7 +3,7 @@
 /** The key of a playground's saved work on this page. */
 export const savedWorkKey = (name: string): string => `steplog:${location.pathname}:${name}`;
 
-/** Empty if there is none. */
+/** The stored value, or an empty string if there is none. */
 export function readStored(key: string): string {
   try {
     return localStorage.getItem(key) ?? "";
@@ -20,7 +20,7 @@ export function storedKeys(): string[] {
   }
 }
 
-/** An empty value removes the key. Returns whether the browser has stored it. */
+/** Stores a value, and returns whether that worked. An empty value removes the key. */
 export function store(key: string, value: string): boolean {
   try {
     if (value) localStorage.setItem(key, value);

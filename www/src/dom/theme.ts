@@ -45,7 +45,7 @@ function colors(pick: (light: string, dark: string) => string): CSSResult {
 const light = colors((value) => value);
 const dark = colors((_, value) => value);
 
-/** For an outermost element. Without a `theme` attribute it follows the page's `color-scheme`. */
+/** The tokens, for an outermost element. Without a `theme` attribute, it follows the page's `color-scheme`. */
 export const tokens = css`
   :host {
     ${colors((...pair) => `light-dark(${pair.join(", ")})`)}

@@ -17,18 +17,19 @@ interface SiteFiles {
   landingPage?: string;
 }
 
-/** Defined in vite.config.ts. */
+/** vite.config.ts defines these three lists. */
 declare const EXPERIMENTS: string[];
 declare const EXERCISES: string[];
 declare const VERSION_1_EXPERIMENTS: string[];
 
 export const experimentNames: readonly string[] = EXPERIMENTS;
-/** A page chooses its layout by these, before the catalog has loaded. */
+/** The names of the exercises. A page needs them to choose its layout before the catalog has loaded. */
 export const exerciseNames: readonly string[] = EXERCISES;
 
 /**
- * A copy of the script that loads later may set `steplogFiles` to the files of another version. A bundler may also
- * run this module just before the one that sets it for this copy.
+ * This copy's `steplogFiles`. It is read at once, because a copy of the script that loads later may set the global to
+ * another version's files. It is read again in a microtask, because a bundler may run this module just before the one
+ * that sets it.
  */
 let files = globalThis.steplogFiles;
 void Promise.resolve().then(() => (files ??= globalThis.steplogFiles));

@@ -5,7 +5,7 @@ import * as engine from "../../pkg/steplog.js";
 import { initWasm } from "./load.js";
 import { once } from "./once.js";
 
-/** Includes the codecs, since a client may send a compressed batch at any time. */
+/** Loads the engine together with the codecs, since a client may send a compressed batch at any time. */
 export const loadEngine = once(async () => {
   await Promise.all([
     initWasm(engine.default, new URL("../../pkg/steplog_bg.wasm", import.meta.url)),

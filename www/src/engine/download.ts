@@ -1,6 +1,6 @@
 // How much of the engine has arrived. All labs of a page share one download.
 
-/** Defined in vite.config.ts. Content-Length does not help, because it counts compressed bytes. */
+/** The engine's decompressed size, from vite.config.ts. Content-Length does not help: it counts compressed bytes. */
 declare const ENGINE_BYTES: number;
 
 /** Each change repaints the page, which delays the download on a slow device. */
@@ -17,6 +17,7 @@ class Download extends EventTarget {
       transform: (part, output) => {
         output.enqueue(part);
         bytes += part.length;
+
         const percent = Math.min(100, PERCENT_STEP * Math.floor((100 * bytes) / ENGINE_BYTES / PERCENT_STEP));
         if (percent === this.percent) return;
         this.percent = percent;

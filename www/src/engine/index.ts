@@ -13,7 +13,10 @@ import { inSlices, nextTask } from "./scheduler.js";
 export type * from "../../pkg/steplog.js";
 export type Engine = typeof import("../../pkg/steplog.js");
 
-/** In the bundle, an imported file is its path in the site; see vite.config.ts. Elsewhere `init` takes it as it is. */
+/**
+ * Loads a wasm module into its bindings. In the bundle, `file` is a path in the site; see vite.config.ts. In
+ * development and in the build's own rendering, it is passed to `init` unchanged.
+ */
 async function loadWasm<Bindings extends { default: InitWasm }>(
   importing: Promise<Bindings>,
   file: string,
@@ -23,15 +26,16 @@ async function loadWasm<Bindings extends { default: InitWasm }>(
     await (await importing).default({ module_or_path: file });
     return importing;
   }
+
   const [bindings, url, response] = await Promise.all([importing, locate(file), fetchSiteFile(file)]);
   await initWasm(bindings.default, url, response, meter);
   return bindings;
 }
 
-/** Only a session has marks, so their texts load with the engine. Undefined until then. */
+/** The captions of marks. Only a session has marks, so this module loads with the engine, and is undefined until then. */
 export let captions: typeof import("../messages/mark-captions.js") | undefined;
 
-/** A view adds the loader of what any session may need of it. */
+/** The loaders that run together with the engine's. A view adds one for the code that any session may need. */
 export const loadedWithEngine: (() => Promise<void>)[] = [];
 
 export const loadEngine = once(async () => {
@@ -44,7 +48,7 @@ export const loadEngine = once(async () => {
   return engine;
 });
 
-/** The engine calls them synchronously, so they must be loaded before a run can meet a compressed batch. */
+/** Loads the codecs. The engine calls them synchronously, so they must be loaded before a run meets a compressed batch. */
 export const loadCodecs = once(async () => {
   const [codecs, engine] = await Promise.all([
     loadWasm(loadChunk(import("../../pkg/codecs.js")), codecsFile),
@@ -55,11 +59,12 @@ export const loadCodecs = once(async () => {
 
 const WARM_UP = 'for (var text : List.of("")) if (!text.isEmpty()) System.out.println(text + 1);';
 
-/** The compiler needs its class library. */
+/** Loads the Java class library, which the compiler needs, and returns the engine. */
 export const loadJava = once(async () => {
   const [library, engine] = await Promise.all([fetchGzippedText(JAVA_LIBRARY), loadEngine()]);
   engine.setJavaLibrary(JSON.parse(library) as JavaLibrary);
   await inSlices(engine.prepareJavaLibrary);
+
   // The browser compiles each function of the compiler at its first call. This keeps that out of a longer task.
   engine.checkJava([{ name: "Main.java", text: WARM_UP }]);
   await nextTask();
@@ -75,7 +80,7 @@ export async function loadPartsFor(texts: string[]): Promise<void> {
   ]);
 }
 
-/** For the reader's own files, whose batches may use any codec. */
+/** Creates a directory for the reader's own files. It loads the codecs too, because their batches may use any. */
 export async function emptyDirectory(): Promise<Directory> {
   const [engine] = await Promise.all([loadEngine(), loadCodecs()]);
   return new engine.Directory();

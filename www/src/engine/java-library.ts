@@ -3,5 +3,5 @@
 /** The gzipped JSON of each file's name and text. */
 export const JAVA_LIBRARY = "java/library.bin";
 
-/** For an experiment's file or a link's action. */
+/** Whether an experiment's file or a link's action may contain Java: `java =`, `"java" =`, `java.`, `java/` or `.java]`. */
 export const mayHaveJava = (text: string): boolean => /\bjava["']?\s*[=./]|\.java\]/.test(text);

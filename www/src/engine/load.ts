@@ -19,7 +19,7 @@ export async function fetchFile(url: URL): Promise<Response> {
   return response;
 }
 
-/** It leaves the body unread, so wasm still streams. */
+/** Reads the start of a copy of the response. The body itself stays unread, so wasm still streams. */
 async function firstBytes(response: Response): Promise<Uint8Array | undefined> {
   const reader = response.clone().body?.getReader();
   // A body that breaks off is reported by the code that reads it.
@@ -28,11 +28,11 @@ async function firstBytes(response: Response): Promise<Uint8Array | undefined> {
   return first?.value?.subarray(0, SNIFFED_BYTES);
 }
 
-/** By content, since a host may derive Content-Type from the URL. */
+/** Recognizes HTML by the content, since a host may derive Content-Type from the URL. */
 const isHtml = async (response: Response): Promise<boolean> =>
   HTML_START.test(new TextDecoder().decode(await firstBytes(response)));
 
-/** A cached file arrives at once, and the browser would decompress it in one task. */
+/** Spreads a stream over several tasks. A cached file arrives at once, and the browser would decompress it in one task. */
 function inTasks(): TransformStream<Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>> {
   return new TransformStream({
     async transform(part, output) {
@@ -54,7 +54,7 @@ export async function decompressed(response: Response): Promise<ReadableStream |
 /** The default export of a module that wasm-bindgen has written. */
 export type InitWasm = (options: { module_or_path: Response | string }) => Promise<unknown>;
 
-/** The decompressed module passes through `meter`. */
+/** Instantiates a wasm module from `response`, or else from `url`. The decompressed module passes through `meter`. */
 export async function initWasm(init: InitWasm, url: URL, response?: Response, meter?: TransformStream): Promise<void> {
   const headers = { "Content-Type": "application/wasm" };
   const body = await decompressed(response ?? (await fetchFile(url)));

@@ -9,14 +9,17 @@ import { isGzip } from "./gzip.js";
 
 let isLoaded = false;
 
-/** The package shares the site's gzipped files. The build reads those of www/pkg. */
+/** Reads a wasm file. The package's files are gzipped, because it shares them with the site. Those of www/pkg are not. */
 function readWasm(url: URL): Buffer<ArrayBuffer> {
   const bytes = readFileSync(url);
-  // With one chunk of the size in gzip's trailer, nothing is copied.
-  return isGzip(bytes) ? gunzipSync(bytes, { chunkSize: bytes.readUInt32LE(bytes.length - 4) + 1 }) : bytes;
+  if (!isGzip(bytes)) return bytes;
+
+  // gzip's trailer has the decompressed size. With a single chunk that is large enough, nothing is copied.
+  const size = bytes.readUInt32LE(bytes.length - 4);
+  return gunzipSync(bytes, { chunkSize: size + 1 });
 }
 
-/** Synchronous, because the bindings' other loader reads the global `Response`, which makes Node load its HTTP client. */
+/** Loads synchronously, because the bindings' other loader reads the global `Response`, and Node then loads its HTTP client. */
 export function loadEngine(): void {
   if (isLoaded) return;
   engine.initSync({ module: readWasm(new URL("../../pkg/steplog_bg.wasm", import.meta.url)) });

@@ -4,7 +4,7 @@ import type { Progress, Session } from "./index.js";
 
 const SLICE_MS = 12;
 
-/** Unlike a timer, a message is not delayed after a few rounds or in a background tab. */
+/** Resolves in a new task. It uses a message, which unlike a timer is not delayed after a few rounds or in a background tab. */
 export function nextTask(): Promise<void> {
   const { port1, port2 } = new MessageChannel();
   return new Promise((resolve) => {
@@ -18,8 +18,12 @@ export function nextTask(): Promise<void> {
 
 /** Calls `step` until it returns true, and resolves in a new task. */
 export async function inSlices(step: () => boolean): Promise<void> {
-  for (let isDone = false; !isDone; await nextTask())
-    for (const end = performance.now() + SLICE_MS; !isDone && performance.now() < end;) isDone = step();
+  let isDone = false;
+  while (!isDone) {
+    const sliceEnd = performance.now() + SLICE_MS;
+    while (!isDone && performance.now() < sliceEnd) isDone = step();
+    await nextTask();
+  }
 }
 
 /** Works until `enough` holds or the run ends. Resolves to `undefined` once `signal` is aborted. */
@@ -28,7 +32,7 @@ export async function workUntil(
   enough: (progress: Progress) => boolean,
   signal?: AbortSignal,
 ): Promise<Progress | undefined> {
-  // The first call only asks, so that a seek within what is computed takes effect in the same task.
+  // The first call has no budget and only reads the progress. A seek within what is computed thus ends in the same task.
   for (let budgetMs = 0; !signal?.aborted; budgetMs = SLICE_MS) {
     const progress = session.work(budgetMs);
     if (progress.ready && (progress.done || enough(progress))) return progress;
@@ -37,7 +41,7 @@ export async function workUntil(
   return undefined;
 }
 
-/** Views that have the session may be about to render. They are replaced before the next task. */
+/** Frees a session in the next task. Views that still have it may be about to render, and are replaced before then. */
 export function freeAfterRender(session: Session): void {
   void nextTask().then(() => session.free());
 }

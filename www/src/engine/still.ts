@@ -2,7 +2,7 @@
 
 import type { Controls, LessonInfo, Session, Shot } from "./index.js";
 
-/** Such a scene cannot be narrowed, so it has a width that fits a phone. */
+/** The width of a stored scene. It cannot be narrowed later, so it must fit a phone. */
 const WIDTH = { columns: 6, chips: 4 };
 
 export interface Still {
@@ -10,10 +10,10 @@ export interface Still {
   shot: Shot;
 }
 
-/** A playground's, stored as gzipped JSON. */
+/** A playground's opening picture, which is stored as gzipped JSON. */
 export interface StoredOpening extends Still {
   controls: Controls;
-  /** That of the site's storyboards. */
+  /** The version of the site's storyboards. */
   version: string;
 }
 

@@ -7,11 +7,11 @@ import type { Mark, Picture } from "./picture.js";
 import type { Step } from "./subject.js";
 
 const FRAME_MS = 80;
-/** A wait only fills its bar. */
+/** A wait needs fewer frames, because only its bar moves. */
 const WAIT_FRAME_MS = 250;
 /** WeChat refuses a GIF of more than 300 frames. */
 const MOTION_FRAMES_MAX = 180;
-/** Between the steps of a run without narration. */
+/** The pictures that are shown between two steps of a run without narration. */
 const BETWEEN = { count: 4, ms: 250 };
 const READING_MS = { base: 1200, perCharacter: 35, perChineseCharacter: 110, min: 2000, end: 2000 };
 
@@ -35,30 +35,39 @@ export async function record(
   progressed: (fraction: number) => void,
 ): Promise<Take[]> {
   const plan = await planOf(figure, steps);
+
   const show = async ({ destination, captioning, shotInterval }: Planned): Promise<void> => {
     await figure.player.run.go(destination);
     figure.player.playback.hold(shotInterval);
     await figure.show(captioning);
   };
+
+  // A first pass finds the greatest height of each part, so that all frames have one size.
   for (const planned of plan) {
     await show(planned);
     figure.keepHeights();
   }
+
   const motionMs = plan.reduce((sum, { shotInterval }) => sum + (shotInterval?.messages ? shotInterval.ms : 0), 0);
   const frameMs = Math.max(FRAME_MS, motionMs / MOTION_FRAMES_MAX);
+
   const takes: Take[] = [];
   for (const planned of plan) {
     await show(planned);
-    const { shotInterval, ms } = planned;
-    const count = Math.max(
-      1,
-      Math.round(ms / (shotInterval?.messages ? frameMs : shotInterval?.wait ? WAIT_FRAME_MS : Infinity)),
-    );
+    const { ms } = planned;
+    const count = frameCount(planned, frameMs);
     const fractions = Array.from({ length: count }, (_, frame) => (frame + 0.5) / count);
     takes.push({ picture: figure.picture(), motion: figure.motion(fractions), ms });
     progressed(takes.length / plan.length);
   }
   return takes;
+}
+
+/** How many frames a picture takes. `frameMs` is the length of a frame in which messages move. */
+function frameCount({ shotInterval, ms }: Planned, frameMs: number): number {
+  if (shotInterval?.messages) return Math.max(1, Math.round(ms / frameMs));
+  if (shotInterval?.wait) return Math.max(1, Math.round(ms / WAIT_FRAME_MS));
+  return 1;
 }
 
 async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]> {
@@ -67,12 +76,15 @@ async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]>
     const { destination } = step;
     await player.run.go(destination);
     const captioning = { hasTitle: true, step, number: `${index + 1}/${steps.length}` };
+
     const previous = steps[index - 1];
     const before = plan.at(-1);
     if (previous && before && !player.step) plan.push(...between(previous, step, before.captioning));
+
     // The first frame is the one that a preview shows, so it is the first step's own scene.
     const shotIntervals = index > 0 ? player.shotIntervals() : [];
     plan.push(...shotIntervals.map((shotInterval) => ({ destination, captioning, shotInterval, ms: shotInterval.ms })));
+
     const endMs = index === steps.length - 1 ? READING_MS.end : 0;
     plan.push({ destination, captioning, ms: Math.max(READING_MS.min, readingMs(step)) + endMs });
   }

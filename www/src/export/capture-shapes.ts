@@ -10,30 +10,35 @@ const HATCH = { gap: 7, width: 2 };
 const px = (style: CSSStyleDeclaration, property: string): number => parseFloat(style.getPropertyValue(property)) || 0;
 const round = (value: number): number => Math.round(value * 100) / 100;
 
-/** Undefined if it is transparent. */
-const visible = (color: string): string | undefined =>
-  /^none$|^rgba\(.*, 0\)$|\/ 0\)$/.test(color) ? undefined : color;
+/** The computed colours that draw nothing: `none`, `rgba(…, 0)` and `…(… / 0)`. */
+const TRANSPARENT = /^none$|^rgba\(.*, 0\)$|\/ 0\)$/;
 
+/** Returns the colour, or undefined if it is transparent. */
+const visible = (color: string): string | undefined => (TRANSPARENT.test(color) ? undefined : color);
+
+/** A template tag for SVG path data, which rounds each number. */
 function path(strings: TemplateStringsArray, ...numbers: number[]): string {
   return String.raw(strings, ...numbers.map(round));
 }
 
-/** `inset` may be negative. */
+/** The path of a box with rounded corners, drawn `inset` pixels inside its edge. A negative `inset` is outside. */
 function roundedBox(box: DOMRect, radii: number[], inset = 0): string {
   const left = box.left + inset;
   const top = box.top + inset;
   const right = box.right - inset;
   const bottom = box.bottom - inset;
+
   const fit = (radius: number): number =>
-    radius && Math.max(0, Math.min(radius - inset, (right - left) / 2, (bottom - top) / 2));
-  const [a = 0, b = 0, c = 0, d = 0] = radii.map(fit);
+    radius === 0 ? 0 : Math.max(0, Math.min(radius - inset, (right - left) / 2, (bottom - top) / 2));
+  const [topLeft = 0, topRight = 0, bottomRight = 0, bottomLeft = 0] = radii.map(fit);
+
   const arc = (radius: number, x: number, y: number): string =>
     radius ? path`A${radius} ${radius} 0 0 1 ${x} ${y}` : "";
   return [
-    path`M${left + a} ${top}H${right - b}` + arc(b, right, top + b),
-    path`V${bottom - c}` + arc(c, right - c, bottom),
-    path`H${left + d}` + arc(d, left, bottom - d),
-    path`V${top + a}` + arc(a, left + a, top),
+    path`M${left + topLeft} ${top}H${right - topRight}` + arc(topRight, right, top + topRight),
+    path`V${bottom - bottomRight}` + arc(bottomRight, right - bottomRight, bottom),
+    path`H${left + bottomLeft}` + arc(bottomLeft, left, bottom - bottomLeft),
+    path`V${top + topLeft}` + arc(topLeft, left + topLeft, top),
     "Z",
   ].join("");
 }
@@ -57,6 +62,7 @@ export function boxShapes(box: DOMRect, style: CSSStyleDeclaration): Shape[] {
   const isUniform = borders.every((border) => JSON.stringify(border) === JSON.stringify(top));
   const ring = (stroke: Shape["stroke"], offset = 0): Shape[] =>
     stroke ? [{ path: roundedBox(box, radii, stroke.width / 2 - offset), stroke }] : [];
+
   return [
     ...(fill ? [{ path: roundedBox(box, radii), fill }] : []),
     ...gradientShapes(box, style.backgroundImage),
@@ -71,13 +77,18 @@ function insetShadow(shadow: string): Shape["stroke"] {
   return color ? { color, width: Number(spread), dashes: [] } : undefined;
 }
 
-/** Solid sides meet at the diagonals of the corners, which makes arrowheads. */
+/** Draws each border separately. Solid sides meet at the diagonals of the corners, which is how CSS makes arrowheads. */
 function sideShapes(box: DOMRect, style: CSSStyleDeclaration, borders: Shape["stroke"][]): Shape[] {
   const [top = 0, right = 0, bottom = 0, left = 0] = SIDES.map((side) => px(style, `border-${side}-width`));
+  // Corners count clockwise from the top left. `depth` goes from 0 at the border's outer edge to 1 at its inner edge.
   const corner = (index: number, depth: number): string => {
-    const x = [1, 2].includes(index % 4) ? box.right - right * depth : box.left + left * depth;
-    return path`${x} ${index % 4 < 2 ? box.top + top * depth : box.bottom - bottom * depth}`;
+    const isRight = [1, 2].includes(index % 4);
+    const isTop = index % 4 < 2;
+    const x = isRight ? box.right - right * depth : box.left + left * depth;
+    const y = isTop ? box.top + top * depth : box.bottom - bottom * depth;
+    return path`${x} ${y}`;
   };
+
   return borders.flatMap((stroke, side): Shape[] => {
     if (!stroke) return [];
     if (stroke.dashes.length > 0) return [{ path: `M${corner(side, 0.5)}L${corner(side + 1, 0.5)}`, stroke }];
@@ -90,8 +101,10 @@ function sideShapes(box: DOMRect, style: CSSStyleDeclaration, borders: Shape["st
 function gradientShapes({ left, top, bottom, width, height }: DOMRect, image: string): Shape[] {
   const color = image.match(COLOR)?.find(visible);
   if (!color) return [];
+
   if (!image.startsWith("repeating"))
     return [{ path: path`M${left} ${bottom}l${width} ${-height}`, stroke: { color, width: 1, dashes: [] } }];
+
   const lines = Array.from({ length: Math.floor((width + height) / HATCH.gap) }, (_, line) => {
     const sum = (line + 1) * HATCH.gap;
     const x = Math.min(sum, width);
@@ -101,16 +114,16 @@ function gradientShapes({ left, top, bottom, width, height }: DOMRect, image: st
   return [{ path: lines.join(""), stroke: { color, width: HATCH.width, dashes: [] } }];
 }
 
-/** A pseudo-element can be measured only if it is placed absolutely. */
-export function pseudoShapes(parent: DOMRect, around: CSSStyleDeclaration, style: CSSStyleDeclaration): Shape[] {
+/** The shapes of a pseudo-element, which can be measured only if it is positioned absolutely. */
+export function pseudoShapes(parent: DOMRect, parentStyle: CSSStyleDeclaration, style: CSSStyleDeclaration): Shape[] {
   if (style.content === "none" || style.position !== "absolute") return [];
-  const [x, y] = (["left", "top"] as const).map(
-    (side) => parent[side] + px(around, `border-${side}-width`) + px(style, side),
-  );
+
+  const x = parent.left + px(parentStyle, "border-left-width") + px(style, "left");
+  const y = parent.top + px(parentStyle, "border-top-width") + px(style, "top");
   return boxShapes(new DOMRect(x, y, px(style, "width"), px(style, "height")), style);
 }
 
-/** In the element's own coordinates. */
+/** The shape of an SVG element, in the element's own coordinates. */
 export function svgShape(element: SVGGeometryElement, style: CSSStyleDeclaration): Shape {
   const color = visible(style.stroke);
   const dashes = style.strokeDasharray.match(/[\d.]+/g)?.map(Number) ?? [];

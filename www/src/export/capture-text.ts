@@ -1,4 +1,4 @@
-// The lines that the browser has made of a text.
+// Reads a text as labels, one for each line into which the browser has wrapped it.
 
 import { fontOf, newCanvas, type Label } from "./picture.js";
 
@@ -14,13 +14,13 @@ function measure(text: string, font: Label["font"]): TextMetrics {
   return ruler.measureText(text);
 }
 
-/** `box` has the height of the font, or is centred on it. */
+/** Places a text on its baseline in `box`, which has the height of the font or is centred on it. */
 function label(text: string, box: DOMRect, font: Label["font"], color: string): Label {
   const { fontBoundingBoxAscent: ascent, fontBoundingBoxDescent: descent } = measure(text, font);
   return { text, x: box.x, y: box.y + (box.height + ascent - descent) / 2, width: box.width, color, font };
 }
 
-/** `style` is that of the text's element. */
+/** The labels of a text node. `style` is the style of its element. */
 export function labelsOf(node: Text, style: CSSStyleDeclaration, relative: (rect: DOMRect) => DOMRect): Label[] {
   if (node.data.trim() === "") return [];
   const color = node.parentElement instanceof SVGElement ? style.fill : style.color;
@@ -31,11 +31,12 @@ export function labelsOf(node: Text, style: CSSStyleDeclaration, relative: (rect
   });
 }
 
-/** Character by character, because Chinese wraps anywhere. Spaces that the browser has collapsed have no width. */
+/** Finds the lines character by character, because Chinese wraps anywhere. Collapsed spaces have no width. */
 function linesOf(node: Text): { text: string; box: DOMRect }[] {
   // SVG does not wrap, and WebKit misplaces the ranges of its text.
   if (node.parentElement instanceof SVGTextElement)
     return [{ text: node.data.trim().replace(/\s+/g, " "), box: node.parentElement.getBoundingClientRect() }];
+
   const range = document.createRange();
   const lines: { text: string; box: DOMRect }[] = [];
   let spaces = "";
@@ -44,11 +45,12 @@ function linesOf(node: Text): { text: string; box: DOMRect }[] {
     range.setEnd(node, index + segment.length);
     const box = [...range.getClientRects()].findLast(({ width }) => width > 0);
     if (!box) continue;
-    const line = lines.at(-1);
     if (/^\s+$/.test(segment)) {
       spaces += " ";
       continue;
     }
+
+    const line = lines.at(-1);
     if (line && Math.abs(line.box.y - box.y) < box.height / 2) {
       line.text += spaces + segment;
       line.box.width = Math.max(line.box.width, box.right - line.box.x);
@@ -60,7 +62,7 @@ function linesOf(node: Text): { text: string; box: DOMRect }[] {
   return lines;
 }
 
-/** The value of a field has no text node. */
+/** The label for a field's value, which has no text node. */
 export function fieldLabel(
   field: HTMLSelectElement | HTMLInputElement,
   box: DOMRect,

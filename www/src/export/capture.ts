@@ -5,70 +5,117 @@ import { boxShapes, pseudoShapes, svgShape } from "./capture-shapes.js";
 import { fieldLabel, labelsOf } from "./capture-text.js";
 import type { Label, Mark, Placement, Shape } from "./picture.js";
 
-/** `origin` is the top left corner of the picture in the viewport. */
-export function capture(element: Element, origin: DOMPoint): Mark[] {
-  const marks: Mark[] = [];
+/** How far outside its clip a part may be, in pixels, and still be captured. */
+const CLIP_MARGIN = 30;
 
-  const visit = (element: Element, outer: Placement): void => {
+/** Captures an element with its descendants. `origin` is the top left corner of the picture in the viewport. */
+export function capture(element: Element, origin: DOMPoint): Mark[] {
+  const collector = new MarkCollector(origin);
+  collector.visit(element, { opacity: 1, clip: undefined, transform: new DOMMatrix() });
+  return collector.marks;
+}
+
+class MarkCollector {
+  readonly marks: Mark[] = [];
+  readonly #origin: DOMPoint;
+
+  constructor(origin: DOMPoint) {
+    this.#origin = origin;
+  }
+
+  /** Adds the marks of an element. `outer` is the placement that it inherits. */
+  visit(element: Element, outer: Placement): void {
     const style = getComputedStyle(element);
     if (style.display === "none" || style.visibility !== "visible" || style.opacity === "0") return;
     if (element.hasAttribute("data-control")) return;
-    const angle = style.rotate;
-    if (angle !== "none" && element instanceof HTMLElement) return visitRotated(element, angle, outer);
-    const box = boxOf(element);
-    const own = { ...outer, opacity: outer.opacity * Number(style.opacity) };
-    const add = (parts: (Shape | Label)[], placement = own): number =>
-      marks.push(...parts.map((part) => ({ ...placement, ...part })));
-    if (element instanceof SVGGeometryElement) {
-      const { a, b, c, d, e, f } = element.getScreenCTM() ?? new DOMMatrix();
-      const transform = own.transform.multiply(new DOMMatrix([a, b, c, d, e - origin.x, f - origin.y]));
-      return void add([svgShape(element, style)], { ...own, transform });
-    }
-    // An inline element has a box on each of its lines.
-    for (const rect of element.getClientRects()) add(boxShapes(relative(rect), style));
-    const clips = style.overflow !== "visible" && style.display !== "contents";
-    const inner = clips ? { ...own, clip: intersection(box, own.clip) } : own;
-    if (inner.clip && Math.min(inner.clip.width, inner.clip.height) <= 1) return;
-    if (element instanceof HTMLSelectElement || element instanceof HTMLInputElement)
-      return void add(fieldLabel(element, box, style), inner);
-    for (const child of inPaintOrder((element.shadowRoot ?? element).childNodes)) {
-      if (child instanceof Text) add(labelsOf(child, style, relative).filter(isIn(inner.clip)), inner);
-      else if (child instanceof Element && isIn(inner.clip)(boxOf(child))) visit(child, inner);
-    }
-    const after = getComputedStyle(element, "::after");
-    add(pseudoShapes(box, style, after), { ...inner, opacity: inner.opacity * Number(after.opacity || 1) });
-  };
+
+    const placement = { ...outer, opacity: outer.opacity * Number(style.opacity) };
+    if (style.rotate !== "none" && element instanceof HTMLElement) this.#visitRotated(element, style.rotate, outer);
+    else if (element instanceof SVGGeometryElement) this.#addSvgShape(element, style, placement);
+    else this.#addBox(element, style, placement);
+  }
 
   /** The browser measures only the bounds of a rotated element, so it is measured upright. */
-  const visitRotated = (element: HTMLElement, angle: string, outer: Placement): void => {
+  #visitRotated(element: HTMLElement, angle: string, outer: Placement): void {
     element.style.setProperty("rotate", "none", "important");
-    const box = boxOf(element);
+
+    const box = this.#boxOf(element);
     const [left = 0, top = 0] = getComputedStyle(element).transformOrigin.split(" ").map(parseFloat);
     const x = box.x + left;
     const y = box.y + top;
     const rotation = new DOMMatrix(`translate(${x}px, ${y}px) rotate(${angle}) translate(${-x}px, ${-y}px)`);
-    visit(element, { ...outer, transform: outer.transform.multiply(rotation) });
+    this.visit(element, { ...outer, transform: outer.transform.multiply(rotation) });
+
     element.style.removeProperty("rotate");
-  };
+  }
 
-  const relative = ({ x, y, width, height }: DOMRect): DOMRect =>
-    new DOMRect(x - origin.x, y - origin.y, width, height);
-  const boxOf = (element: Element): DOMRect => relative(element.getBoundingClientRect());
+  #addSvgShape(element: SVGGeometryElement, style: CSSStyleDeclaration, placement: Placement): void {
+    const { a, b, c, d, e, f } = element.getScreenCTM() ?? new DOMMatrix();
+    const toPicture = new DOMMatrix([a, b, c, d, e - this.#origin.x, f - this.#origin.y]);
+    this.#add([svgShape(element, style)], { ...placement, transform: placement.transform.multiply(toPicture) });
+  }
 
-  visit(element, { opacity: 1, clip: undefined, transform: new DOMMatrix() });
-  return marks;
+  /** Adds an element's background and borders, then its content, and then its `::after`. */
+  #addBox(element: Element, style: CSSStyleDeclaration, placement: Placement): void {
+    // An inline element has a box on each of its lines.
+    for (const rect of element.getClientRects()) this.#add(boxShapes(this.#relative(rect), style), placement);
+
+    const box = this.#boxOf(element);
+    const clips = style.overflow !== "visible" && style.display !== "contents";
+    const inner = clips ? { ...placement, clip: intersection(box, placement.clip) } : placement;
+    if (inner.clip && Math.min(inner.clip.width, inner.clip.height) <= 1) return;
+
+    if (element instanceof HTMLSelectElement || element instanceof HTMLInputElement) {
+      this.#add(fieldLabel(element, box, style), inner);
+      return;
+    }
+    this.#addChildren(element, style, inner);
+
+    const after = getComputedStyle(element, "::after");
+    this.#add(pseudoShapes(box, style, after), { ...inner, opacity: inner.opacity * Number(after.opacity || 1) });
+  }
+
+  #addChildren(element: Element, style: CSSStyleDeclaration, placement: Placement): void {
+    for (const child of inPaintOrder((element.shadowRoot ?? element).childNodes)) {
+      if (child instanceof Text) {
+        const labels = labelsOf(child, style, (rect) => this.#relative(rect));
+        const shown = labels.filter((label) => isNearClip(label, placement.clip));
+        this.#add(shown, placement);
+      } else if (child instanceof Element && isNearClip(this.#boxOf(child), placement.clip)) {
+        this.visit(child, placement);
+      }
+    }
+  }
+
+  #add(parts: (Shape | Label)[], placement: Placement): void {
+    for (const part of parts) this.marks.push({ ...placement, ...part });
+  }
+
+  /** Converts a rectangle from the viewport's coordinates to the picture's. */
+  #relative({ x, y, width, height }: DOMRect): DOMRect {
+    return new DOMRect(x - this.#origin.x, y - this.#origin.y, width, height);
+  }
+
+  #boxOf(element: Element): DOMRect {
+    return this.#relative(element.getBoundingClientRect());
+  }
 }
 
 function inPaintOrder(nodes: NodeListOf<ChildNode>): ChildNode[] {
-  const level = (node: Node): number => (node instanceof Element && Number(getComputedStyle(node).zIndex)) || 0;
-  return [...nodes].sort((one, other) => level(one) - level(other));
+  return [...nodes].sort((left, right) => zIndexOf(left) - zIndexOf(right));
 }
 
-/** Leaves out what a list has scrolled far out of view. An element without a size may have content that has one. */
-function isIn(clip: DOMRect | undefined): (part: { y: number; width: number; height?: number }) => boolean {
-  const MARGIN = 30;
-  return ({ y, width, height = 0 }) =>
-    !clip || width === 0 || (y + height > clip.top - MARGIN && y < clip.bottom + MARGIN);
+/** Text, and an element with `z-index: auto`, count as 0. */
+function zIndexOf(node: Node): number {
+  return node instanceof Element ? Number(getComputedStyle(node).zIndex) || 0 : 0;
+}
+
+/** False for a part that a list has scrolled far out of view. */
+function isNearClip(part: { y: number; width: number; height?: number }, clip: DOMRect | undefined): boolean {
+  const { y, width, height = 0 } = part;
+  // An element without a size may have content that has one.
+  if (!clip || width === 0) return true;
+  return y + height > clip.top - CLIP_MARGIN && y < clip.bottom + CLIP_MARGIN;
 }
 
 function intersection(box: DOMRect, other = box): DOMRect {

@@ -30,7 +30,7 @@ const BROKERS_HEIGHT = 460;
 export interface Captioning {
   hasTitle: boolean;
   step?: Pick<Step, "text" | "question">;
-  /** Such as `2/5`. */
+  /** The step's position, such as `2/5`. */
   number?: string;
 }
 
@@ -128,6 +128,7 @@ export class StepFigure extends LitElement {
     const { lesson, shots } = player.run.state;
     const { scene, us, keys } = player.fittedScene(this.#space);
     const names = player.view === "cluster" ? nameMarker(shots?.at(-1)?.scene ?? scene, lesson, keys) : undefined;
+
     const question = step?.question;
     return html`<section class="lab" lang=${language}>
       ${hasTitle ? heading(lesson, language) : nothing}
@@ -157,11 +158,13 @@ export class StepFigure extends LitElement {
     this.#captioning = captioning;
     await loadView(this.player.view);
     await this.#update();
+
     const width = this.renderRoot.querySelector(".brokers")?.clientWidth ?? this.#space.width;
     if (width !== this.#space.width) {
       this.#space = { ...this.#space, width };
       await this.#update();
     }
+
     for (const [name, part] of this.#parts()) part.style.minHeight = `${this.heights[name] ?? 0}px`;
     const cluster = this.renderRoot.querySelector(".cluster");
     const samples = samplesOf(this.player, this.#space, this.language);
@@ -169,7 +172,9 @@ export class StepFigure extends LitElement {
       this.#partHeights.measure(cluster, samples);
       this.#partHeights.apply(cluster, samples);
     }
+
     if (cluster) placeLines(cluster);
+
     // The other views measure themselves, and draw again in the next frame.
     if (isSceneView(this.player.view)) return;
     await new Promise(requestAnimationFrame);
@@ -189,12 +194,12 @@ export class StepFigure extends LitElement {
     });
   }
 
-  /** Later pictures get at least the heights of this one. */
+  /** Gives all later pictures at least the heights of this one. */
   keepHeights(): void {
     for (const [name, part] of this.#parts()) this.heights[name] = Math.ceil(part.getBoundingClientRect().height);
   }
 
-  /** Without what moves. */
+  /** Captures the picture without its moving parts. */
   picture(): Picture {
     const lab = this.#part(".lab");
     const { width, height } = lab.getBoundingClientRect();
@@ -205,10 +210,11 @@ export class StepFigure extends LitElement {
     return { width, height: Math.ceil(height), background: getComputedStyle(lab).backgroundColor, marks };
   }
 
-  /** What moves in the player's shot interval, at each of these fractions of it. */
+  /** Captures the moving parts at each of these fractions of the player's shot interval. */
   motion(fractions: number[]): Mark[][] {
     const { shotInterval } = this.player.playback;
     if (!shotInterval) return fractions.map(() => []);
+
     const animations = moveTraffic(this.renderRoot, shotInterval);
     const frames = fractions.map((fraction) => {
       for (const animation of animations) animation.currentTime = fraction * shotInterval.ms;

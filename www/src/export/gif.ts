@@ -8,7 +8,7 @@ import type { Take } from "./animation.js";
 import { paint, rasterize } from "./picture.js";
 
 const BYTES_MAX = 2_000_000;
-/** Tried in order until the file is small enough. Motion is given up before sharpness. */
+/** The qualities, which are tried in order until the file is small enough. Motion is given up before sharpness. */
 const QUALITIES = [
   { scale: 2, everyFrame: 1 },
   { scale: 2, everyFrame: 2 },
@@ -23,7 +23,7 @@ const KEEP = 1;
 
 type Quality = (typeof QUALITIES)[number];
 
-/** Undefined if it cannot be made small enough. */
+/** Encodes the takes. The result is undefined if the file cannot be made small enough. */
 export async function toGif(
   takes: Take[],
   progressed: (fraction: number) => void,
@@ -36,7 +36,7 @@ export async function toGif(
   return undefined;
 }
 
-/** One for all frames: with several, a background that is drawn again would change its shade. */
+/** One palette serves all frames. With several, a background that is drawn again would change its shade. */
 class Palette {
   readonly #colors: ReturnType<typeof quantize>;
   readonly #indices = new Map<number, number>();
@@ -47,12 +47,17 @@ class Palette {
       const context = rasterize({ ...picture, marks: [...picture.marks, ...(motion[0] ?? [])] }, SCALE);
       return pixelsOf(context);
     });
+
     const all = new Uint32Array(samples.reduce((sum, { length }) => sum + length, 0));
-    samples.reduce((offset, sample) => (all.set(sample, offset), offset + sample.length), 0);
+    let offset = 0;
+    for (const sample of samples) {
+      all.set(sample, offset);
+      offset += sample.length;
+    }
     this.#colors = quantize(new Uint8Array(all.buffer), TRANSPARENT);
   }
 
-  /** As 0xRRGGBB. */
+  /** The palette's colours, each as 0xRRGGBB. */
   get entries(): number[] {
     return Array.from({ length: TRANSPARENT + 1 }, (_, index) => {
       const [red, green, blue] = this.#colors[index] ?? [0, 0, 0];
@@ -85,20 +90,24 @@ async function encode(
   const height = Math.max(...takes.map(({ picture }) => picture.height));
   let writer: GifWriter | undefined;
   let previous: Uint32Array | undefined;
+
   for (const [index, { picture, motion, ms }] of takes.entries()) {
     const context = rasterize({ ...picture, height }, scale);
     const { canvas } = context;
     const still = context.getImageData(0, 0, canvas.width, canvas.height);
     writer ??= new GifWriter(buffer, canvas.width, canvas.height, { loop: 0, palette: palette.entries });
+
     const count = Math.max(1, Math.round(motion.length / everyFrame));
     for (let frame = 0; frame < count; frame++) {
       context.putImageData(still, 0, 0);
       paint(context, motion[Math.floor(((frame + 0.5) * motion.length) / count)] ?? [], scale);
       const pixels = pixelsOf(context);
       const { x, y, width, height, indices } = changes(previous, pixels, canvas.width, palette);
+      // A GIF counts its delays in hundredths of a second.
       const options = { delay: Math.max(2, Math.round(ms / count / 10)), transparent: TRANSPARENT, disposal: KEEP };
-      if (writer.addFrame(x, y, width, height, indices as unknown as number[], options) >= BYTES_MAX - 1)
-        return undefined;
+      const bytesWritten = writer.addFrame(x, y, width, height, indices as unknown as number[], options);
+      if (bytesWritten >= BYTES_MAX - 1) return undefined;
+
       previous = pixels;
       await nextTask();
     }
@@ -130,6 +139,7 @@ function changes(before: Uint32Array | undefined, after: Uint32Array, stride: nu
       top = Math.min(top, y);
       bottom = y;
     }
+
   const width = Math.max(1, right - left + 1);
   const height = Math.max(1, bottom - top + 1);
   const indices = new Uint8Array(width * height);

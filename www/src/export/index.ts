@@ -16,14 +16,14 @@ import { toMarkdown } from "./markdown.js";
 import { newCanvas, rasterize, toSvg, type Picture } from "./picture.js";
 import { captionAt, choicesOf, openRun, stepsOf, type Step } from "./subject.js";
 
-/** Image pixels for each CSS pixel. Chinese text needs two. */
+/** The image pixels for each CSS pixel. Chinese text needs two. */
 const SCALE = 2;
-/** Safari's limit. */
+/** The largest canvas that Safari allows. */
 const CANVAS_PIXELS_MAX = 16_000_000;
 
 export interface Options {
   format: Format;
-  /** Of the files, without an extension. */
+  /** The name of the files, without an extension. */
   name: string;
   language: Language;
   /** The element whose colours and fonts the pictures get. */
@@ -31,7 +31,7 @@ export interface Options {
   progressed?: (fraction: number) => void;
 }
 
-/** Only Markdown has several files: the text, then its images. */
+/** Exports a run in one format. Only Markdown has several files: the text, and then its images. */
 export async function exportFiles(subject: Subject, options: Options): Promise<File[]> {
   const run = await openRun(subject, options.language);
   const figure = newFigure(run, options);
@@ -44,7 +44,7 @@ export async function exportFiles(subject: Subject, options: Options): Promise<F
   }
 }
 
-/** A browser saves only one file for a click. */
+/** Puts several files into one archive, because a browser saves only one file for a click. */
 export async function zipped(name: string, files: File[]): Promise<File> {
   const entries = await Promise.all(
     files.map(async (file) => [file.name, new Uint8Array(await file.arrayBuffer())] as const),
@@ -69,15 +69,18 @@ async function write(figure: StepFigure, run: Run, { link, url }: Subject, optio
   const { format, name, language, progressed = (): void => undefined } = options;
   const text = exportMessages[language];
   const steps = stepsOf(run, language);
+
   const stills = async (captioning: (step: Step, index: number) => Captioning): Promise<Picture[]> => {
     const pictures: Picture[] = [];
     for (const [index, step] of steps.entries()) {
       await run.go(step.destination);
       await figure.show(captioning(step, index));
-      progressed(pictures.push(figure.picture()) / steps.length);
+      pictures.push(figure.picture());
+      progressed(pictures.length / steps.length);
     }
     return pictures;
   };
+
   switch (format) {
     case "png":
     case "svg": {
@@ -115,17 +118,23 @@ async function write(figure: StepFigure, run: Run, { link, url }: Subject, optio
   }
 }
 
-/** The pictures one below the other. */
+/** Draws the pictures one below the other, as one PNG file. */
 async function png(name: string, pictures: Picture[]): Promise<File> {
   const width = Math.max(...pictures.map((picture) => picture.width));
   const height = pictures.reduce((sum, picture) => sum + picture.height, 0);
   const scale = Math.min(SCALE, Math.sqrt(CANVAS_PIXELS_MAX / (width * height)));
+
   const parts = pictures.map((picture) => rasterize(picture, scale).canvas);
   const context = newCanvas(
     Math.round(width * scale),
     parts.reduce((sum, part) => sum + part.height, 0),
   );
-  parts.reduce((top, part) => (context.drawImage(part, 0, top), top + part.height), 0);
+  let top = 0;
+  for (const part of parts) {
+    context.drawImage(part, 0, top);
+    top += part.height;
+  }
+
   const blob = await new Promise<Blob | null>((resolve) => context.canvas.toBlob(resolve));
   if (!blob) throw new Error("the browser cannot encode the picture");
   return new File([blob], name, { type: blob.type });

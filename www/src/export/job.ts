@@ -5,7 +5,7 @@ import type { Language } from "../messages/language.js";
 
 export interface Job {
   format: Format;
-  /** Of the files. */
+  /** The name of the files, without an extension. */
   name: string;
   language: Language;
   theme: "light" | "dark";

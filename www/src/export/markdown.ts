@@ -6,7 +6,7 @@ import type { Step } from "./subject.js";
 
 interface Document {
   title: string;
-  /** Such as `acks: all`. */
+  /** Each knob with its value, such as `acks: all`. */
   choices: string[];
   steps: (Step & { image: string })[];
   url: string;
@@ -18,10 +18,12 @@ export function toMarkdown({ title, choices, steps, url }: Document, text: Expor
     `![${text.imageOfStep(index + 1)}](${destination(encodeURIComponent(image))})`,
     question ? `> ${inline(question.text)} ${escape(question.choices.join(" / "))}` : "",
   ]);
+
   const answers = steps.map(({ question }) =>
     question?.answer === undefined ? "" : `> ${inline(question.text)} ${escape(text.answer(question.answer))}`,
   );
-  const link = url && `[${text.openLive}](${destination(url)})`;
+
+  const link = url ? `[${text.openLive}](${destination(url)})` : "";
   const all = [
     `## ${escape(title)}`,
     choices.map((choice) => `- ${escape(choice)}`).join("\n"),
@@ -32,8 +34,10 @@ export function toMarkdown({ title, choices, steps, url }: Document, text: Expor
   return `${all.filter(Boolean).join("\n\n")}\n`;
 }
 
+/** Percent-encodes the characters that would end or break the destination of a Markdown link. */
 const destination = (url: string): string => url.replace(/[()<> \\]/g, (c) => `%${c.charCodeAt(0).toString(16)}`);
 
+/** Puts a text on one line, and escapes what Markdown would interpret. An underscore inside a word needs no escape. */
 function escape(text: string): string {
   return text.replace(/\s+/g, " ").replace(/[\\`*[\]<>&#|~$]|(?<![a-z\d])_|_(?![a-z\d])/gi, "\\$&");
 }
@@ -43,6 +47,7 @@ interface Written {
   markdown: string;
 }
 
+/** Converts the markup of a narration to Markdown. */
 function inline(markup: string): string {
   const join = (parts: (Written | string)[]): string =>
     parts.map((part) => (typeof part === "string" ? escape(part) : part.markdown)).join("");
@@ -51,7 +56,8 @@ function inline(markup: string): string {
       bold(parts) {
         const inner = join(parts);
         // In CommonMark, `**` between punctuation and a letter stays literal, and Chinese has no spaces to prevent that.
-        return { markdown: /^[\p{L}\p{N}](.*[\p{L}\p{N}])?$/u.test(inner) ? `**${inner}**` : `<b>${inner}</b>` };
+        const hasAlphanumericEnds = /^[\p{L}\p{N}](.*[\p{L}\p{N}])?$/u.test(inner);
+        return { markdown: hasAlphanumericEnds ? `**${inner}**` : `<b>${inner}</b>` };
       },
       code: (code) => ({
         markdown: code.includes("`") ? `<code>${escape(code)}</code>` : `\`${code.replace(/\s+/g, " ")}\``,

@@ -5,7 +5,7 @@ import { escape, escapeAttribute } from "../basics/escape-html.js";
 /** What a mark takes from the elements around it. */
 export interface Placement {
   opacity: number;
-  /** In the picture's coordinates. */
+  /** The rectangle outside which the mark is hidden, in the picture's coordinates. */
   clip: DOMRect | undefined;
   transform: DOMMatrix;
 }
@@ -55,7 +55,7 @@ export function rasterize({ width, height, background, marks }: Picture, scale: 
   return context;
 }
 
-/** It draws on the canvas itself: a strict Content Security Policy would refuse the SVG as an image. */
+/** Draws the marks with the canvas's own commands, because a strict Content Security Policy would refuse an SVG image. */
 export function paint(context: CanvasRenderingContext2D, marks: Mark[], scale: number): void {
   for (const mark of marks) {
     const { opacity, clip, transform } = mark;
@@ -80,22 +80,25 @@ function paintShape(context: CanvasRenderingContext2D, { path, fill, stroke }: S
     context.fillStyle = fill;
     context.fill(outline);
   }
+
   if (!stroke) return;
   Object.assign(context, { strokeStyle: stroke.color, lineWidth: stroke.width });
   context.setLineDash(stroke.dashes);
   context.stroke(outline);
 }
 
-/** Text stays text, and nothing is HTML, so the result also opens outside a browser. */
+/** Writes a picture as SVG. Text stays text, and nothing is HTML, so the result also opens outside a browser. */
 export function toSvg({ width, height, background, marks }: Picture): string {
   const clips = [...new Set(marks.flatMap(({ clip }) => clip ?? []))];
   const definitions = clips.map(({ x, y, width, height }, id) =>
     tag("clipPath", { id: `clip${id}` }, tag("rect", { x, y, width, height })),
   );
+
   const content = marks.map((mark) => {
     const element = markAsSvg(mark);
     return mark.clip ? tag("g", { "clip-path": `url(#clip${clips.indexOf(mark.clip)})` }, element) : element;
   });
+
   const size = { width, height, viewBox: `0 0 ${width} ${height}` };
   const all = [tag("rect", { width, height, fill: background }), ...definitions, ...content].join("\n");
   return tag("svg", { xmlns: "http://www.w3.org/2000/svg", ...size }, all);
@@ -115,6 +118,7 @@ function markAsSvg(mark: Mark): string {
     const content = escape(text.replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, "\uFFFD"));
     return tag("text", { x, y, fill: color, ...style, "font-family": font.family, ...fit, ...placement }, content);
   }
+
   const { path, fill = "none", stroke } = mark;
   const line = { stroke: stroke?.color, "stroke-width": stroke?.width, "stroke-dasharray": stroke?.dashes.join(" ") };
   return tag("path", { d: path, fill, ...line, ...placement });
@@ -123,7 +127,7 @@ function markAsSvg(mark: Mark): string {
 function tag(name: string, attributes: Record<string, string | number | undefined>, content = ""): string {
   const written = Object.entries(attributes).map(([key, value = ""]) => {
     const text = typeof value === "number" ? String(Math.round(value * 100) / 100) : escapeAttribute(value);
-    return text && ` ${key}="${text}"`;
+    return text === "" ? "" : ` ${key}="${text}"`;
   });
   return `<${name}${written.join("")}${content ? `>${content}</${name}>` : "/>"}`;
 }

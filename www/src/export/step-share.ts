@@ -23,7 +23,7 @@ export class StepShare extends LitElement {
   @property() language: Language = "en";
   /** The text that was copied last. */
   @state() private copied = "";
-  /** From 0 to 1, while an export runs. */
+  /** The progress of a running export, from 0 to 1. */
   @state() private progress: number | undefined;
   @state() private outcome: { saved: string } | { error: string } | undefined;
   @state() private hasPassword = false;
@@ -85,6 +85,7 @@ export class StepShare extends LitElement {
     const lab = labMessages[this.language];
     const text = exportMessages[this.language];
     const { outcome, progress } = this;
+
     const row = (label: string, formats: Format[]): TemplateResult =>
       html`<div class="formats" role="group" aria-label=${label}>
         <span>${label}</span>
@@ -95,6 +96,7 @@ export class StepShare extends LitElement {
             </button>`,
         )}
       </div>`;
+
     return html`<h3>${lab.share}</h3>
       <p>${text.linkHint}</p>
       ${this.hasPassword ? html`<p role="alert">${text.password}</p>` : nothing}
@@ -125,15 +127,19 @@ export class StepShare extends LitElement {
 
   async #export(format: Format): Promise<void> {
     if (this.progress !== undefined) return;
+
     const { subject, language } = this;
     const { name } = subject.source;
     // The reader may close the popover meanwhile.
     const theme = (this.getRootNode() as ShadowRoot).host;
     this.progress = 0;
     this.outcome = undefined;
+
     try {
       const { exportFiles, zipped } = await loadChunk(import("./index.js"));
-      const progressed = (fraction: number): void => void (this.progress = fraction);
+      const progressed = (fraction: number): void => {
+        this.progress = fraction;
+      };
       const files = await exportFiles(subject, { format, name, language, theme, progressed });
       const file = files[0] && files.length === 1 ? files[0] : await zipped(name, files);
       download(file);

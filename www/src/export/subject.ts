@@ -15,19 +15,19 @@ import { isNotable } from "../run/notable.js";
 import { type Link } from "../run/parse-link.js";
 import type { Destination } from "../run/run-state.js";
 
-/** As many as a lesson may have. */
+/** The most steps of an export, which is as many as a lesson may have. */
 const STEPS_MAX = 7;
 const DECISIVE = new Set<MarkView["kind"]>(["killed", "power-cut", "disk-lost", "became-leader", "truncated"]);
 
 export interface Step {
   destination: Destination;
   us: number;
-  /** In the markup of a narration. */
+  /** The caption, in the markup of a narration. */
   text: string;
   question?: { text: string; choices: string[]; answer: string | undefined };
 }
 
-/** The run is computed to its end, or in a playground to the link's position. */
+/** Opens a copy of the run, and computes it to its end, or in a playground to the link's position. */
 export async function openRun({ source, link }: Subject, language: Language): Promise<Run> {
   const session = link.playground
     ? await liveSession(source, link, language)
@@ -60,6 +60,7 @@ async function liveSession(source: Source, link: Link, language: Language): Prom
 export function stepsOf(run: Run, language: Language): Step[] {
   const { steps, answer } = run.state.timeline;
   if (steps.length === 0) return eventSteps(run, language);
+
   return steps.map(({ us, text, question }, step) => {
     const choices = question?.choices.map((choice) => choice[language]) ?? [];
     const asked = question && { text: question.text[language], choices, answer: choices[answer ?? -1] };
@@ -75,33 +76,40 @@ export function choicesOf({ knobs }: LessonInfo, language: Language): string[] {
   });
 }
 
-/** The caption of a position that is no step. */
+/** The caption of a position that is not a step. */
 export function captionAt({ session, state }: Run, language: Language): string {
   return asMarkup(caption(session.latestMarks(), state.timeline, language));
 }
 
 const asMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");
 
-/** From just before the reader's first action: the effect of each action, faults and elections, other events, and the end. */
+/**
+ * Makes steps from the events of a run without narration. They begin just before the reader's first action, and end
+ * with the run. If there are too many events, the effects of actions are kept first, and then faults and elections.
+ */
 function eventSteps(run: Run, language: Language): Step[] {
   const { timeline, position } = run.state;
   const actions = run.session.journal().map(({ us }) => us);
   const fromUs = Math.max(0, timeline.rewindFromUs, actions[0] ?? 0);
   const opening =
     fromUs > 0 ? [{ destination: { us: fromUs - 1 }, us: fromUs - 1, text: exportMessages[language].before }] : [];
+
   const marks = run.session.sequence(fromUs, true).marks;
   const notable = marks.filter((mark) => isNotable(mark, timeline));
   const effects = actions.flatMap((us) => notable.find((mark) => mark.us >= us) ?? []);
   const decisive = marks.filter(({ kind }) => DECISIVE.has(kind));
   const others = notable.length > 0 ? notable : marks;
-  const ranked = [effects, decisive, others].flatMap((some) => spread(some));
-  const events = [...new Map(ranked.map(({ event, us }) => [event, us]))].slice(0, STEPS_MAX - 1 - opening.length);
-  const steps = events
-    .sort(([one], [other]) => one - other)
-    .map(([event, us]) => {
-      const ofEvent = marks.filter((mark) => mark.event === event);
-      return { destination: { event }, us, text: asMarkup(caption(ofEvent, timeline, language)) };
-    });
+  const ranked = [...spread(effects), ...spread(decisive), ...spread(others)];
+
+  // The map removes repeated events. The opening and the end take their own steps.
+  const timesByEvent = new Map(ranked.map(({ event, us }) => [event, us]));
+  const chosen = [...timesByEvent].slice(0, STEPS_MAX - 1 - opening.length);
+  chosen.sort(([left], [right]) => left - right);
+  const steps = chosen.map(([event, us]) => {
+    const ofEvent = marks.filter((mark) => mark.event === event);
+    return { destination: { event }, us, text: asMarkup(caption(ofEvent, timeline, language)) };
+  });
+
   const text = position.atEnd ? labMessages[language].runEnds : captionAt(run, language);
   return [...opening, ...steps, { destination: { us: Infinity }, us: position.us, text }];
 }

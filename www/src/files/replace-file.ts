@@ -1,5 +1,5 @@
 // Writes the files of the npm package's commands, so that a failure never leaves a damaged one.
-// The packages for this take no stream, and add signal handlers to the program that calls `createCluster`.
+// The npm packages that do this accept no stream, and add signal handlers to the program that calls `createCluster`.
 
 import { randomBytes } from "node:crypto";
 import { type Stats, constants, existsSync, lstatSync, readlinkSync, realpathSync, statSync } from "node:fs";
@@ -10,7 +10,7 @@ import { LocalizedError, messageOf } from "../messages/error-message.js";
 
 export type Content = string | Uint8Array | AsyncIterable<Uint8Array>;
 
-/** Each is a link to whatever the process has open, which may be a regular file. */
+/** Each of these paths is a link to whatever the process has open, which may be a regular file. */
 const OPEN_STREAM = /^\/dev\/(stdout$|stderr$|fd\/)/;
 
 const MESSAGES = {
@@ -50,7 +50,7 @@ export async function replaceFile(path: string, content: Content): Promise<void>
   }
 }
 
-/** Unlike `realpathSync`, it also follows a link to a file that does not exist yet. */
+/** Resolves symbolic links. Unlike `realpathSync`, it also follows a link to a file that does not exist yet. */
 function followLinks(path: string): string {
   if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return path;
   return followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)));
@@ -75,11 +75,11 @@ async function writeAndRename(path: string, content: Content, old: Stats | undef
   }
 }
 
-/** As far as the system permits: only root can give a file to another user, and some file systems have no modes. */
+/** Copies the owner and the mode where possible: only root can give a file away, and some file systems have no modes. */
 async function copyPermissions({ uid, gid, mode }: Stats, file: FileHandle): Promise<void> {
   await file.chown(uid, gid).catch(() => undefined);
   await file.chmod(mode).catch(() => undefined);
 }
 
-/** Node's message ends with the system call and its path, which is that of the temporary file. */
+/** The error's message without its end, where Node names the system call and the path of the temporary file. */
 const reasonOf = (error: unknown): string => messageOf(error).replace(/, \w+( '.*)?$/s, "");

@@ -38,7 +38,7 @@ export function toolbar(run: RecordedRun, shownTopic: string, language: Language
   </div>`;
 }
 
-/** Why the picture does not change. */
+/** Draws the banner that explains why the picture does not change: an error, or that no client has connected. */
 export function banner({ hostError, recording, status, state, controls }: RecordedRun, language: Language): unknown {
   const text = liveMessages[language];
   const problem = recording.stopped ?? hostError;
@@ -46,6 +46,7 @@ export function banner({ hostError, recording, status, state, controls }: Record
     return html`<p class="banner caution" role="alert">
       ${messageOf(problem, language)} ${status === "report" ? nothing : text.stillViewable}
     </p>`;
+
   if (status !== "live" || state.timeline.lanes.some(({ real }) => real)) return nothing;
   const [address] = recording.addresses;
   return html`<div class="banner" role="status">
@@ -54,7 +55,7 @@ export function banner({ hostError, recording, status, state, controls }: Record
   </div>`;
 }
 
-/** Replaces a menu of actions until the reader returns to the present. */
+/** The menu that replaces a menu of actions until the reader returns to the present. */
 export function pastMenu(text: LiveMessages): TemplateResult {
   return itemList(text.pastMenu.heading, [item(text.backToNow, requests({ do: "follow" }), text.pastMenu.hint)]);
 }

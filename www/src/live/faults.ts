@@ -9,7 +9,7 @@ import { numberField } from "../playground/forms.js";
 import { opensMenu, request, requests, type Menu } from "../views/playground-commands.js";
 import type { RecordedRun } from "./recorded-run.js";
 
-/** Suggestions. Any other name can be typed. */
+/** The APIs and errors that the form suggests. Any other name can be typed. */
 const APIS = [
   "Produce",
   "Fetch",
@@ -40,13 +40,15 @@ function chooseKind({ currentTarget }: Event): void {
 
 function submit(event: SubmitEvent): void {
   event.preventDefault();
+
   const form = event.currentTarget as HTMLFormElement;
-  const entries = [...new FormData(form)] as [string, string][];
-  // A client id or a group id may have spaces at its ends.
-  const pairs = entries.map(
-    ([key, value]) => [key, ["clientId", "group"].includes(key) ? value : value.trim()] as const,
-  );
-  request(form, { do: "inject", fault: Object.fromEntries(pairs.filter(([, value]) => value !== "")) });
+  const fault: Record<string, string> = {};
+  for (const [key, typed] of [...new FormData(form)] as [string, string][]) {
+    // A client id or a group id may have spaces at its ends.
+    const value = ["clientId", "group"].includes(key) ? typed : typed.trim();
+    if (value !== "") fault[key] = value;
+  }
+  request(form, { do: "inject", fault });
 }
 
 export function faultForm(
@@ -58,8 +60,7 @@ export function faultForm(
   const field = (
     name: keyof typeof text.fields,
     suggestions: unknown[],
-    value = "",
-    placeholder = text.any,
+    { value = "", placeholder = text.any } = {},
   ): TemplateResult =>
     html`<label>
         <span>${text.fields[name]}</span>
@@ -75,13 +76,15 @@ export function faultForm(
         />
       </label>
       <datalist id="fault-${name}">
-        ${[...new Set(suggestions)].map((one) => html`<option value=${one}></option>`)}
+        ${[...new Set(suggestions)].map((suggestion) => html`<option value=${suggestion}></option>`)}
       </datalist>`;
+
   const kinds = Object.entries(text.kinds);
   const clientIds = clients.flatMap(({ real }) => real?.clientId ?? []);
   const topics = controls.topics.map(({ name }) => name);
   const groupIds = groups.map(({ id }) => id);
   const brokers = controls.nodes.map(({ id }) => id);
+
   return html`<form class="fields" @submit=${submit}>
     <h3>${text.heading}</h3>
     <label class="wide">
@@ -95,15 +98,15 @@ export function faultForm(
         html`<fieldset class="wide" data-kind=${kind} ?disabled=${index > 0}>
           <span class="note">${hint}</span>
           ${kind === "hold" ? numberField(text.fields.ms, "ms", HOLD_MS, 1, NUMBER_MAX) : nothing}
-          ${kind === "error" ? field("error", ERRORS, "", "") : nothing}
+          ${kind === "error" ? field("error", ERRORS, { placeholder: "" }) : nothing}
         </fieldset>`,
     )}
-    ${field("api", APIS, api)} ${field("clientId", clientIds, clientId)}
+    ${field("api", APIS, { value: api })} ${field("clientId", clientIds, { value: clientId })}
     <details class="wide">
       <summary>${text.more}</summary>
       <div class="fields">
         ${field("topic", topics)} ${field("partition", [])} ${field("group", groupIds)} ${field("broker", brokers)}
-        ${field("skip", [], "", "0")} ${field("times", ["Infinity"], "", "1")}
+        ${field("skip", [], { placeholder: "0" })} ${field("times", ["Infinity"], { placeholder: "1" })}
       </div>
     </details>
     <button class="primary">${text.inject}</button>
@@ -135,7 +138,7 @@ export function faultButton({ faults: text }: LiveMessages): TemplateResult {
   return html`<button class="fail" @click=${opensMenu({ menu: "fault" })}>${text.open}</button>`;
 }
 
-/** A recorded frame cannot change, so its details offer a fault for the next request like it. */
+/** Draws a frame's details. A recorded frame cannot change, so they offer a fault for the next request like it. */
 export function frameDetails(
   frame: FrameView,
   { session, state, canAct }: RecordedRun,
@@ -143,8 +146,8 @@ export function frameDetails(
 ): TemplateResult {
   const { timeline, position } = state;
   const client = timeline.lanes[frame.kind === "request" ? frame.from : frame.to];
-  const menu =
-    canAct && frame.api && client?.real && ({ menu: "fault", api: frame.api, clientId: client.name } as const);
+  const menu: Menu | undefined =
+    canAct && frame.api && client?.real ? { menu: "fault", api: frame.api, clientId: client.name } : undefined;
   return html`<step-frame
     .language=${language}
     .session=${session}

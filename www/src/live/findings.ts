@@ -42,6 +42,7 @@ export function findingsPanel(
   language: Language,
 ): TemplateResult {
   const text = liveMessages[language].findings;
+
   const row = (finding: Finding): TemplateResult => {
     const { kind, us } = finding;
     const { title, detail, lesson } = describeFinding(finding, findingMessages[language]);
@@ -53,6 +54,7 @@ export function findingsPanel(
       ${lesson ? lessonLink(lesson, language) : nothing}
     </li>`;
   };
+
   return html`<div class="entries findings" tabindex="0">
     ${note ? runNote(note, state.position.us, language) : nothing}
     ${

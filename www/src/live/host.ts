@@ -6,9 +6,9 @@ import { labToken } from "../lab/lab-token.js";
 import { LocalizedError, messageOf } from "../messages/error-message.js";
 import { liveMessages, type LiveMessages } from "../messages/live.js";
 
-/** A shorter part of the recording reaches the present. */
+/** The size of the parts in which the host sends a recording. A shorter part reaches the present. */
 export const PART_BYTES = 1 << 20;
-/** A suspended process accepts a connection and never responds. */
+/** The limit for one request. A suspended process accepts a connection and never responds. */
 const TIMEOUT_MS = 15_000;
 
 export type HostAction = { control: UserAction } | { inject: Record<string, string> } | { cancel: number };
@@ -23,7 +23,7 @@ export class HostError extends LocalizedError {
 }
 
 export class Host {
-  /** Read once: another tab may store the token of a new host on this port, which has a different recording. */
+  /** The token is read once, because another tab may store that of a new host on this port, with another recording. */
   readonly #token = labToken();
 
   recording(from: number): Promise<Uint8Array> {
@@ -35,18 +35,23 @@ export class Host {
   }
 
   async #post(path: string, body: string | null): Promise<Uint8Array> {
+    // A token with anything but visible ASCII cannot be the host's.
     if (!/^[!-~]*$/.test(this.#token)) throw new HostError("wrongToken");
+
     const unreachable = (cause: unknown): never => {
       throw new HostError("unreachable", { cause });
     };
+
     const headers = { Authorization: `Bearer ${this.#token}`, Accept: "application/octet-stream, application/json" };
     const options = { method: "POST", headers, body, signal: AbortSignal.timeout(TIMEOUT_MS) };
     const response = await fetch(siteUrl(`api/live/${path}`), options).catch(unreachable);
     const bytes = new Uint8Array(await response.arrayBuffer().catch(unreachable));
+
     if (response.status === 401) throw new HostError("wrongToken");
     const type = response.headers.get("Content-Type") ?? "";
     if ([404, 405].includes(response.status) || type.startsWith("text/html")) throw new HostError("notLive");
     if (response.ok) return bytes;
+
     const text = new TextDecoder().decode(bytes);
     const error: unknown = type.startsWith("application/json") ? JSON.parse(text) : text || `HTTP ${response.status}`;
     throw new LocalizedError((language) => messageOf(error, language));

@@ -16,23 +16,24 @@ import { requests, type PictureName } from "../views/playground-commands.js";
 
 /** With one topic and no more groups than this, the flow would show nothing that the brokers' picture does not. */
 const SIMPLE_GROUPS_MAX = 2;
-/** The legend may be out of view. */
+/** How far the brokers' picture may overflow and still count as fitting. This allows its legend to be out of view. */
 const OVERFLOW_PX_MAX = 30;
 const TAB_CHARACTERS_MAX = 44;
 
 export class Pictures {
-  /** Undefined until the reader or the lack of room has decided. The brokers are shown meanwhile. */
+  /** The chosen picture. It is undefined until the reader or a lack of room decides, and the brokers are shown meanwhile. */
   shown: PictureName | undefined;
+  /** Whether the tabs for the pictures are shown. */
   #isOffered = false;
-  #read: { state: RunState; flow: Flow } | undefined;
+  #cachedFlow: { state: RunState; flow: Flow } | undefined;
 
   get selected(): NodeId | undefined {
     return typeof this.shown === "object" ? this.shown : undefined;
   }
 
   #flowOf({ session, state }: OpenRun): Flow {
-    if (this.#read?.state !== state) this.#read = { state, flow: session.flow() };
-    return this.#read.flow;
+    if (this.#cachedFlow?.state !== state) this.#cachedFlow = { state, flow: session.flow() };
+    return this.#cachedFlow.flow;
   }
 
   part(run: OpenRun): ShownPart {
@@ -43,16 +44,19 @@ export class Pictures {
 
   /** Whether to open the flow, because the brokers' picture that `root` has drawn does not fit. */
   needsFlow(root: ParentNode): boolean {
-    const cluster = this.shown === undefined && this.#isOffered && root.querySelector(".cluster");
+    if (this.shown !== undefined || !this.#isOffered) return false;
+    const cluster = root.querySelector(".cluster");
     if (!cluster) return false;
+
     const hasNoLogs = cluster.querySelector(".tiles:not(.followers)") !== null;
     return hasNoLogs || cluster.scrollHeight > cluster.clientHeight + OVERFLOW_PX_MAX;
   }
 
-  /** The tabs above the picture. Once there, they stay, so that rewinding does not move the picture. */
+  /** The tabs above the picture. Once they have appeared they stay, so that rewinding does not move the picture. */
   heading({ controls }: LiveRun, { groups }: Scene, language: Language): unknown {
     this.#isOffered ||= controls.topics.length > 1 || groups.length > SIMPLE_GROUPS_MAX;
     if (!this.#isOffered) return nothing;
+
     const { pictures: views, flow: text } = applicationMessages[language];
     const { selected, shown = "brokers" } = this;
     const labels = {
@@ -60,6 +64,7 @@ export class Pictures {
       brokers: text.brokers,
       ...(selected && { selected: `${text.kinds[selected.kind]} ${shortText(selected.name, TAB_CHARACTERS_MAX)}` }),
     };
+
     const choose = (tab: keyof typeof labels): ((event: Event) => void) =>
       requests({ do: "show-picture", picture: tab === "selected" ? shown : tab });
     const current = typeof shown === "object" ? "selected" : shown;
@@ -68,7 +73,7 @@ export class Pictures {
     </div>`;
   }
 
-  /** Undefined unless it is shown. */
+  /** Draws the flow, or returns undefined if another picture is shown. */
   flow(run: OpenRun, language: Language): TemplateResult | undefined {
     if (this.shown !== "flow") return undefined;
     return html`<step-flow .flow=${this.#flowOf(run)} .language=${language}></step-flow>`;

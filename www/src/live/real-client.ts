@@ -25,14 +25,18 @@ export function realClientBody(
 ): TemplateResult | undefined {
   const { real, role, status, acks, transactionalId, inFlight, acknowledged, failed, received } = client;
   if (!real) return undefined;
+
   const sent = inFlight.total + acknowledged.total + failed.total;
   const isProducer = role === "producer" || sent > 0;
+
   const list = (name: "inFlight" | "acknowledged" | "failed" | "received", label: string): TemplateResult =>
     html`<div class="list ${name}">
       <span class="note" data-count=${name}>${label} <b>${client[name].total}</b></span>
       ${isOnlyCounted(client, client[name], picture) ? nothing : html`<span class="chips">${chips(client, name, client[name], picture)}</span>`}
     </div>`;
+
   const offsets = real.committed.map(({ partition, offset }) => `${partitionName(partition)}: ${offset}`);
+
   return html`
     ${status === "closed" ? html`<p class="note">${text.disconnected}</p>` : nothing}
     ${transactionalId ? html`<p class="note transactional">${picture.text.transaction(shortNamesIn(transactionalId))}</p>` : nothing}

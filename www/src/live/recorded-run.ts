@@ -4,13 +4,13 @@ import type { MarkView, RecordingInfo, Session, UserAction } from "../engine/ind
 import { CAPTION_US, LiveRun, type Listener, type TimeRange } from "../run/live-run.js";
 import { HostError, PART_BYTES, type Host, type HostAction } from "./host.js";
 
-/** The pause between two downloads. The first determines how late a request shows. */
+/** The pause between two downloads. `following` determines how late a request appears. */
 const POLL_MS = { following: 70, rewound: 250, unreachable: 2000 };
 /** A replay that is this far from the present is catching up. */
 const BEHIND_US = 1_000_000;
 /** The most that one frame simulates to reach the present. Input is handled between frames. */
 const FOLLOW_WORK_MS = 70;
-/** With nothing new to draw, and while catching up, which needs the processor. */
+/** The time between renders when there is nothing new to draw, and while catching up, which needs the processor. */
 const SLOW_REFRESH_MS = 500;
 const SLIDER_STEPS_MIN = 100;
 
@@ -20,7 +20,7 @@ interface RecordingListener extends Listener {
 }
 
 export class RecordedRun extends LiveRun {
-  /** All that was received, whatever the position. */
+  /** Everything that has been received, whatever the replay's position. */
   recording: RecordingInfo;
   /** Why the last download failed. */
   hostError: unknown;
@@ -38,7 +38,7 @@ export class RecordedRun extends LiveRun {
     this.#listener = listener;
   }
 
-  /** The host and its faults remain after the recording has stopped. */
+  /** Whether a host responds. It does so, and keeps its faults, even after the recording has stopped. */
   get hasHost(): boolean {
     return this.#host !== undefined && !this.hostError;
   }
@@ -51,21 +51,26 @@ export class RecordedRun extends LiveRun {
     return this.canAct && this.status !== "past";
   }
 
-  /** A caption has no time, so an older one would be taken for the present. At the end it would never expire. */
+  /**
+   * The marks for the caption. A caption has no time, so an older one would be taken for the present. At the end, where
+   * the clock stands and a caption would never expire, only the marks of that instant count.
+   */
   get recentMarks(): MarkView[] {
     const fromUs = this.state.position.us - (this.isAtEnd ? 0 : CAPTION_US);
     return this.marks.filter(({ us }) => us >= fromUs);
   }
 
-  /** Of a recording that no longer grows. */
+  /** Whether the replay is at the end of a recording that no longer grows. */
   get isAtEnd(): boolean {
     return !this.canAct && this.state.position.us >= this.recording.endUs;
   }
 
-  /** The session replays from the start to reach an instant whose events it has discarded. */
+  /** The whole recording. To reach an instant whose events it has discarded, the session replays from the start. */
   override get range(): TimeRange {
     const toUs = Math.max(1, this.recording.endUs);
-    return { fromUs: 0, toUs, stepUs: 10 ** Math.floor(Math.log10(Math.max(1, toUs / SLIDER_STEPS_MIN))) };
+    // The step is the largest power of ten that leaves the slider enough steps.
+    const stepUs = 10 ** Math.floor(Math.log10(Math.max(1, toUs / SLIDER_STEPS_MIN)));
+    return { fromUs: 0, toUs, stepUs };
   }
 
   get status(): "live" | "catching-up" | "past" | "ended" | "report" {
@@ -98,12 +103,19 @@ export class RecordedRun extends LiveRun {
     if (this.speed < 1) this.#follows = false;
     if (this.#follows) this.approach(endUs, FOLLOW_WORK_MS);
     else super.advance(elapsedMs);
+
     const pending = this.#pendingUs.filter((us) => us >= this.us);
     this.actionCount += this.#pendingUs.length - pending.length;
     this.#pendingUs = pending;
+
     if (this.us < endUs) return;
-    if (!this.canAct) this.halt();
-    else if (this.speed >= 1) [this.#follows, this.speed] = [true, 1];
+    if (!this.canAct) {
+      this.halt();
+    } else if (this.speed >= 1) {
+      // Playback has caught up with the present, and stays there.
+      this.#follows = true;
+      this.speed = 1;
+    }
   }
 
   override async apply(control: UserAction): Promise<void> {
@@ -120,8 +132,9 @@ export class RecordedRun extends LiveRun {
 
   async cancelFault(id: number): Promise<void> {
     if (!this.recording.stopped) return this.act({ cancel: id });
+
     await this.#host?.act({ cancel: id });
-    // No status reports it any more.
+    // The recording has stopped, so no new status will report the cancellation.
     for (const fault of this.recording.faults) if (fault.id === id) fault.active = false;
   }
 
@@ -130,27 +143,40 @@ export class RecordedRun extends LiveRun {
     while (!this.closed && !this.recording.stopped) {
       await this.download();
       const { hostError } = this;
-      if (hostError && !(hostError instanceof HostError && hostError.reason === "unreachable")) return;
-      const ms = POLL_MS[hostError ? "unreachable" : this.#follows ? "following" : "rewound"];
-      await new Promise((resolve) => setTimeout(resolve, ms));
+      const isUnreachable = hostError instanceof HostError && hostError.reason === "unreachable";
+      if (hostError && !isUnreachable) return;
+
+      await new Promise((resolve) => setTimeout(resolve, this.#pollMs));
     }
+  }
+
+  get #pollMs(): number {
+    if (this.hostError) return POLL_MS.unreachable;
+    return this.#follows ? POLL_MS.following : POLL_MS.rewound;
   }
 
   /** Resolves once the recording reaches the present, or `hostError` says why not. */
   download(): Promise<void> {
-    return (this.#downloads = this.#downloads.then(async () => {
-      try {
-        while (await this.#appendPart());
-        if (this.hostError && this.#follows) this.play();
-        this.hostError = undefined;
-      } catch (error) {
-        this.hostError = error;
-      }
-      if (!this.playing && !this.closed) this.#listener.received();
-    }));
+    // Downloads run one after the other, because each continues where the recording ends.
+    this.#downloads = this.#downloads.then(() => this.#downloadToPresent());
+    return this.#downloads;
   }
 
-  /** Resolves to whether the host has more. */
+  async #downloadToPresent(): Promise<void> {
+    try {
+      let hasMore = true;
+      while (hasMore) hasMore = await this.#appendPart();
+
+      if (this.hostError && this.#follows) this.play();
+      this.hostError = undefined;
+    } catch (error) {
+      this.hostError = error;
+    }
+
+    if (!this.playing && !this.closed) this.#listener.received();
+  }
+
+  /** Downloads and appends one part. Resolves to whether the host has more. */
   async #appendPart(): Promise<boolean> {
     const part = await this.#host?.recording(this.recording.bytes);
     if (!part || this.closed) return false;
@@ -159,10 +185,11 @@ export class RecordedRun extends LiveRun {
     return part.length >= PART_BYTES;
   }
 
-  /** The bytes that have been received until the first call of `next`. */
+  /** Yields the recording in parts, up to the length that it has when the iteration starts. */
   *bytes(): Generator<Uint8Array> {
     const end = this.recording.bytes;
-    for (let from = 0; ;) {
+    let from = 0;
+    for (;;) {
       const part = this.session.recordingBytes(from).subarray(0, end - from);
       if (part.length === 0) return;
       from += part.length;

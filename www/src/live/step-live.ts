@@ -40,7 +40,7 @@ import "./still-picture.js";
 
 type Source = "live" | "report";
 
-/** After a record's append, by when its producer usually has the response. */
+/** How long after a record's append its producer usually has the response. */
 const RESPONSE_US = 10_000;
 
 /** Makes the view the content of the page. */
@@ -50,7 +50,7 @@ export function showRecording(source: Source, onShown?: () => void): void {
   document.body.append(Object.assign(new StepLive(), { source, language, onShown }));
 }
 
-/** The host serves the scripts, and the recording stays viewable after it has exited. */
+/** Loads the panels' scripts at once, because the host serves them, and the recording stays viewable after its exit. */
 function loadViews(): Promise<unknown> {
   const { console, sequence, files } = PANEL_MODULES;
   return Promise.all([console?.(), sequence?.(), files?.(), loadChunk(import("../lab/placement.js"))]);
@@ -64,13 +64,13 @@ class StepLive extends Viewer<RecordedRun> {
   @state() private failure = "";
   @state() private still: Still | undefined;
   @state() private isSaving = false;
-  /** For the flow and the records. */
+  /** The flow and the records are drawn from the session. */
   protected override readonly rendersFromSession = true;
   readonly #note = inlinedNote();
   readonly #pictures = new Pictures();
-  /** It keeps its search while another tab is open. */
+  /** One element serves every render, so that it keeps its search while another tab is open. */
   readonly #records = new StepRecords();
-  /** Until then, the panel is the one that suits the picture. */
+  /** Until the reader has chosen a panel, the panel follows the picture. */
   #hasChosenPanel = false;
 
   static override styles = [tokens, Viewer.styles, liveStyles];
@@ -82,7 +82,7 @@ class StepLive extends Viewer<RecordedRun> {
     });
   }
 
-  /** It is painted before the engine starts. */
+  /** Shows a report's stored picture, and waits until it is painted, so that it appears before the engine starts. */
   async #showStill(): Promise<void> {
     const still = inlinedStill();
     if (!still) return;
@@ -100,21 +100,24 @@ class StepLive extends Viewer<RecordedRun> {
       loadCodecs(),
       loadViews(),
     ]);
+
     const run = new RecordedRun(Session.ofRecording(bytes), host, {
       moved: (continuous) => this.moved(continuous),
       progressed: (fraction) => this.showProgress(fraction),
       received: () => this.requestUpdate(),
     });
+
     if (this.#note) run.recording.findings = this.#note.findings;
     const { findings, endUs } = run.recording;
     await run.seek(host ? 0 : openingUs(endUs, findings, this.#note));
     this.run = run;
     this.panel = host ? "sequence" : "findings";
     this.onShown?.();
+
     if (!host) return;
     run.follow();
     void run.poll();
-    // Saving tries again, and shows the error.
+    // A failure is ignored here, because saving tries again, and shows the error.
     prepareReport(this.language).then(
       () => this.toggleAttribute("data-works-offline", true),
       () => undefined,
@@ -154,6 +157,7 @@ class StepLive extends Viewer<RecordedRun> {
     this.#pictures.shown = picture;
     this.sceneFitter.closeGap();
     this.requestUpdate();
+
     if (this.#hasChosenPanel) return;
     const opensOnFindings = this.source === "report" && (run.recording.findings.length > 0 || this.#note);
     if (picture !== "flow") this.panel = "sequence";
@@ -171,7 +175,7 @@ class StepLive extends Viewer<RecordedRun> {
     return super.handle({ do: "open", details: { show: "record", record }, anchor }, run);
   }
 
-  /** A long replay takes many seconds, and nothing is rendered meanwhile. */
+  /** Writes the progress directly into the DOM, because a long replay takes many seconds without a render. */
   protected override showProgress(fraction: number | undefined): void {
     super.showProgress(fraction);
     const label = this.renderRoot.querySelector(".replaying");
@@ -203,11 +207,13 @@ class StepLive extends Viewer<RecordedRun> {
     const { language, source } = this;
     const text = liveMessages[language];
     if (this.run) return this.renderRun(this.run);
+
     const picture =
       this.still &&
       html`<step-still-picture .still=${this.still} .language=${language}></step-still-picture>
         <p class="engine-status replaying" aria-hidden="true"></p>`;
     if (!this.failure) return this.renderWaiting(text.loading[source], picture);
+
     return html`<div class="failure" lang=${language} role="alert">
       <b>${text.failed[source]}</b>
       <pre>${this.failure}</pre>
@@ -220,21 +226,26 @@ class StepLive extends Viewer<RecordedRun> {
     const text = liveMessages[language];
     const { selected } = this.#pictures;
     const picture = this.#pictures.flow(run, language);
+    const hint = picture ? applicationMessages[language].flow.hint : text.hint;
+
     return {
       heading: heading(run, language),
       bars: html`${toolbar(run, selected?.kind === "topic" ? selected.name : "", language)} ${banner(run, language)}
         <p class="engine-status replaying" aria-hidden="true"></p>`,
       pictureHeading: this.#pictures.heading(run, scene, language),
       picture,
-      activity:
-        this.#note?.history.findLast(({ us }) => us === run.state.position.us)?.text ||
-        caption(run.recentMarks, run.state.timeline, language) ||
-        (picture ? applicationMessages[language].flow.hint : text.hint),
+      activity: this.#caption(run) || hint,
       panels: this.#panels(run, scene, topics),
       clock: clockBar(run, language),
-      popover: (shown) => this.#ownContent(shown, run, scene),
+      popover: (shown) => this.#popoverContent(shown, run, scene),
       clientBody: (client, cluster) => realClientBody(client, cluster, text),
     };
+  }
+
+  /** What happens at the position: the entry of a sweep's history, or else the recent marks. It may be empty. */
+  #caption(run: RecordedRun): string {
+    const entry = this.#note?.history.findLast(({ us }) => us === run.state.position.us);
+    return entry?.text || caption(run.recentMarks, run.state.timeline, this.language);
   }
 
   #panels(run: RecordedRun, { groups }: Scene, topics: string[]): Panels {
@@ -247,6 +258,7 @@ class StepLive extends Viewer<RecordedRun> {
       label: labMessages[language].choice(isCancellation ? text.faults.cancel : text.faults.inject, fault),
     }));
     const hasActions = this.source === "live" || run.journal.length > 0 || ["console", "history"].includes(this.panel);
+
     return {
       labels: {
         findings: findingsHeading(findings, language),
@@ -270,13 +282,14 @@ class StepLive extends Viewer<RecordedRun> {
     };
   }
 
-  #ownContent(shown: Content["shown"], run: RecordedRun, scene: Scene): TemplateResult | undefined {
+  #popoverContent(shown: Content["shown"], run: RecordedRun, scene: Scene): TemplateResult | undefined {
     const text = liveMessages[this.language];
     if ("details" in shown)
       return shown.details.show === "frame" ? frameDetails(shown.details.frame, run, this.language) : undefined;
     if (shown.menu === "fault") return html`${keyed(shown, faultForm(shown, run, scene, text))}`;
     if (shown.menu === "report") return reportMenu(this.isSaving, text);
-    const name = shown.menu === "card" && "client" in shown.card && shown.card.client;
+
+    const name = shown.menu === "card" && "client" in shown.card ? shown.card.client : undefined;
     const client = scene.clients.find((candidate) => candidate.name === name);
     const menu = client && realClientMenu(client, text);
     // The other menus depend on the cluster's state, which is known only at the position.

@@ -21,7 +21,7 @@ export class StillPicture extends LitElement {
   @property() language: Language = "en";
   readonly #room = new Room(this);
 
-  /** Closed, so that a script that searches the report finds only the replay. */
+  /** The shadow root is closed, so that a script that searches the report finds only the replay. */
   static override shadowRootOptions: ShadowRootInit = { mode: "closed" };
 
   static override styles = [

@@ -3,7 +3,7 @@
 import type { Verb } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 
-/** `_` stands for the records, the broker or the client. */
+/** The two texts of an action. `_` stands for the records, the broker or the client. */
 type Action = [button: string, playing: string];
 
 interface ActionMessages {

@@ -1,4 +1,4 @@
-// One complete sentence for each kind of mark. Those of faults are in faults.ts.
+// One complete sentence for each kind of mark. The sentences for faults are in faults.ts.
 
 import type { RecordSpan } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";

@@ -5,13 +5,13 @@ import type { Language } from "./language.js";
 import { durationOf, type TextsByType } from "./marks.js";
 
 export interface Link extends Pick<WhyStep, "kind"> {
-  /** Of an append. */
+  /** The partition that an append went to. */
   partition: string;
   /** The name of the lane, or of a real client's card. */
   who: string;
   /** The name of the other end of a cut link. */
   peer: string;
-  /** A frame that arrives at a client is the Produce response. One that arrives at a broker is the request. */
+  /** Whether the lane is a client. A frame that arrives there is the Produce response, and at a broker the request. */
   isClient: boolean;
   /** The record's quoted value. Empty if it has none. */
   value: string;
@@ -25,15 +25,23 @@ export interface Facts extends Pick<Link, "value"> {
 }
 
 interface WhyMessages {
-  /** With `code` as in a narration. */
+  /** The sentence for each reason. Backticks mark code, as in a narration. */
   cause: { [Reason in WhyReason as Reason["kind"]]: (facts: Facts & Reason) => string };
   /** The toggle for the links that are only a frame on its way. */
   requests: string;
-  /** The event of this fault precedes both the arrival and the cut. */
+  /** The clause for a fault that cuts after a frame. Its event precedes both the frame's arrival and the cut. */
   cutScheduled: string;
   link: TextsByType<LinkEvent, Link>;
   /** Replaces `link` for a real client, of which only the frames are known. */
   realLink: Partial<WhyMessages["link"]>;
+}
+
+/** The settings that have kept every follower outside the ISR from being eligible, in markup. */
+function settingsAgainstEligibility({ isMinIsr1, isElrOff }: { isMinIsr1: boolean; isElrOff: boolean }): string[] {
+  const settings = [];
+  if (isMinIsr1) settings.push("`min.insync.replicas=1`");
+  if (isElrOff) settings.push("`eligible.leader.replicas.version=0`");
+  return settings;
 }
 
 const frameEn = ({ isClient }: Link): string => (isClient ? "the response" : "the request");
@@ -55,39 +63,62 @@ const en: WhyMessages = {
   cause: {
     "never-appended": (facts) =>
       `${lostEn(facts)}, and with \`acks=0\` the producer reports a record as sent without a response and never retries.`,
-    "not-replicated": (facts) =>
-      `${lostEn(facts)} before ${facts.leader == null ? "any follower" : `the next leader, broker ${facts.leader},`} had copied it, and with \`acks=${facts.acks}\` the acknowledgement did not wait for the followers.`,
+    "not-replicated": (facts) => {
+      const copier = facts.leader == null ? "any follower" : `the next leader, broker ${facts.leader},`;
+      return `${lostEn(facts)} before ${copier} had copied it, and with \`acks=${facts.acks}\` the acknowledgement did not wait for the followers.`;
+    },
     "alone-in-isr": (facts) =>
       `${lostEn(facts)} with the only copy, and \`min.insync.replicas=1\` had let it acknowledge the record alone.`,
     "single-replica": (facts) =>
       `${lostEn(facts)}${unflushedEn(facts)}, and with \`replication.factor=1\` no other broker had a copy.`,
     "all-copies-lost": (facts) =>
       `${lostEn(facts)}${unflushedEn(facts)}, and the other copies that \`replication.factor\` provides were gone too.`,
-    "unclean-election": (facts) =>
-      `${lostEn(facts)}${facts.wasAlone ? " with the only copy, which `min.insync.replicas=1` allows" : ""}, and ${facts.isRequested ? "an administrator's `UNCLEAN` election" : "`unclean.leader.election.enable=true`"} let broker ${facts.leader} become the leader from outside the ISR, without the record.`,
+    "unclean-election": (facts) => {
+      const onlyCopy = facts.wasAlone ? " with the only copy, which `min.insync.replicas=1` allows" : "";
+      const election = facts.isRequested
+        ? "an administrator's `UNCLEAN` election"
+        : "`unclean.leader.election.enable=true`";
+      return `${lostEn(facts)}${onlyCopy}, and ${election} let broker ${facts.leader} become the leader from outside the ISR, without the record.`;
+    },
     "no-eligible-follower": (facts) => {
-      const { isElrOff, isMinIsr1 } = facts;
       const elected = `${lostEn(facts)}${unflushedEn(facts)} and was then elected without the record`;
-      const settings = [isMinIsr1 && "`min.insync.replicas=1`", isElrOff && "`eligible.leader.replicas.version=0`"];
-      if (isElrOff || isMinIsr1)
-        return `${elected}: with ${settings.filter(Boolean).join(" and ")}, no follower outside the ISR was eligible.`;
+      const settings = settingsAgainstEligibility(facts);
+      if (settings.length > 0)
+        return `${elected}: with ${settings.join(" and ")}, no follower outside the ISR was eligible.`;
       return `${elected}: no replica was eligible after an unclean shutdown, so the controller chose the last known leader.`;
     },
     "truncated-to-high-watermark": (facts) =>
       `${lostEn(facts)}, and with the protocol rule \`truncation-by-leader-epoch\` off, the next leader, broker ${facts.leader}, had truncated its log to its high watermark.`,
     "rule-off": (facts) =>
       `${lostEn(facts)}, and with the protocol rule \`${facts.rule}\` off, broker ${facts.leader} became the leader without the record.`,
-    "batch-repeated": (facts) =>
-      `${twiceEn(facts)}${facts.faultKind === "cut" ? " before the response arrived" : ""}, and ${facts.isIdempotent ? "despite `enable.idempotence=true` the broker no longer recognized the second copy" : `with \`enable.idempotence=false\` the broker cannot detect that ${facts.faultKind === "sent-again" ? "the copy" : "the retry"} is a duplicate`}.`,
+    "batch-repeated": (facts) => {
+      const when = facts.faultKind === "cut" ? " before the response arrived" : "";
+      const repeat = facts.faultKind === "sent-again" ? "the copy" : "the retry";
+      const reason = facts.isIdempotent
+        ? "despite `enable.idempotence=true` the broker no longer recognized the second copy"
+        : `with \`enable.idempotence=false\` the broker cannot detect that ${repeat} is a duplicate`;
+      return `${twiceEn(facts)}${when}, and ${reason}.`;
+    },
     "sent-twice": (facts) => `${resentEn(facts)}, and \`enable.idempotence\` covers only a producer's own retries.`,
     "sent-twice-without-transaction": (facts) =>
       `${resentEn(facts)}, and without a \`transactional.id\` its output and its input offset are not committed together.`,
     "not-fenced": (facts) =>
       `${twiceEn(facts)}, and with a different \`transactional.id\` it did not fence ${facts.first}, which had sent the first copy.`,
-    overtaken: (facts) =>
-      `${becauseEn("is out of order")(facts)} and a later batch was appended ${facts.wasRetried ? "before the retry" : "first"}, which ${facts.isIdempotent ? "`enable.idempotence=true` allows across producer ids and epochs" : "`enable.idempotence=false` allows"}${facts.wasRetried && !facts.isIdempotent ? " when `max.in.flight.requests.per.connection` is above 1" : ""}.`,
-    "not-committed": (facts) =>
-      `${repeatedEn(facts)} before the record's offset was committed: with ${facts.isAutomatic ? "`enable.auto.commit=true`, a later `poll()` commits once `auto.commit.interval.ms` has passed" : "`enable.auto.commit=false`, the application decides when to commit"}.`,
+    overtaken: (facts) => {
+      const when = facts.wasRetried ? "before the retry" : "first";
+      const setting = facts.isIdempotent
+        ? "`enable.idempotence=true` allows across producer ids and epochs"
+        : "`enable.idempotence=false` allows";
+      const condition =
+        facts.wasRetried && !facts.isIdempotent ? " when `max.in.flight.requests.per.connection` is above 1" : "";
+      return `${becauseEn("is out of order")(facts)} and a later batch was appended ${when}, which ${setting}${condition}.`;
+    },
+    "not-committed": (facts) => {
+      const setting = facts.isAutomatic
+        ? "`enable.auto.commit=true`, a later `poll()` commits once `auto.commit.interval.ms` has passed"
+        : "`enable.auto.commit=false`, the application decides when to commit";
+      return `${repeatedEn(facts)} before the record's offset was committed: with ${setting}.`;
+    },
     "transaction-not-committed": (facts) =>
       `${repeatedEn(facts)} before the transaction with the record's offset was committed, and a \`transactional.id\` prevents repeated output in Kafka, not repeated processing.`,
     "poll-interval-exceeded": (facts) =>
@@ -111,8 +142,12 @@ const en: WhyMessages = {
       `${value || "The record"} was fetched more than once. The requests do not show what the application did with each copy.`,
     "deleted-unread": (facts) =>
       `${becauseEn("was never read")(facts)}: ${facts.isRetention ? "retention" : "`deleteRecords`"} does not wait for consumers, and \`auto.offset.reset\` moves past deleted records without an error.`,
-    "committed-early": (facts) =>
-      `${becauseEn("was skipped")(facts)} before processing it, and ${facts.isAutomatic ? "`enable.auto.commit=true` commits whatever `poll()` has returned" : `the application committed its offset first, with \`enable.auto.commit=${facts.isAutoCommitOn}\``}.`,
+    "committed-early": (facts) => {
+      const reason = facts.isAutomatic
+        ? "`enable.auto.commit=true` commits whatever `poll()` has returned"
+        : `the application committed its offset first, with \`enable.auto.commit=${facts.isAutoCommitOn}\``;
+      return `${becauseEn("was skipped")(facts)} before processing it, and ${reason}.`;
+    },
     released: (facts) =>
       `${repeatedEn(facts)}, and \`RELEASE\` makes a record available to any member of the share group.`,
     "lock-expired": (facts) =>
@@ -220,31 +255,48 @@ const zh: WhyMessages = {
       `${lostZh(facts)}${unflushedZh(facts)}，而 \`replication.factor=1\` 意味着没有其他副本。`,
     "all-copies-lost": (facts) =>
       `${lostZh(facts)}${unflushedZh(facts)}，而 \`replication.factor\` 提供的其他副本也都已丢失这条消息。`,
-    "unclean-election": (facts) =>
-      `${lostZh(facts)}${facts.wasAlone ? "时只有它有这条消息（`min.insync.replicas=1` 允许这样确认）" : ""}，而${facts.isRequested ? "管理员发起的 `UNCLEAN` 选举" : " `unclean.leader.election.enable=true` "}让不在 ISR 中、也没有这条消息的 broker ${facts.leader} 成为 leader。`,
+    "unclean-election": (facts) => {
+      const onlyCopy = facts.wasAlone ? "时只有它有这条消息（`min.insync.replicas=1` 允许这样确认）" : "";
+      const election = facts.isRequested ? "管理员发起的 `UNCLEAN` 选举" : " `unclean.leader.election.enable=true` ";
+      return `${lostZh(facts)}${onlyCopy}，而${election}让不在 ISR 中、也没有这条消息的 broker ${facts.leader} 成为 leader。`;
+    },
     "no-eligible-follower": (facts) => {
-      const { isElrOff, isMinIsr1 } = facts;
       const elected = `${lostZh(facts)}${unflushedZh(facts)}，重启后缺少这条消息却仍当选 leader`;
-      const settings = [isMinIsr1 && "`min.insync.replicas=1`", isElrOff && "`eligible.leader.replicas.version=0`"];
-      if (isElrOff || isMinIsr1)
-        return `${elected}：在 ${settings.filter(Boolean).join(" 且 ")} 时，ISR 之外的 follower 没有当选资格。`;
+      const settings = settingsAgainstEligibility(facts);
+      if (settings.length > 0) return `${elected}：在 ${settings.join(" 且 ")} 时，ISR 之外的 follower 没有当选资格。`;
       return `${elected}：副本在非正常关闭后都失去了当选资格，控制器只能选择最后已知的 leader。`;
     },
     "truncated-to-high-watermark": (facts) =>
       `${lostZh(facts)}，而协议规则 \`truncation-by-leader-epoch\` 已关闭，下一任 leader（broker ${facts.leader}）此前把日志截断到了自己的高水位。`,
     "rule-off": (facts) =>
       `${lostZh(facts)}，而协议规则 \`${facts.rule}\` 已关闭，没有这条消息的 broker ${facts.leader} 得以成为 leader。`,
-    "batch-repeated": (facts) =>
-      `${twiceZh(facts)}${facts.faultKind === "cut" ? "，响应丢失" : ""}${facts.faultKind === "sent-again" ? "" : "，生产者随后重试"}，而${facts.isIdempotent ? "即使 `enable.idempotence=true`，broker 也已无法识别这个批次" : " `enable.idempotence=false` 时 broker 无法识别已经写入的批次"}。`,
+    "batch-repeated": (facts) => {
+      const lostResponse = facts.faultKind === "cut" ? "，响应丢失" : "";
+      const retry = facts.faultKind === "sent-again" ? "" : "，生产者随后重试";
+      const reason = facts.isIdempotent
+        ? "即使 `enable.idempotence=true`，broker 也已无法识别这个批次"
+        : " `enable.idempotence=false` 时 broker 无法识别已经写入的批次";
+      return `${twiceZh(facts)}${lostResponse}${retry}，而${reason}。`;
+    },
     "sent-twice": (facts) => `${resentZh(facts)}，而 \`enable.idempotence\` 只对生产者自身的重试去重。`,
     "sent-twice-without-transaction": (facts) =>
       `${resentZh(facts)}，而没有 \`transactional.id\` 时，输出和输入位移不会一起提交。`,
     "not-fenced": (facts) =>
       `${twiceZh(facts)}，而它的 \`transactional.id\` 不同，没有屏蔽先发送这条消息的 ${facts.first}。`,
-    overtaken: (facts) =>
-      `${becauseZh("乱序")(facts)}，后面的批次先写入了日志，而${facts.isIdempotent ? " `enable.idempotence=true` 在不同的生产者 ID 或纪元之间" : " `enable.idempotence=false` "}${facts.wasRetried && !facts.isIdempotent ? "在 `max.in.flight.requests.per.connection` 大于 1 时" : ""}不保证顺序。`,
-    "not-committed": (facts) =>
-      `${repeatedZh(facts)}时位移还没有提交，而 ${facts.isAutomatic ? "`enable.auto.commit=true` 要等 `auto.commit.interval.ms` 过后的下一次 `poll()` 才提交" : "`enable.auto.commit=false` 时提交由应用负责"}。`,
+    overtaken: (facts) => {
+      const setting = facts.isIdempotent
+        ? " `enable.idempotence=true` 在不同的生产者 ID 或纪元之间"
+        : " `enable.idempotence=false` ";
+      const condition =
+        facts.wasRetried && !facts.isIdempotent ? "在 `max.in.flight.requests.per.connection` 大于 1 时" : "";
+      return `${becauseZh("乱序")(facts)}，后面的批次先写入了日志，而${setting}${condition}不保证顺序。`;
+    },
+    "not-committed": (facts) => {
+      const setting = facts.isAutomatic
+        ? "`enable.auto.commit=true` 要等 `auto.commit.interval.ms` 过后的下一次 `poll()` 才提交"
+        : "`enable.auto.commit=false` 时提交由应用负责";
+      return `${repeatedZh(facts)}时位移还没有提交，而 ${setting}。`;
+    },
     "transaction-not-committed": (facts) =>
       `${repeatedZh(facts)}时，包含其位移的事务还没有提交，而 \`transactional.id\` 只避免 Kafka 中的输出重复，不避免重复处理。`,
     "poll-interval-exceeded": (facts) =>
@@ -267,8 +319,12 @@ const zh: WhyMessages = {
     "fetched-again": (facts) => `${recordZh(facts)}被拉取了不止一次。仅凭请求无法得知应用每次如何使用它。`,
     "deleted-unread": (facts) =>
       `${becauseZh("没有被读到")(facts)}：${facts.isRetention ? "过期删除" : "`deleteRecords` "}不会等待消费者，消费者按 \`auto.offset.reset\` 跳过已删除的消息，也不会报错。`,
-    "committed-early": (facts) =>
-      `${becauseZh("被跳过")(facts)}时还没有处理它，而${facts.isAutomatic ? " `enable.auto.commit=true` 会提交 `poll()` 已返回的所有消息的位移" : `应用（\`enable.auto.commit=${facts.isAutoCommitOn}\`）先提交了它的位移`}。`,
+    "committed-early": (facts) => {
+      const reason = facts.isAutomatic
+        ? " `enable.auto.commit=true` 会提交 `poll()` 已返回的所有消息的位移"
+        : `应用（\`enable.auto.commit=${facts.isAutoCommitOn}\`）先提交了它的位移`;
+      return `${becauseZh("被跳过")(facts)}时还没有处理它，而${reason}。`;
+    },
     released: (facts) => `${redeliveredZh(facts)}，而 \`RELEASE\` 之后共享组的任何成员都可以再次获取它。`,
     "lock-expired": (facts) =>
       `${redeliveredZh(facts)}：在 \`share.record.lock.duration.ms\` 之内没有确认的消息会重新变为可获取。`,

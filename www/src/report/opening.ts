@@ -6,28 +6,29 @@ import { stillOf, type Still } from "../engine/still.js";
 import type { RunNote } from "./summary.js";
 import type { Recording } from "./write.js";
 
-/** Saving must not take as long as a whole replay: a test often does it within a timeout. This is about a second. */
+/** The most slices to replay, about a second. A test often saves a report within a timeout, so it cannot replay all. */
 const SLICES_MAX = 80;
-/** The replay has a copy of what it reads. */
+/** The most bytes to replay, because the replay keeps a copy of what it reads. */
 const BYTES_MAX = 16 << 20;
 
-/** A sweep's fault, the first finding, or else the end. */
+/** The time at which a report opens: at a sweep's fault, at the first finding, or else at the end. */
 export const openingUs = (endUs: number, findings: Finding[], note: RunNote | undefined): number =>
   Math.min(endUs, ...(note?.fault ? [note.fault] : findings).map(({ us }) => us));
 
-/** In a long recording, it is of an earlier instant. */
+/** Replays a recording for its picture at `openingUs`. A long recording gets the picture of an earlier instant. */
 export async function openingStill(
-  type: Engine["Session"],
+  sessionClass: Engine["Session"],
   { bytes, findings, note }: Recording,
 ): Promise<Still | undefined> {
   let session;
   try {
     for (const chunk of bytes) {
       if (session) session.appendRecording(chunk);
-      else session = type.ofRecording(chunk);
+      else session = sessionClass.ofRecording(chunk);
       if (session.recording().bytes >= BYTES_MAX) break;
     }
     if (!session) return undefined;
+
     const us = openingUs(session.recording().endUs, findings, note);
     let slices = 0;
     session.runUntil(us);

@@ -14,7 +14,7 @@ export async function saveReport(path: string, recording: Recording, language: L
   await replaceFile(path, slices(html));
 }
 
-/** Avoids a second copy of a large report. */
+/** Reads a blob in slices, which avoids a second copy of a large report. */
 async function* slices(blob: Blob): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < blob.size; at += SLICE_BYTES)
     yield new Uint8Array(await blob.slice(at, at + SLICE_BYTES).arrayBuffer());

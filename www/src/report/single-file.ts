@@ -11,10 +11,10 @@ export const SINGLE_FILE_PATHS = "single-file.json";
 export const LICENSE_FILES = { notice: "NOTICE.txt", license: "LICENSE.txt", thirdParty: "third-party-licenses.txt" };
 
 const STYLESHEET = /<link rel="stylesheet"[^>]* href="(?:\.\/)?([^"]+)"[^>]*>/g;
-/** Below the limit on a call's arguments. */
+/** How many characters go to one call of `String.fromCharCode`. It stays below the limit on a call's arguments. */
 const CHARACTERS_PER_CALL = 8_192;
 
-/** `path` is a URL relative to the site. */
+/** Reads a file of the site. `path` is a URL relative to the site. */
 export type ReadSiteFile = (path: string) => Promise<Uint8Array>;
 
 interface Contents {
@@ -22,7 +22,7 @@ interface Contents {
   includes?: (path: string) => boolean;
   /** Further files, by path. */
   extra?: Record<string, Iterable<Uint8Array>>;
-  /** The script runs before the browser has parsed the files, however large they are. */
+  /** Whether the script runs before the browser has parsed the files, however large they are. */
   startsEarly?: boolean;
 }
 
@@ -65,7 +65,7 @@ export async function singleFile(read: ReadSiteFile, page: string, contents: Con
   });
 }
 
-/** Adds to a page what `singleFile` would. It is a classic script, because a page from file:// cannot load a module. */
+/** A script that adds to a page what `singleFile` would. It is not a module, which a page from file:// cannot load. */
 export async function sharedScript(read: ReadSiteFile): Promise<string> {
   const markup = JSON.stringify(await (await scriptElements(read, {})).text());
   return `document.body.append(document.createRange().createContextualFragment(${markup}));\n`;
@@ -81,21 +81,25 @@ async function scriptElements(
     ...paths.filter(includes).map(async (path) => fileElement(path, [await read(path)])),
     ...Object.entries(extra).map(([path, chunks]) => fileElement(path, chunks)),
   ]);
+
   const texts = await Promise.all(Object.values(LICENSE_FILES).map((path) => readText(read, path)));
   const licenses = `<template id="licenses">${escape(texts.join("\n"))}</template>\n`;
+
   // `<!--` and `</script` would change where the element ends. They occur only in strings and regular expressions.
   const script = (await readText(read, SINGLE_FILE_SCRIPT)).replace(/<(?=!--|\/script)/gi, "\\x3C");
   if (startsEarly) return new Blob([`<script type="module" async>${script}</script>\n`, ...files, licenses]);
   return new Blob([...files, licenses, `<script type="module">${script}</script>\n`]);
 }
 
-/** Gzipped and in base64. It works in pieces, because a recording can be large. */
+/** The element that holds a file, gzipped and in base64. It is written in pieces, because a recording can be large. */
 async function fileElement(path: string, chunks: Iterable<Uint8Array>): Promise<Blob> {
   const { readable, writable } = new CompressionStream("gzip");
-  const write = async (writer = writable.getWriter()): Promise<void> => {
+  const write = async (): Promise<void> => {
+    const writer = writable.getWriter();
     for (const chunk of chunks) await writer.write(chunk as Uint8Array<ArrayBuffer>);
     await writer.close();
   };
+
   const [pieces] = await Promise.all([toBase64(readable.getReader()), write()]);
   return new Blob([`<script type="application/gzip" data-path="${path}">`, ...pieces, "</script>\n"]);
 }

@@ -15,20 +15,20 @@ import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 
 export interface HistoryEntry {
-  /** On the report's timeline. */
+  /** The entry's time on the report's timeline. */
   us: number;
   text: string;
 }
 
-/** What a sweep knows about a run, and its recording does not show. */
+/** What a sweep knows about a run beyond what its recording shows. */
 export interface RunNote {
   title: string;
   text: string;
   output: string;
-  /** Undefined if no fault happened. */
+  /** The injected fault, or undefined if none happened. */
   fault: { us: number; lesson: string; method: string } | undefined;
   history: HistoryEntry[];
-  /** They replace the recording's, which include those that the sweep and its check have caused. */
+  /** The findings to show. They replace the recording's, which include those that the sweep and its check have caused. */
   findings: Finding[];
 }
 
@@ -38,6 +38,7 @@ export function summaryHtml(title: string, findings: Finding[], note: RunNote | 
     const { title, detail } = describeFinding(finding, findingMessages[language]);
     return `<li><b>${escape(title)}</b> <time>${seconds(finding.us)}</time><p><i>${severityLabel(finding, language)}</i> ${escape(detail)}</p></li>`;
   });
+
   const history = note?.history.map(({ us, text }) => `<li><time>${seconds(us)}</time> ${escape(text)}</li>`).join("");
   return `<main id="summary">
 <h1>${title}</h1>

@@ -8,7 +8,7 @@ import { type ReadSiteFile, embedPage, singleFile } from "./single-file.js";
 import { type RunNote, summaryHtml } from "./summary.js";
 
 const TITLES = { en: "steplog report", zh: "steplog 报告" };
-/** A report has no search, and no share link of an earlier release points to it. */
+/** The files that a report leaves out. It has no search, and no share link of an earlier release points to it. */
 const UNUSED = /^(links-v1\/|experiments\/search-\w+\.json$)/;
 
 export interface Recording {

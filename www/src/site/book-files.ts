@@ -5,7 +5,7 @@ import { once } from "../engine/once.js";
 import type { Language } from "../messages/language.js";
 
 export interface BookSection {
-  /** Relative to the book of its language. */
+  /** The section's URL, relative to the book of its language. */
   url: string;
   chapter: string;
   title: string;

@@ -11,12 +11,12 @@ import { bookUrl } from "./book-files.js";
 import type { Listing } from "./lesson-link.js";
 import { Search, type Match, type SearchIndex } from "./search.js";
 
-/** In each list. On a phone the second list is below the first. */
+/** The most results in each list. On a phone the second list is below the first. */
 const RESULTS_MAX = 10;
 
 export class CatalogSearch {
   readonly #host: ReactiveControllerHost;
-  /** By path. Undefined while it loads. */
+  /** The indexes by path. An entry is undefined while it loads, and an error if that has failed. */
   readonly #indexes = new Map<string, Search | Error | undefined>();
   #query = "";
 
@@ -26,17 +26,23 @@ export class CatalogSearch {
 
   find(query: string): void {
     this.#query = query.trim();
+    // Each new query retries the indexes that have failed to load.
     for (const [path, index] of this.#indexes) if (index instanceof Error) this.#indexes.delete(path);
     this.#host.requestUpdate();
   }
 
-  /** Undefined without a query, and while the indexes load. */
+  /** The status line and the lists of results. It returns undefined without a query, and while the indexes load. */
   results({ catalog, language, hasBook }: Listing): { status: string; lists: TemplateResult | undefined } | undefined {
     if (!this.#query) return undefined;
     const text = catalogMessages[language];
-    const paths = [`experiments/search-${language}.json`, ...(hasBook ? [`book/${language}/search.json`] : [])];
-    // The experiments are found without the book, which `npm start` builds later.
-    const indexes = paths.map((path) => this.#index(path)).filter((index, at) => at === 0 || !(index instanceof Error));
+
+    const indexes = [this.#index(`experiments/search-${language}.json`)];
+    if (hasBook) {
+      const book = this.#index(`book/${language}/search.json`);
+      // The experiments are found even without the book, which `npm start` builds later.
+      if (!(book instanceof Error)) indexes.push(book);
+    }
+
     const failure = indexes.find((index) => index instanceof Error);
     if (failure) return { status: `${text.searchFailed} ${messageOf(failure, language)}`, lists: undefined };
     if (!indexes.every((index) => index instanceof Search)) return undefined;
@@ -50,6 +56,7 @@ export class CatalogSearch {
       return result(match, context, experimentUrl(match.id, language));
     };
     const section = (match: Match): TemplateResult => result(match, match.context, bookUrl(match.id, language));
+
     const count = experiments.length + sections.length;
     const shown = Math.min(experiments.length, RESULTS_MAX) + Math.min(sections.length, RESULTS_MAX);
     return {

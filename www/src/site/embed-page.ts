@@ -10,11 +10,12 @@ import { LAB_ATTRIBUTES } from "../run/attributes.js";
 import { watchFile } from "./watch-file.js";
 
 const EVENTS = ["step-ready", "step-change", "step-answer", "step-error"];
-/** An error can quote the file, which the parent's origin may have no right to read. */
+/** Replaces the details of an error, which can quote a file that the parent's origin may have no right to read. */
 const FILE_ERROR = { message: "The file in src cannot be shown. The frame says why." };
 
 keepLabToken();
 const query = new URLSearchParams(location.search);
+
 const lab = document.createElement("step-lab");
 for (const name of LAB_ATTRIBUTES) {
   const value = query.get(name);
@@ -25,6 +26,7 @@ for (const type of EVENTS)
     const detail = type === "step-error" && query.get("src") ? FILE_ERROR : (event as CustomEvent<object>).detail;
     parent.postMessage({ source: "steplog", type, detail }, "*");
   });
+
 document.documentElement.lang = query.get("lang") || "en";
 if (query.has("live"))
   loadChunk(import("../live/step-live.js")).then(

@@ -20,6 +20,7 @@ async function run({ toml, link, page, theme, ...options }: Job): Promise<JobRes
     toml === undefined
       ? builtIn(name, labMessages.en)
       : { name, key: name, written: { inline: toml }, load: () => compile(name, name, toml) };
+
   document.body.style.colorScheme = theme;
   const url = page ? shareUrl(link, page) : "";
   const { exportFiles } = await import("../export/index.js");
@@ -34,5 +35,5 @@ async function fetchAndRun(token: string): Promise<void> {
 }
 
 const token = location.hash.slice(1);
-// A top-level await anywhere in the site makes the bundler add a request to most dynamic imports.
+// This is not awaited: a top-level await anywhere in the site makes the bundler add a request to most dynamic imports.
 if (/^[\w-]+$/.test(token)) void fetchAndRun(token);

@@ -50,7 +50,7 @@ const MODES: Record<string, StreamParser<unknown>> = {
   js: { ...typescript, tokenTable: { property: tags.propertyName } },
   rust: { ...rust, tokenTable: { special: tags.string } },
 };
-/** A file of an example names its language by its extension. */
+/** Other names of each language. They include file extensions, by which the file of an example names its language. */
 const ALIASES: Record<string, string[]> = {
   cpp: ["c++", "cc", "h", "hpp"],
   csharp: ["c#", "cs"],
@@ -78,7 +78,7 @@ const PARSERS = new Map(
   }),
 );
 const SESSION = /^(console|terminal|(sh|shell)-?session)$/;
-/** After a prompt, with its continued lines. */
+/** Captures the command after a prompt, with its continuation lines. */
 const SESSION_COMMAND = /(?<=^[$%>] )((?:.*\\\n)*.*)/m;
 
 const CLASSES = tagHighlighter([
@@ -87,7 +87,7 @@ const CLASSES = tagHighlighter([
   { tag: [tags.keyword, tags.tagName], class: "keyword" },
 ]);
 
-/** A number gets no element: at the start of each line, it would be read as a line number. */
+/** Numbers are not highlighted, because an element with a number at the start of each line is read as a line number. */
 const IDENTIFIERS = tagHighlighter([
   {
     tag: [
@@ -101,10 +101,11 @@ const IDENTIFIERS = tagHighlighter([
   },
 ]);
 
-/** As HTML, in which no element spans two lines. */
+/** Highlights code as HTML, in which no element spans two lines. */
 export function highlighted(code: string, language: string, classes = [CLASSES]): string {
   const parser = PARSERS.get(language);
   if (!parser) return escape(code);
+
   let coloured = "";
   const put = (text: string, kind: string): void => {
     coloured += kind ? `<span class="${kind}">${escape(text)}</span>` : escape(text);
@@ -113,11 +114,12 @@ export function highlighted(code: string, language: string, classes = [CLASSES])
   return coloured;
 }
 
-/** For a chapter's page, which also colours keys, options, types and the commands of a terminal session. */
+/** Highlights code for a chapter's page, which also colours keys, options, types and a terminal session's commands. */
 export function colourful(code: string, language: string): string {
   if (!SESSION.test(language)) return highlighted(code, language, [CLASSES, IDENTIFIERS]);
+
+  // `split` puts the commands at the odd indexes. A session without any prompt is all commands.
   const parts = code.split(SESSION_COMMAND);
-  return parts
-    .map((part, index) => (index % 2 === 1 || parts.length === 1 ? colourful(part, "sh") : escape(part)))
-    .join("");
+  if (parts.length === 1) return colourful(code, "sh");
+  return parts.map((part, index) => (index % 2 === 1 ? colourful(part, "sh") : escape(part))).join("");
 }

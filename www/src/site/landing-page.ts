@@ -35,11 +35,13 @@ function changeUrl(change: (url: URL) => void): void {
 }
 
 async function showLanguage(): Promise<void> {
-  const language = (page.lang = requestedLanguage());
+  const language = requestedLanguage();
+  page.lang = language;
   index?.setAttribute("lang", language);
   document.querySelector("h1 a")?.setAttribute("href", `?lang=${language}`);
   document.querySelector("#playground")?.setAttribute("href", experimentUrl(DEFAULT_PLAYGROUND, language));
   document.title = siteMessages[language].pageTitle;
+
   // <step-index> reports a catalog that fails to load.
   const catalog = await loadCatalog().catch(() => undefined);
   const opened = catalog?.experiments.find(({ name }) => name === requestedExperiment());
@@ -60,6 +62,7 @@ document.addEventListener("step-error", () => globalThis.steplogOpening?.picture
 
 let pendingLink: string | undefined;
 
+/** Writes the lab's latest link into the address bar. */
 function mirror(): void {
   changeUrl((url) => {
     url.searchParams.delete("steplog");

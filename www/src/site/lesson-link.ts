@@ -45,7 +45,7 @@ export function routeHeader({ catalog: { route }, language, finished }: Listing)
   </header>`;
 }
 
-/** Also the defaults of the elements that list lessons. */
+/** The styles of a list of lessons, and the defaults of the elements that show such lists. */
 export const listStyles = css`
   p,
   h2,

@@ -17,20 +17,24 @@ declare const PRELOADS: Preloads;
 
 function showPicture(name: string): void {
   const language = requestedLanguage();
-  const [content, styles] = [language, "styles"].map(
-    (part) => document.querySelector<HTMLTemplateElement>(`#${name}-${part}`)?.content,
-  );
-  const isLink = location.hash || new URLSearchParams(location.search).has("steplog");
+  const template = (part: string) => document.querySelector<HTMLTemplateElement>(`#${name}-${part}`)?.content;
+  const content = template(language);
+  const styles = template("styles");
+  if (!content || !styles || customElements.get("step-playground")) return;
+
   // A link or saved work opens with another picture.
-  if (!content || !styles || isLink || readStored(savedWorkKey(name)) || customElements.get("step-playground")) return;
+  const isLink = location.hash !== "" || new URLSearchParams(location.search).has("steplog");
+  if (isLink || readStored(savedWorkKey(name))) return;
+
   document.documentElement.lang = language;
   const picture = Object.assign(document.createElement("div"), { id: "opening" });
-  // A host's Content-Security-Policy may forbid a <style>, and a file would take a round trip.
+  // The sheet is constructed, because a Content-Security-Policy may forbid a <style>, and a file takes a round trip.
   const root = picture.attachShadow({ mode: "closed" });
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(styles.textContent);
   root.adoptedStyleSheets = [sheet];
   root.append(content);
+
   globalThis.steplogOpening = { picture, clicked: [] };
   collectClicks(root, globalThis.steplogOpening.clicked);
   document.querySelector("main")?.prepend(picture);

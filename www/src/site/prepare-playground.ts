@@ -1,7 +1,7 @@
 // Fills the browser's cache for the playground's page. A browser that has speculation rules then also opens that page in
 // the background.
 
-/** scripts/preload-playground.ts writes it. */
+/** The list of the playground's files, which scripts/preload-playground.ts writes. */
 export const PLAYGROUND_FILES = "playground-files.json";
 
 function prerender({ href }: HTMLAnchorElement): void {
@@ -9,9 +9,12 @@ function prerender({ href }: HTMLAnchorElement): void {
   rules.type = "speculationrules";
   rules.textContent = JSON.stringify({ prerender: [{ urls: [href] }] });
   document.head.append(rules);
+
   // That page has read the reader's saved work, and must not open once another playground has changed it.
   addEventListener("storage", () => rules.remove());
-  document.addEventListener("step-change", ({ detail }) => detail.mode === "playground" && rules.remove());
+  document.addEventListener("step-change", ({ detail }) => {
+    if (detail.mode === "playground") rules.remove();
+  });
 }
 
 export async function preparePlayground(link: HTMLAnchorElement): Promise<void> {
@@ -21,6 +24,8 @@ export async function preparePlayground(link: HTMLAnchorElement): Promise<void> 
   const missing = paths.filter((path) => performance.getEntriesByName(new URL(path, link.href).href).length === 0);
   // A body that nobody reads may not reach the cache.
   await Promise.all(missing.map(async (path) => (await get(path)).blob()));
-  // Under any other policy, the browser may report the rule as a violation.
-  if (list.headers.get("Content-Security-Policy")?.includes("'inline-speculation-rules'") ?? true) prerender(link);
+
+  // Under a policy that does not allow speculation rules, the browser may report the rule as a violation.
+  const policy = list.headers.get("Content-Security-Policy");
+  if (policy === null || policy.includes("'inline-speculation-rules'")) prerender(link);
 }

@@ -15,13 +15,17 @@ export function trackProgress(show: (finished: string[]) => void): void {
     store(KEY, finished().join("\n"));
     show(finished());
   };
+
   document.addEventListener("step-change", (event) => {
     const { experiment, step, stepCount } = event.detail;
     const lab = event.composedPath()[0] as StepLabElement;
     if (step === stepCount && !lab.autoplay) finish(experiment);
   });
-  document.addEventListener("step-verdict", ({ detail }) => detail.passed && finish(detail.experiment));
-  // In another tab, or in the page from which the reader comes back.
+  document.addEventListener("step-verdict", ({ detail }) => {
+    if (detail.passed) finish(detail.experiment);
+  });
+
+  // The reader may have finished a lesson in another tab, or in the page from which they come back.
   for (const type of ["storage", "pageshow"]) addEventListener(type, () => show(finished()));
   show(finished());
 }

@@ -8,16 +8,16 @@ export interface SearchDocument {
   /** An experiment's name, or a URL within the book. */
   id: string;
   title: string;
-  /** Shown with the title, and not searched. */
+  /** A label that is shown with the title, and is not searched. */
   context: string;
-  /** Searched like the title, and not shown. */
+  /** Words that are searched like the title, and are not shown. */
   keywords: string[];
   text: string;
-  /** Multiplies the score. */
+  /** The factor by which the document's score is multiplied. */
   weight: number;
 }
 
-/** Written by scripts/search.ts. book/search.toml explains the words. */
+/** An index, as scripts/search.ts writes it. book/search.toml explains `ignored` and `synonyms`. */
 export interface SearchIndex {
   ignored: string[];
   synonyms: string[][];
@@ -42,8 +42,9 @@ const USUAL_TEXT_LENGTH = 800;
 const EXCERPT = { en: { before: 40, after: 90 }, zh: { before: 20, after: 45 } };
 
 const HAN = String.raw`\p{sc=Han}`;
-/** With the punctuation inside `min.insync.replicas` or `acks=-1`. */
+/** An English word, including the punctuation inside `min.insync.replicas` or `acks=-1`. */
 const WORD = String.raw`\w+(?:(?:=-|[.='-])\w+)*`;
+/** An English ending that is removed from a word, if at least four letters remain. */
 const SUFFIX = /(?<=^[a-z]{4,})(ies|ing|ion|ions|ence|ent|ed|es|e|s|y)$/;
 
 const NUMERAL = String.raw`[\d一二三四五六七八九十]+`;
@@ -80,6 +81,7 @@ export class Search {
   constructor(index: SearchIndex) {
     this.#index = index;
     const listed = [...index.ignored, ...index.synonyms.flat()].sort((a, b) => b.length - a.length);
+    // A listed English word must not match the start of a longer word.
     const whole = listed.map((word) => (/\w$/.test(word) ? `${escapeRegExp(word)}(?![.='-]?\\w)` : escapeRegExp(word)));
     this.#token = new RegExp(`(${whole.join("|")})|${WORD}|${HAN}`, "gu");
     this.#allText = index.documents.flatMap(({ title, keywords, text }) => [title, ...keywords, text]).join("\n");
@@ -87,65 +89,99 @@ export class Search {
 
   /** The documents that have every term, and those that score well without some, best first. */
   find(query: string): Match[] {
-    const whole = normalize(query)
-      .replace(/[\s\p{Cc}]+/gu, " ")
-      .replace(/ ?= ?/g, "=")
-      .trim();
-    const typed = whole.replace(SECTION_NUMBER, " ").trim() || whole;
-    const terms = this.#terms(typed).map(pattern);
-    const { documents } = this.#index;
-    const scores = documents.map((document) => terms.map((term) => termScore(document, term)));
-    // A term that few documents have says more.
-    const rarity = terms.map((_, term) =>
-      Math.log(1 + documents.length / (1 + scores.filter((all) => all[term]).length)),
-    );
-    const totalRarity = sum(rarity);
-    const rated = documents.map((document, index) => {
-      const own = scores[index] ?? [];
-      const score = sum(own.map((score, term) => score * (rarity[term] ?? 0))) / totalRarity;
-      const coverage = sum(rarity.filter((_, term) => own[term])) / totalRarity;
-      const hasAll = own.every(Boolean);
-      const named =
-        hasAll &&
-        [document.title, ...document.keywords].map(normalize).some((name) => name === typed || consistsOf(name, terms));
-      return { document, hasAll, score: (score * coverage + (named ? SCORE.wholeQuery : 0)) * document.weight };
-    });
+    const cleaned = cleanQuery(query);
+    const terms = this.#terms(cleaned).map(pattern);
+
+    const rated = rate(this.#index.documents, cleaned, terms);
     const best = Math.max(...rated.map(({ score }) => score));
-    return rated
-      .filter(({ hasAll, score }) => score > 0 && (hasAll || score >= best * PARTIAL_SCORE_MIN))
-      .sort((a, b) => b.score - a.score)
-      .map(({ document: { id, title, context, text } }) => {
-        const unexplained = terms.filter((term) => occurrences(title, term) === 0);
-        return { id, title, context, excerpt: excerpt(text, unexplained) };
-      });
+    const listed = rated.filter(({ hasAll, score }) => score > 0 && (hasAll || score >= best * PARTIAL_SCORE_MIN));
+    listed.sort((a, b) => b.score - a.score);
+
+    return listed.map(({ document: { id, title, context, text } }) => {
+      const notInTitle = terms.filter((term) => occurrences(title, term) === 0);
+      return { id, title, context, excerpt: excerpt(text, notInTitle) };
+    });
   }
 
-  /** Each term with its synonyms. Ignored words and single letters count only if there is no other. */
+  /** Each term of a query with its synonyms. Ignored words and single letters count only if there is no other word. */
   #terms(query: string): string[][] {
     const { ignored, synonyms } = this.#index;
-    const spaced = query.replace(this.#token, (token, listed?: string) =>
-      listed || /^\w/.test(token) ? `\0${token}\0` : token,
-    );
-    const words = spaced.split("\0").flatMap((part, index) => {
-      if (index % 2 === 1) return [part];
-      return (part.match(new RegExp(`${HAN}+`, "gu")) ?? []).flatMap((run) => this.#chineseWords(run));
-    });
+    const words = this.#words(query);
     const meaningful = words.filter((word) => !ignored.includes(word) && !/^\w$/.test(word));
-    const terms = (meaningful.length > 0 ? meaningful : words).map(
-      (word) => synonyms.find((group) => group.includes(word) || group.includes(word.replace(/s$/, ""))) ?? [word],
-    );
-    return [...new Set(terms)];
+
+    const withSynonyms = (word: string): string[] => {
+      const singular = word.replace(/s$/, "");
+      return synonyms.find((group) => group.includes(word) || group.includes(singular)) ?? [word];
+    };
+    return [...new Set((meaningful.length > 0 ? meaningful : words).map(withSynonyms))];
   }
 
-  /** Splits at the longest pieces that some document has. Single characters that are left over say too little. */
+  #words(query: string): string[] {
+    // Listed words and English words are put between NUL characters, so `split` has them at the odd indexes.
+    const delimited = query.replace(this.#token, (token, listed?: string) =>
+      listed || /^\w/.test(token) ? `\0${token}\0` : token,
+    );
+
+    return delimited.split("\0").flatMap((part, index) => {
+      if (index % 2 === 1) return [part];
+      const chineseRuns = part.match(new RegExp(`${HAN}+`, "gu")) ?? [];
+      return chineseRuns.flatMap((run) => this.#chineseWords(run));
+    });
+  }
+
+  /** Splits Chinese into the longest pieces that some document has. Single characters that are left over say too little. */
   #chineseWords(run: string): string[] {
     const words: string[] = [];
-    for (let start = 0, end = 1; start < run.length; start = end++) {
+    let start = 0;
+    while (start < run.length) {
+      let end = start + 1;
       while (end < run.length && this.#allText.includes(run.slice(start, end + 1))) end += 1;
       if (end - start > 1) words.push(run.slice(start, end));
+      start = end;
     }
     return words.length > 0 ? words : [run];
   }
+}
+
+/** Normalizes a query's case and spaces, and removes a section number unless that is all of the query. */
+function cleanQuery(query: string): string {
+  const whole = normalize(query)
+    .replace(/[\s\p{Cc}]+/gu, " ")
+    .replace(/ ?= ?/g, "=")
+    .trim();
+  return whole.replace(SECTION_NUMBER, " ").trim() || whole;
+}
+
+interface Rating {
+  document: SearchDocument;
+  /** Whether the document has every term. */
+  hasAll: boolean;
+  score: number;
+}
+
+function rate(documents: SearchDocument[], query: string, terms: RegExp[]): Rating[] {
+  const scoresByDocument = documents.map((document) => terms.map((term) => termScore(document, term)));
+
+  // A term that few documents have says more.
+  const rarities = terms.map((_, term) => {
+    const documentsWithTerm = scoresByDocument.filter((scores) => scores[term]).length;
+    return Math.log(1 + documents.length / (1 + documentsWithTerm));
+  });
+  const totalRarity = sum(rarities);
+
+  return documents.map((document, index) => {
+    const scores = scoresByDocument[index] ?? [];
+    const average = sum(scores.map((score, term) => score * (rarities[term] ?? 0))) / totalRarity;
+    const coverage = sum(rarities.filter((_, term) => scores[term])) / totalRarity;
+    const hasAll = scores.every(Boolean);
+    const bonus = hasAll && isNamedBy(document, query, terms) ? SCORE.wholeQuery : 0;
+    return { document, hasAll, score: (average * coverage + bonus) * document.weight };
+  });
+}
+
+/** Whether the document's title, or one of its keywords, is the query. */
+function isNamedBy({ title, keywords }: SearchDocument, query: string, terms: RegExp[]): boolean {
+  return [title, ...keywords].map(normalize).some((name) => name === query || consistsOf(name, terms));
 }
 
 /** Whether a title or keyword has all terms, in any order, and no other word. */
@@ -166,10 +202,13 @@ function termScore({ title, keywords, text }: SearchDocument, term: RegExp): num
 function excerpt(text: string, terms: RegExp[]): Match["excerpt"] {
   const [match] = terms.flatMap((term) => [...text.matchAll(term)].slice(0, 1));
   if (!match) return undefined;
+
   const end = match.index + match[0].length;
   const length = EXCERPT[new RegExp(HAN, "u").test(text) ? "zh" : "en"];
   const before = text.slice(Math.max(0, match.index - length.before), match.index);
   const after = text.slice(end, end + length.after);
+
+  // Where the text is cut, the partial English word at the cut is dropped.
   return [
     before.length < match.index ? `…${before.replace(/^[!-~]*\s/, "")}` : before,
     match[0],

@@ -14,10 +14,14 @@ function decode(base64: string): Blob {
   return new Blob(pieces);
 }
 
-/** A report's script comes before its files. */
-const parsed = new Promise((resolve) =>
-  document.readyState === "loading" ? document.addEventListener("readystatechange", resolve) : resolve(undefined),
-);
+/** Resolves once the page is parsed. A report's script comes before its files, and so can run earlier. */
+const parsed = new Promise((resolve) => {
+  if (document.readyState === "loading") document.addEventListener("readystatechange", resolve);
+  else resolve(undefined);
+});
+
+/** This page's URL without its query and fragment. */
+const pageUrl = (): string => new URL("?", location.href).href.slice(0, -1);
 
 globalThis.steplogFiles = {
   locate: async (path) => new URL(`#${path}`, document.baseURI),
@@ -27,5 +31,5 @@ globalThis.steplogFiles = {
     if (!base64) throw new Error(`This page does not contain ${path}. It may be truncated.`);
     return new Response(decode(base64).stream().pipeThrough(new DecompressionStream("gzip")));
   },
-  ...(document.querySelector("step-index") && { landingPage: new URL("?", location.href).href.slice(0, -1) }),
+  ...(document.querySelector("step-index") && { landingPage: pageUrl() }),
 };

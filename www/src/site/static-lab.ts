@@ -54,7 +54,7 @@ const SPACES: Record<0 | 1 | 2, [wide: Space, narrow: Space]> = {
   ],
 };
 
-/** The same for the playground, in a window of 1280 × 650 and on that phone. */
+/** The brokers' usual room in the playground, in a window of 1280 × 650 and on a 390 px phone. */
 const PLAYGROUND_SPACES: Space[] = [
   { width: 540, height: 409 },
   { width: 326, height: 240 },
@@ -78,7 +78,7 @@ function cssOf(styles: CSSResultGroup): string {
   return Array.isArray(styles) ? styles.map(cssOf).join("\n") : String(styles).replace(/\s+/g, " ");
 }
 
-/** Shared by all pictures of lessons. */
+/** The stylesheet that all pictures of lessons share. */
 export const stylesheet = cssOf([
   labStyles,
   widths,
@@ -110,7 +110,7 @@ export function staticPlayground(stored: StoredOpening, language: Language): str
 const bothWidths = ([wide, narrow]: string[]): string =>
   `<div class="wide-lab" hidden>${wide}</div><div class="narrow-lab" hidden>${narrow}</div>`;
 
-/** `storyboards` is the text of the lesson's file, if it has one. */
+/** Renders a lab in both languages. `storyboards` is the text of the lesson's storyboard file, if it has one. */
 export async function staticLab(
   compiled: Uint8Array,
   storyboards: string | undefined,
@@ -120,16 +120,19 @@ export async function staticLab(
   const { seed = "", knobs = "", step = "", view = "" } = attributes;
   await loadShares();
   const run = await openRun(compiled, storyboards, parseSeed(seed, text), parseKnobs(knobs, text));
+
   try {
     const player = new Player(run, ignore);
     player.chosenView = parseView(view, text);
     const start = parseStep(step, text) ?? "first";
     player.holdsFirstStep = start === "first";
+
     await run.go(typeof start === "number" ? { step: start } : start);
     const shots = run.state.storyboard?.flatMap(({ shots }) => shots);
     const opening = pictures(player, shots);
     await run.go("last");
     const end = pictures(player);
+
     const inLanguage = (language: Language): StaticLab => ({
       opening: opening[language],
       narration: toHtml(narration(player, language)),
@@ -152,6 +155,7 @@ async function openRun(
   const storyboards = text === undefined ? undefined : new Storyboards(text, seed);
   const storyboard = storyboards?.find(knobs);
   if (storyboards && storyboard) return new StoredRun(storyboards, storyboard, ignore);
+
   const session = await openSession(Promise.resolve(compiled), seed, knobs);
   await workUntil(session, () => false);
   const failed = (error: unknown): never => {
@@ -160,35 +164,52 @@ async function openRun(
   return new Run(session, { changed: ignore, failed });
 }
 
-/** A picture is inert, and these are a fourth of its size. Under Node, a link would name a file on the builder's disk. */
+/**
+ * The attributes that are removed from a picture. It is inert, and they are a fourth of its size. Under Node, a link
+ * would also name a file on the builder's disk.
+ */
 const UNUSED_ATTRIBUTES = /\s((?<=<a\s)href|title|aria-(label|hidden)|data-(shape|part|record|place|hop))="[^"]*"/g;
 
-/** Cards that differ only in their digits have one height. */
+/** A key for the producers' cards of a scene. It ignores digits, because cards that differ only in those have one height. */
 const producersOf = ({ clients }: Scene): string =>
   JSON.stringify(clients.filter(({ role }) => role === "producer")).replace(/\d/g, "0");
 
-/** They reserve the room that the live lab will reserve for `shots`. */
+/** Draws the player's position at both widths. The pictures reserve the room that the live lab will reserve for `shots`. */
 function pictures(player: Player, shots?: Shot[]): Record<Language, string> {
   // The other views need script.
-  if (!isSceneView(player.view) && !(player.view === "sequence" && player.run.state.sequence))
-    player.chosenView = "cluster";
+  const hasStoredSequence = player.view === "sequence" && player.run.state.sequence;
+  if (!isSceneView(player.view) && !hasStoredSequence) player.chosenView = "cluster";
+
+  const [wideSpace, narrowSpace] = SPACES[clientColumns(player)];
+  const [wideSequence, narrowSequence] = SPACES[0];
+  const wide = picture(player, wideSpace, wideSequence.width);
+  // On a phone the producers are above the brokers, so their later heights matter.
+  const laterScenes = shots && scenesWithDistinctProducers(player, narrowSpace, shots);
+  const narrow = picture(player, narrowSpace, narrowSequence.width, laterScenes);
+  return { en: bothWidths([wide.en, narrow.en]), zh: bothWidths([wide.zh, narrow.zh]) };
+}
+
+/** The number of columns of clients beside the brokers. */
+function clientColumns(player: Player): 0 | 1 | 2 {
   const { cards } = player.fittedScene(DEFAULT_SPACE).layout;
   const hasLeft = cards.producers.length > 0;
   const hasRight = cards.consumers.length > 0 || cards.hasDatabase;
-  const drawn = SPACES[hasLeft && hasRight ? 2 : hasLeft || hasRight ? 1 : 0].map((space, index) => {
-    const sequence = (language: Language): TemplateResult | undefined =>
-      staticSequence(player, (SPACES[0][index] ?? space).width, language);
-    // On a phone the producers are above the brokers.
-    const scenes = index > 0 ? shots?.map((shot) => player.fittedScene(space, shot).scene) : undefined;
-    const laterScenes = scenes && [...new Map(scenes.map((scene) => [producersOf(scene), scene])).values()];
-    const picture = (language: Language): string =>
-      toHtml(labTemplate(player, { language, space, laterScenes, staticSequence: sequence(language) })).replace(
-        UNUSED_ATTRIBUTES,
-        "",
-      );
-    return { en: picture("en"), zh: picture("zh") };
-  });
-  return { en: bothWidths(drawn.map(({ en }) => en)), zh: bothWidths(drawn.map(({ zh }) => zh)) };
+  if (hasLeft && hasRight) return 2;
+  return hasLeft || hasRight ? 1 : 0;
+}
+
+function scenesWithDistinctProducers(player: Player, space: Space, shots: Shot[]): Scene[] {
+  const scenes = shots.map((shot) => player.fittedScene(space, shot).scene);
+  return [...new Map(scenes.map((scene) => [producersOf(scene), scene])).values()];
+}
+
+function picture(player: Player, space: Space, sequenceWidth: number, laterScenes?: Scene[]): Record<Language, string> {
+  const inLanguage = (language: Language): string => {
+    const sequence = staticSequence(player, sequenceWidth, language);
+    const template = labTemplate(player, { language, space, laterScenes, staticSequence: sequence });
+    return toHtml(template).replace(UNUSED_ATTRIBUTES, "");
+  };
+  return { en: inLanguage("en"), zh: inLanguage("zh") };
 }
 
 function narration({ run }: Player, language: Language): TemplateResult {
@@ -198,7 +219,7 @@ function narration({ run }: Player, language: Language): TemplateResult {
     ${stepList(timeline, language)}`;
 }
 
-/** Without indentation, and without Lit's markers, because the live lab replaces the picture instead of hydrating it. */
+/** Renders a template without indentation. It drops Lit's markers, because the live lab replaces the picture. */
 function toHtml(template: TemplateResult): string {
   return collectResultSync(render(template))
     .replace(/<!--\/?lit-(part|node)[^>]*-->|<\?>/g, "")

@@ -8,7 +8,7 @@ import type { Language } from "../messages/language.js";
 import { sequenceStyles } from "../views/sequence/sequence-view.css.js";
 import { StepSequence } from "../views/sequence/sequence-view.js";
 
-/** They are part of the picture, because a printed copy of it gets only the styles of the live lab. */
+/** These styles are part of the picture, because a printed copy of it gets only the styles of the live lab. */
 const styles = css`
   .static-sequence {
     display: flex;
@@ -41,7 +41,7 @@ const styles = css`
   }
 `;
 
-/** Undefined unless the player shows the Sequence tab. */
+/** Draws the Sequence tab, or returns undefined if the player shows another view. */
 export function staticSequence(
   { run, step, view }: Player,
   width: number,

@@ -24,6 +24,7 @@ export class StepCatalog extends LitElement {
 
   static override styles = [shared, listStyles, pictureStyles, catalogStyles];
 
+  /** Scrolls to the section that `selector` selects, or else to the top of the catalog, and focuses its first link. */
   reveal(selector?: string): void {
     // Estimated heights would move the section after the scroll.
     this.toggleAttribute("revealed", true);
@@ -41,6 +42,7 @@ export class StepCatalog extends LitElement {
     const finished = lessons.filter(({ name }) => listing.finished.includes(name)).length;
     const results = this.#search.results(listing);
     const note = finished > 0 ? text.progress(finished, lessons.length) : text.lessonsNote(lessons.length);
+
     return html`<div class="bar">
         <div>
           <h2>${text.lessons}</h2>
@@ -62,10 +64,11 @@ export class StepCatalog extends LitElement {
 }
 
 function route(lessons: ListedLesson[], listing: Listing): TemplateResult | typeof nothing {
-  const own = lessons.slice(0, listing.catalog.route.length);
-  if (own.length === 0) return nothing;
+  const onRoute = lessons.slice(0, listing.catalog.route.length);
+  if (onRoute.length === 0) return nothing;
   return (
-    recap(own, listing) ?? html`<section class="route">${routeHeader(listing)} ${lessonLinks(own, listing)}</section>`
+    recap(onRoute, listing) ??
+    html`<section class="route">${routeHeader(listing)} ${lessonLinks(onRoute, listing)}</section>`
   );
 }
 
@@ -74,6 +77,7 @@ function recap(lessons: ListedLesson[], listing: Listing): TemplateResult | unde
   const ending = recapAfter(catalog, opened);
   const challenge = catalog.experiments.find(({ name }) => name === ending?.challenge);
   if (!ending || !challenge) return undefined;
+
   const summaries = lessons.map((lesson) => ({ ...lesson, title: ending.summaries[lesson.name] ?? lesson.title }));
   return html`<section class="route recap">
     <header><h3>${catalogMessages[language].recap}</h3></header>
@@ -112,7 +116,7 @@ function tasks(kind: "exercises" | "challenges", entries: Entry[], listing: List
   if (entries.length === 0) return nothing;
   const { language, finished } = listing;
   const text = catalogMessages[language];
-  // The heading already says "Exercise:" or "Challenge:".
+  // A card drops "Exercise:" or "Challenge:" from its title, because the heading says that.
   const card = ({ name, title, about }: Entry, index: number): TemplateResult =>
     html`${finished.includes(name) ? checkMark(text.solved) : html`<span class="number">${index + 1}</span>`}
       <b>${title[language].replace(/^.*?[:：]\s*/, "")}</b> <small>${about[language]}</small>`;

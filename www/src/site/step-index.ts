@@ -4,7 +4,7 @@
 import { LitElement, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
-import { lessonsOf, loadCatalog, type Catalog } from "../catalog/catalog.js";
+import { lessonsOf, loadCatalog, type Catalog, type ListedLesson } from "../catalog/catalog.js";
 import { recapAfter } from "../catalog/curriculum.js";
 import { experimentUrl, isPlayground, requestedExperiment } from "../catalog/location.js";
 import { customElement } from "../dom/custom-element.js";
@@ -24,12 +24,12 @@ import { indexStyles, windowWide } from "./step-index.css.js";
 
 const FEATURED = "acks-and-failover";
 const FIRST_FRAMES_MS = 200;
-/** A playground does not start while it is off screen, or its download hangs. */
+/** The longest wait for a playground, which does not start while it is off screen or its download hangs. */
 const PLAYGROUND_WAIT_MS = 8000;
 
 @customElement("step-index")
 export class StepIndex extends LitElement {
-  /** Only triggers a render. The built-in `lang` property sets the attribute. */
+  /** This property only triggers a render. The built-in `lang` property sets the attribute. */
   @property({ attribute: "lang" }) protected ownLanguage = "";
   /** The landing page sets these two. */
   @state() hasBook = false;
@@ -63,7 +63,7 @@ export class StepIndex extends LitElement {
     removeEventListener("hashchange", this.#followUrl);
   }
 
-  /** A playground fills the window, and rendering the lists below it would delay its start. */
+  /** Waits until an opened playground has started. It fills the window, and rendering the lists below would delay it. */
   async #playgroundStarted(): Promise<void> {
     if (!isPlayground(this.opened ?? "")) return;
     await new Promise((resolve) => {
@@ -89,14 +89,12 @@ export class StepIndex extends LitElement {
   #featured(language: Language): TemplateResult {
     const text = siteMessages[language];
     const lessons = this.catalog ? lessonsOf(this.catalog) : [];
-    // The first unfinished lesson after the one that was finished last.
-    const last = this.finished
-      .map((name) => lessons.findIndex((lesson) => lesson.name === name))
-      .findLast((at) => at >= 0);
-    const open = [...lessons.slice(last), ...lessons].find(({ name }) => !this.finished.includes(name)) ?? lessons[0];
+
+    const open = lessonToResume(lessons, this.finished);
     const name = experimentNames.includes(FEATURED) ? FEATURED : lessons[0]?.name;
     const start = open ? experimentUrl(open.name, language) : nothing;
     const startLabel = open && open.number > 1 ? text.resume(open.number) : text.start;
+
     return html`<div class="featured ${this.mode}">
       <div class="introduction">
         <slot></slot>
@@ -107,7 +105,7 @@ export class StepIndex extends LitElement {
           <button @click=${this.#showExercises}>${text.exercises}</button>
         </p>
       </div>
-      ${name ? lab(name, language, true, html`<a slot="next" href=${start}>${startLabel}</a>`) : nothing}
+      ${name ? lab(name, language, { autoplay: true, next: html`<a slot="next" href=${start}>${startLabel}</a>` }) : nothing}
     </div>`;
   }
 
@@ -117,7 +115,7 @@ export class StepIndex extends LitElement {
       ${
         isWide
           ? html`<step-lab mode="playground" experiment=${name} lang=${language}></step-lab>`
-          : lab(name, language, false, listing && onward(name, listing, this.#showRecap))
+          : lab(name, language, { autoplay: false, next: listing && nextLink(name, listing, this.#showRecap) })
       }
       ${
         listing
@@ -129,7 +127,7 @@ export class StepIndex extends LitElement {
     </div>`;
   }
 
-  /** A link to a fragment would replace the host's route or the reader's share link. */
+  /** Scrolls to the catalog. A link to a fragment would replace the host's route or the reader's share link. */
   readonly #browse = (): void => {
     this.renderRoot.querySelector<StepCatalog>("step-catalog")?.reveal();
   };
@@ -143,22 +141,41 @@ export class StepIndex extends LitElement {
   };
 }
 
-/** The route goes on with its next lesson or its recap. Any other lesson leads to its challenge or exercise first. */
-function onward(name: string, { catalog, language }: Listing, showRecap: () => void): TemplateResult {
-  const text = siteMessages[language];
-  const lessons = lessonsOf(catalog);
-  if (recapAfter(catalog, name)) return html`<button slot="next" @click=${showRecap}>${text.recap}</button>`;
-  const next = lessons[lessons.find((lesson) => lesson.name === name)?.number ?? -1]?.name;
-  const tasks = [
-    [catalog.challenges[name], text.challenge],
-    [catalog.exercises[name], text.exercise],
-  ];
-  const choices = [...(catalog.route.includes(name) ? [] : tasks), [next, text.nextLesson]];
-  const [to = DEFAULT_PLAYGROUND, label = text.playground] = choices.find(([to]) => to) ?? [];
-  return html`<a slot="next" href=${experimentUrl(to, language)}>${label}</a>`;
+/** The first unfinished lesson after the one that was finished last. If all are finished, it is the first lesson. */
+function lessonToResume(lessons: ListedLesson[], finished: string[]): ListedLesson | undefined {
+  const positions = finished.map((name) => lessons.findIndex((lesson) => lesson.name === name));
+  const last = positions.findLast((position) => position >= 0) ?? 0;
+  const fromLast = [...lessons.slice(last), ...lessons];
+  return fromLast.find(({ name }) => !finished.includes(name)) ?? lessons[0];
 }
 
-function lab(name: string, language: Language, autoplay: boolean, next: unknown): TemplateResult {
+/** The route goes on with its next lesson or its recap. Any other lesson leads to its challenge or exercise first. */
+function nextLink(name: string, { catalog, language }: Listing, showRecap: () => void): TemplateResult {
+  const text = siteMessages[language];
+  if (recapAfter(catalog, name)) return html`<button slot="next" @click=${showRecap}>${text.recap}</button>`;
+
+  const link = (experiment: string, label: string): TemplateResult =>
+    html`<a slot="next" href=${experimentUrl(experiment, language)}>${label}</a>`;
+
+  if (!catalog.route.includes(name)) {
+    const challenge = catalog.challenges[name];
+    if (challenge) return link(challenge, text.challenge);
+    const exercise = catalog.exercises[name];
+    if (exercise) return link(exercise, text.exercise);
+  }
+
+  const lessons = lessonsOf(catalog);
+  const current = lessons.find((lesson) => lesson.name === name);
+  // Numbers count from 1, so a lesson's number is the index of the next lesson.
+  const next = current && lessons[current.number];
+  return next ? link(next.name, text.nextLesson) : link(DEFAULT_PLAYGROUND, text.playground);
+}
+
+function lab(
+  name: string,
+  language: Language,
+  { autoplay, next }: { autoplay: boolean; next: unknown },
+): TemplateResult {
   return html`<step-lab experiment=${name} lang=${language} ?autoplay=${autoplay}>
     <div class="placeholder">${labMessages[language].loading}</div>
     ${next}

@@ -3,7 +3,7 @@
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
-import { lessonsOf, type Entry } from "../catalog/catalog.js";
+import { lessonsOf, type Entry, type ListedLesson } from "../catalog/catalog.js";
 import { exercisesOf } from "../catalog/curriculum.js";
 import { experimentUrl } from "../catalog/location.js";
 import { customElement } from "../dom/custom-element.js";
@@ -66,14 +66,19 @@ export class StepRelated extends LitElement {
     const lessons = lessonsOf(catalog);
     const entry = catalog.experiments.find(({ name }) => name === opened);
     const lesson = lessons.find(({ name }) => name === (entry?.twinOf ?? opened));
-    const ownLesson = lessons.find(({ name }) => name === entry?.lesson || catalog.exercises[name] === opened);
-    const [challenge, exercise] = [catalog.challenges, catalog.exercises].map((byLesson) =>
-      catalog.experiments.find(({ name }) => name === byLesson[lesson?.name ?? ""]),
-    );
+    const parentLesson = lessons.find(({ name }) => name === entry?.lesson || catalog.exercises[name] === opened);
+    const section = entry && this.sections?.[language][entry.name];
+
+    // Numbers count from 1, and indexes from 0.
+    const previous = lesson && lessons[lesson.number - 2];
+    const next = lesson && lessons[lesson.number];
+
+    const named = (name: string | undefined) => catalog.experiments.find((experiment) => experiment.name === name);
+    const challenge = lesson && named(catalog.challenges[lesson.name]);
+    const exercise = lesson && named(catalog.exercises[lesson.name]);
     const exercises = exercisesOf(catalog, catalog.experiments);
     const nextExercise = exercises.find((_, at) => at > 0 && exercises[at - 1] === entry);
-    const isOnRoute = catalog.route.includes(lesson?.name ?? "");
-    const section = entry && this.sections?.[language][entry.name];
+
     const link = (
       kind: "previous" | "next" | "lessonOfRun" | "challenge" | "exercise" | "nextExercise",
       to: Entry | undefined,
@@ -83,38 +88,36 @@ export class StepRelated extends LitElement {
             <small>${text[kind]}</small> ${to.title[language]}
           </a>`
         : nothing;
+
     return html`<nav aria-label=${text.related}>
-      ${
-        lesson
-          ? html`<div>
-              ${
-                isOnRoute
-                  ? routeHeader(this.listing)
-                  : html`<header>
-                      <small>${text.position(lesson.number, lessons.length)}</small>
-                      <h3>${lesson.group.title[language]}</h3>
-                    </header>`
-              }
-              ${lessonLinks(
-                lessons.filter(({ name, group }) =>
-                  isOnRoute ? catalog.route.includes(name) : group === lesson.group,
-                ),
-                { ...this.listing, opened: lesson.name },
-              )}
-            </div>`
-          : nothing
-      }
+      ${lesson ? siblings(lesson, lessons, this.listing) : nothing}
       <div class="links">
-        ${link("next", lesson && lessons[lesson.number])} ${link("nextExercise", nextExercise)}
-        ${link("challenge", challenge)} ${link("exercise", exercise)} ${link("lessonOfRun", ownLesson)}
+        ${link("next", next)} ${link("nextExercise", nextExercise)} ${link("challenge", challenge)}
+        ${link("exercise", exercise)} ${link("lessonOfRun", parentLesson)}
         ${
           section
             ? html`<a href=${bookUrl(section.url, language)}><small>${text.readInBook}</small> ${section.title}</a>`
             : nothing
         }
-        ${link("previous", lesson && lessons[lesson.number - 2])}
+        ${link("previous", previous)}
         <p><slot></slot></p>
       </div>
     </nav>`;
   }
+}
+
+/** Lists the lessons of the route if `lesson` is on it, and otherwise those of its topic. */
+function siblings(lesson: ListedLesson, lessons: ListedLesson[], listing: Listing): TemplateResult {
+  const { catalog, language } = listing;
+  const isOnRoute = catalog.route.includes(lesson.name);
+  const shown = lessons.filter(({ name, group }) =>
+    isOnRoute ? catalog.route.includes(name) : group === lesson.group,
+  );
+  const header = isOnRoute
+    ? routeHeader(listing)
+    : html`<header>
+        <small>${catalogMessages[language].position(lesson.number, lessons.length)}</small>
+        <h3>${lesson.group.title[language]}</h3>
+      </header>`;
+  return html`<div>${header} ${lessonLinks(shown, { ...listing, opened: lesson.name })}</div>`;
 }

@@ -8,9 +8,10 @@ export async function watchFile(lab: StepLabElement, src: string): Promise<void>
   const url = new URL(src, location.href);
   let step: number | undefined;
   let shown: Record<string, string> = {};
-  /** Only the knobs that the author has turned, so that an edited default applies. */
+  /** The knobs that the author has changed. The others are not kept, so that an edited default applies. */
   let chosen: [name: string, value: string][] = [];
   let failed = false;
+
   lab.addEventListener("step-ready", ({ detail: { knobs } }) => {
     shown = knobs;
     chosen = chosen.filter(([name, value]) => knobs[name] === value);
@@ -27,18 +28,26 @@ export async function watchFile(lab: StepLabElement, src: string): Promise<void>
     // The edit may have removed a chosen knob or value.
     if (lab.knobs) lab.knobs = "";
   });
-  for (let known: string | undefined, version = 1; ;) {
-    const text = await fetch(url, { cache: "no-store" }).then(
-      // An editor may remove the file for a moment while it saves.
-      (response) => (response.ok ? response.text() : known),
-      () => known,
-    );
+
+  let known: string | undefined;
+  let version = 1;
+  for (;;) {
+    // An editor may remove the file for a moment while it saves.
+    const text = (await fetchText(url)) ?? known;
+    // The first text is the one that the lab has loaded already, unless that has failed.
     if (text !== known && (known !== undefined || failed)) {
       url.searchParams.set("version", String(version++));
       const knobs = chosen.map((pair) => pair.join("=")).join(",");
       Object.assign(lab, { step: String(step ?? ""), knobs, src: url.href });
     }
+
     known = text;
     await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS));
   }
+}
+
+/** The file's current text, or undefined if the server does not send it. */
+async function fetchText(url: URL): Promise<string | undefined> {
+  const response = await fetch(url, { cache: "no-store" }).catch(() => undefined);
+  return response?.ok ? response.text() : undefined;
 }

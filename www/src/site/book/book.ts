@@ -49,6 +49,7 @@ document.addEventListener("keydown", (event) => {
   // Some keyboards need Shift for the slash. With an arrow key it selects text.
   if (!control || ctrlKey || metaKey || altKey || (shiftKey && key !== "/")) return;
   if (target instanceof Element && target.closest("step-lab, dialog, pre, .table-wrapper")) return;
+
   event.preventDefault();
   document.querySelector<HTMLElement>(control)?.click();
 });

@@ -1,6 +1,6 @@
-// What the book does for its labs.
+// Adds the pictures of the book's labs as they come near, and the labs of misconceptions as they are opened.
 
-/** Before the lab itself starts to load. */
+/** How near a lab must come to get its picture. That happens before the lab itself starts to load. */
 const PICTURE_MARGIN = "400px";
 
 /** The content of the first picture in this element, which scripts/prerender.ts has written. */
@@ -11,7 +11,13 @@ export function pictureIn(noscript: Element): DocumentFragment | undefined {
 }
 
 export function manageLabs(): void {
-  // Only a page's first lab has its picture from the start.
+  showNearbyPictures();
+  addLabsWhenOpened();
+  widenPlaygrounds();
+}
+
+/** Only a page's first lab has its picture from the start. */
+function showNearbyPictures(): void {
   const nearby = new IntersectionObserver(
     (entries) => {
       for (const { target } of entries.filter(({ isIntersecting }) => isIntersecting)) {
@@ -25,8 +31,10 @@ export function manageLabs(): void {
     { rootMargin: PICTURE_MARGIN },
   );
   for (const picture of document.querySelectorAll("step-lab > .picture")) nearby.observe(picture);
+}
 
-  // A misconception's lab is created when the reader opens it, which may be before this script runs.
+/** A misconception's lab is created when the reader opens it, which may be before this script runs. */
+function addLabsWhenOpened(): void {
   for (const details of document.querySelectorAll<HTMLDetailsElement>("details[data-experiment]")) {
     const addLab = (): void => {
       if (!details.open || details.querySelector("step-lab")) return;
@@ -39,8 +47,10 @@ export function manageLabs(): void {
     details.addEventListener("toggle", addLab);
     addLab();
   }
+}
 
-  // A lesson can continue in the playground, which needs more room.
+/** A lesson can continue in the playground, which needs more room. */
+function widenPlaygrounds(): void {
   for (const type of ["step-ready", "step-change"] as const)
     document.addEventListener(type, ({ target, detail }) => {
       if (target instanceof Element) target.classList.toggle("playground", detail.mode === "playground");

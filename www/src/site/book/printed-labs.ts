@@ -10,9 +10,11 @@ export function printResults(): void {
     // A link to a stylesheet would not load in time.
     const sheets = lab?.elementStyles?.flatMap(({ styleSheet }) => styleSheet ?? []);
     if (!sheets) return;
+
     for (const noscript of document.querySelectorAll("step-lab:not(.printed + step-lab) > noscript")) {
       const picture = pictureIn(noscript)?.querySelector(".wide-lab > *");
       if (!picture) continue;
+
       const printed = Object.assign(document.createElement("div"), { className: "printed" });
       const root = printed.attachShadow({ mode: "open" });
       root.adoptedStyleSheets = sheets;

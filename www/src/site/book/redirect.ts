@@ -5,6 +5,7 @@ const targets = new Map(Object.entries(JSON.parse(table) as Record<string, strin
 
 function follow(): void {
   const anchor = [...targets.keys()].find((name) => location.hash.slice(1) === encodeURI(name));
+  // The empty key has the target of a page that has been removed.
   const target = targets.get(anchor ?? "");
   if (target) location.replace(target);
 }

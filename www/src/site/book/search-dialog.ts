@@ -10,7 +10,7 @@ const RESULTS_MAX = 20;
 
 let dialog: HTMLDialogElement | undefined;
 
-/** `directory` has the index, and the pages in this language. */
+/** Opens the search dialog. `directory` has the index, and the pages in this language. */
 export function openSearch(directory: URL, hint: string, language: Language): void {
   dialog ??= document.body.appendChild(createDialog(directory, hint, language));
   dialog.showModal();
@@ -34,6 +34,7 @@ function createDialog(directory: URL, hint: string, language: Language): HTMLDia
   const status = create("p", { role: "status" });
   const list = create("ol", {});
   const dialog = create("dialog", { ariaLabel: text.search }, create("div", {}, input, close), status, list);
+
   const load = once(
     async () => new Search((await (await fetch(new URL("search.json", directory))).json()) as SearchIndex),
   );
@@ -42,8 +43,10 @@ function createDialog(directory: URL, hint: string, language: Language): HTMLDia
     const query = input.value.trim();
     const matches = search.find(query);
     const shown = matches.slice(0, RESULTS_MAX);
+
     const { found, nothingFound } = catalogMessages[language];
-    status.textContent = query && (matches.length > 0 ? found(shown.length, matches.length) : nothingFound(query));
+    if (query === "") status.textContent = "";
+    else status.textContent = matches.length > 0 ? found(shown.length, matches.length) : nothingFound(query);
     list.replaceChildren(...shown.map((match) => result(match, directory)));
   };
   const update = (): void => void load().then(show, () => (status.textContent = text.searchFailed));
@@ -51,11 +54,14 @@ function createDialog(directory: URL, hint: string, language: Language): HTMLDia
   update();
 
   dialog.addEventListener("click", ({ target }) => {
-    if (target === dialog || target === close || (target instanceof Element && target.closest("a"))) dialog.close();
+    // A click on the backdrop has the dialog itself as its target.
+    const isOnLink = target instanceof Element && target.closest("a") !== null;
+    if (target === dialog || target === close || isOnLink) dialog.close();
   });
   dialog.addEventListener("keydown", (event) => {
     // An input method uses these keys to choose characters.
     if (event.isComposing) return;
+
     const stops = [input, ...list.querySelectorAll("a")];
     const at = stops.findIndex((stop) => stop === event.target);
     if (event.key === "Escape") dialog.close();
