@@ -8,7 +8,7 @@ type Named = Pick<LessonInfo["clients"][number], "name" | "label">;
 
 export type LabelOf = (name: string) => string;
 
-/** With a space, so that no class of the reader has this name. */
+/** The name of the program that sends sample records. It has a space, so that no class of the reader has this name. */
 export const SAMPLES_PROGRAM = "Sample records";
 const SAMPLES = { en: SAMPLES_PROGRAM, zh: "示例消息" };
 
@@ -17,18 +17,24 @@ const TOOLS = {
   zh: { consumer: "控制台消费者", producer: "控制台生产者" },
 };
 
-/** The engine reserves these names. */
+/** The role of a console tool's client. The engine reserves these names. */
 function toolRole(name: string): "producer" | "consumer" | undefined {
-  return /^terminal-\d+$/.test(name) ? "consumer" : /^terminal-\d+\/producer$/.test(name) ? "producer" : undefined;
+  if (/^terminal-\d+$/.test(name)) return "consumer";
+  if (/^terminal-\d+\/producer$/.test(name)) return "producer";
+  return undefined;
 }
 
+/** The label of a console tool. Tools with the same role are numbered, from the second one on. */
 function toolLabel(name: string, cards: { name: string }[], language: Language): string | undefined {
   const role = toolRole(name);
-  const alike = cards.flatMap((card) => (toolRole(card.name) === role ? card.name : []));
-  return role && TOOLS[language][role] + (alike.indexOf(name) > 0 ? ` ${alike.indexOf(name) + 1}` : "");
+  if (!role) return undefined;
+
+  const label = TOOLS[language][role];
+  const index = cards.filter((card) => toolRole(card.name) === role).findIndex((card) => card.name === name);
+  return index > 0 ? `${label} ${index + 1}` : label;
 }
 
-/** Several console tools among the `cards` are numbered. */
+/** Returns the function that labels a client. Several console tools among the `cards` are numbered. */
 export function clientLabels(clients: Named[], language: Language, cards: { name: string }[] = []): LabelOf {
   return (name) => {
     if (name === SAMPLES_PROGRAM) return SAMPLES[language];
@@ -37,7 +43,7 @@ export function clientLabels(clients: Named[], language: Language, cards: { name
   };
 }
 
-/** `Billing 1 (c1)`, for places near programs and tools, which use the name. */
+/** A label with the name, such as `Billing 1 (c1)`. It is shown near programs and tools, which use the name. */
 export function labelWithName(name: string, labelOf: LabelOf): string {
   return labelOf(name) === name ? name : `${labelOf(name)} (${name})`;
 }

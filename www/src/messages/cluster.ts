@@ -4,7 +4,7 @@ import type { GaugeKind, RecordMark, Status, VoterRole } from "../../pkg/steplog
 import type { Language } from "./language.js";
 
 const en = {
-  /** Selects the texts that load on demand. */
+  /** The language of this table, which selects the texts that load on demand. */
   language: "en" as Language,
   label: "Producers, brokers and consumers",
   broker: (id: number): string => `Broker ${id}`,
@@ -67,8 +67,10 @@ const en = {
     closed: "closed",
   } satisfies Record<Status, string>,
   restarted: "restarted",
-  recovered: (from: Status): string =>
-    from === "power-cut" ? "back after power loss" : from === "disk-lost" ? "back with an empty disk" : "restarted",
+  recovered: (from: Status): string => {
+    if (from === "power-cut") return "back after power loss";
+    return from === "disk-lost" ? "back with an empty disk" : "restarted";
+  },
   expiringSession: (seconds: number, leads: boolean): string =>
     `${seconds} s until ${leads ? "the election" : "it leaves the ISR"}`,
   waitsForHeartbeat: (setting: string): string => `The controller still waits for a heartbeat (${setting})`,
@@ -243,7 +245,10 @@ const zh: ClusterMessages = {
     closed: "已关闭",
   },
   restarted: "已重启",
-  recovered: (from) => (from === "power-cut" ? "断电后重启" : from === "disk-lost" ? "换空盘后重启" : "已重启"),
+  recovered: (from) => {
+    if (from === "power-cut") return "断电后重启";
+    return from === "disk-lost" ? "换空盘后重启" : "已重启";
+  },
   expiringSession: (seconds, leads) => `${seconds} 秒后${leads ? "重新选举" : "移出 ISR"}`,
   waitsForHeartbeat: (setting) => `控制器仍在等待心跳（${setting}）`,
   shuttingDown: "正在关闭",

@@ -1,8 +1,10 @@
+// Errors that have a text in each language, and the text of anything that was thrown.
+
 import type { Language } from "./language.js";
 
 type Texts = Record<Language, string>;
 
-/** For code that does not know the reader's language. Like an error of the engine, its `message` is the English text. */
+/** An error for code that does not know the reader's language. As with the engine's errors, `message` is in English. */
 export class LocalizedError extends Error {
   readonly texts: Texts;
 

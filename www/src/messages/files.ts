@@ -4,7 +4,7 @@ import type { DamageKind } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 import { counted } from "./plural.js";
 
-/** Controllers have it too. */
+/** The only partition that a controller has too, so its node is not called a broker. */
 const METADATA_LOG = "__cluster_metadata-0";
 
 const en = {

@@ -15,9 +15,9 @@ type Texts = Record<Finding["kind"], (facts: Facts) => { title: string; evidence
 
 interface FindingMessages {
   texts: Texts;
-  /** Stands for an empty client id. */
+  /** The text that stands for an empty client id. */
   unnamed: string;
-  /** Between two sentences. */
+  /** The separator between two sentences. */
   space: string;
 }
 
@@ -51,12 +51,24 @@ const limitEn: LimitText = (cause) => {
   }
 };
 
-const retryAdviceEn = ({ cause }: Facts): string =>
-  cause === "other-headers"
-    ? "The application probably sent them again itself, and idempotence does not cover that. Leave retries to an idempotent producer, or let consumers discard copies by an id that stays the same."
-    : cause === "new-sequence"
-      ? "Idempotence did not apply, because the retry had another partition, producer id or epoch. Give records keys, leave retries to the producer, and wait for the first acknowledgement of each partition before sending more."
-      : "Enable idempotence (enable.idempotence=true; in kafkajs, idempotent: true), and do not send again in your own code after a timeout.";
+function retryAdviceEn({ cause }: Facts): string {
+  if (cause === "other-headers")
+    return "The application probably sent them again itself, and idempotence does not cover that. Leave retries to an idempotent producer, or let consumers discard copies by an id that stays the same.";
+  if (cause === "new-sequence")
+    return "Idempotence did not apply, because the retry had another partition, producer id or epoch. Give records keys, leave retries to the producer, and wait for the first acknowledgement of each partition before sending more.";
+  return "Enable idempotence (enable.idempotence=true; in kafkajs, idempotent: true), and do not send again in your own code after a timeout.";
+}
+
+function refetchReasonEn(cause: Facts["cause"]): string {
+  if (!cause) return "it had committed a later offset";
+  return cause === "commit-failed" ? "a commit failed" : "a member timed out";
+}
+
+function removalReasonEn(cause: Facts["cause"]): string {
+  if (cause === "session-timeout") return "no heartbeat arrived in time";
+  if (cause === "poll-timeout") return "it left after max.poll.interval.ms without a poll";
+  return "it did not complete a rebalance in time";
+}
 
 const en: Texts = {
   lost: ({ count, client, partition, offset, cause }) => ({
@@ -84,22 +96,14 @@ const en: Texts = {
   }),
   "fetched-again": ({ count, group, partition, offset, cause }) => ({
     title: `${counted(count, "record")} fetched again`,
-    evidence: `Group ${group} fetched ${partition} from offset ${offset} again, after ${
-      cause === "commit-failed" ? "a commit failed" : cause ? "a member timed out" : "it had committed a later offset"
-    }.`,
+    evidence: `Group ${group} fetched ${partition} from offset ${offset} again, after ${refetchReasonEn(cause)}.`,
     advice: cause
       ? "Uncommitted records are delivered again. Make processing idempotent, or commit offsets in a transaction, with enable.auto.commit=false."
       : "Unless you meant to replay them, look for a seek, an offset reset or a commit of an older offset.",
   }),
   "member-timed-out": ({ count, client, group, cause }) => ({
     title: `${counted(count, "member")} removed for a timeout`,
-    evidence: `The coordinator removed ${client} from group ${group}, because ${
-      cause === "session-timeout"
-        ? "no heartbeat arrived in time"
-        : cause === "poll-timeout"
-          ? "it left after max.poll.interval.ms without a poll"
-          : "it did not complete a rebalance in time"
-    }.`,
+    evidence: `The coordinator removed ${client} from group ${group}, because ${removalReasonEn(cause)}.`,
     advice:
       cause === "session-timeout"
         ? "Close the consumer before exiting. If it was running, keep processing from blocking heartbeats, or raise the session timeout. A coordinator that is down also delays heartbeats."
@@ -177,12 +181,24 @@ const limitZh: LimitText = (cause) => {
   }
 };
 
-const retryAdviceZh = ({ cause }: Facts): string =>
-  cause === "other-headers"
-    ? "这很可能是应用自己重发的，幂等对此无效。请把重试交给幂等生产者，或者让消费者按不变的业务 ID 去重。"
-    : cause === "new-sequence"
-      ? "重发时分区、生产者 ID 或纪元已经改变，幂等没有生效。请为消息设置 key，让生产者自己重试，并等每个分区的第一个批次确认后再继续发送。"
-      : "请开启幂等（enable.idempotence=true；kafkajs 中为 idempotent: true），并且不要在超时后自行重发。";
+function retryAdviceZh({ cause }: Facts): string {
+  if (cause === "other-headers")
+    return "这很可能是应用自己重发的，幂等对此无效。请把重试交给幂等生产者，或者让消费者按不变的业务 ID 去重。";
+  if (cause === "new-sequence")
+    return "重发时分区、生产者 ID 或纪元已经改变，幂等没有生效。请为消息设置 key，让生产者自己重试，并等每个分区的第一个批次确认后再继续发送。";
+  return "请开启幂等（enable.idempotence=true；kafkajs 中为 idempotent: true），并且不要在超时后自行重发。";
+}
+
+function refetchReasonZh(cause: Facts["cause"]): string {
+  if (!cause) return "提交了更大的位移";
+  return cause === "commit-failed" ? "位移提交失败" : "成员超时";
+}
+
+function removalReasonZh(cause: Facts["cause"]): string {
+  if (cause === "session-timeout") return "的心跳超时";
+  if (cause === "poll-timeout") return "超过 max.poll.interval.ms 没有调用 poll";
+  return "没有按时完成再均衡";
+}
 
 const zh: Texts = {
   lost: ({ count, client, partition, offset, cause }) => ({
@@ -210,16 +226,14 @@ const zh: Texts = {
   }),
   "fetched-again": ({ count, group, partition, offset, cause }) => ({
     title: `${count} 条消息被重复拉取`,
-    evidence: `${
-      cause === "commit-failed" ? "位移提交失败" : cause ? "成员超时" : "提交了更大的位移"
-    }之后，消费组 ${group} 从位移 ${offset} 重新拉取了 ${partition}。`,
+    evidence: `${refetchReasonZh(cause)}之后，消费组 ${group} 从位移 ${offset} 重新拉取了 ${partition}。`,
     advice: cause
       ? "未提交位移的消息会再次投递。请保证处理逻辑幂等，或设置 enable.auto.commit=false 并在事务中提交位移。"
       : "如果不是有意重放，请检查是否调用了 seek、重置了位移，或提交了旧的位移。",
   }),
   "member-timed-out": ({ count, client, group, cause }) => ({
     title: `${count} 个成员因超时被移除`,
-    evidence: `${client} ${cause === "session-timeout" ? "的心跳超时" : cause === "poll-timeout" ? "超过 max.poll.interval.ms 没有调用 poll" : "没有按时完成再均衡"}，被协调器移出消费组 ${group}。`,
+    evidence: `${client} ${removalReasonZh(cause)}，被协调器移出消费组 ${group}。`,
     advice:
       cause === "session-timeout"
         ? "退出前请关闭消费者。如果它仍在运行，请避免处理逻辑阻塞心跳，或调大会话超时。协调器宕机也会使心跳延误。"
@@ -277,7 +291,7 @@ const zh: Texts = {
   incomplete: ({ cause }) => ({ title: "检查不完整", ...limitZh(cause) }),
 };
 
-/** `createCluster` uses only these, so that a bundler can leave the others out. */
+/** The English texts alone. `createCluster` uses only these, so that a bundler can leave the Chinese ones out. */
 export const englishFindingMessages: FindingMessages = { texts: en, unnamed: "(no client.id)", space: " " };
 
 export const findingMessages: Record<Language, FindingMessages> = {
@@ -323,13 +337,18 @@ export function describeFinding(
   return { title: name ? `${title} (${name})` : title, detail: evidence + space + advice, lesson: lessonOf(finding) };
 }
 
-/** Any that says that the list is incomplete, then harm, then advice. Each by time. */
+/** Sorts findings by `readingRank`, and then by time. */
 export function inReadingOrder(findings: Finding[]): Finding[] {
-  const rank = ({ kind, severity }: Finding): number => (kind === "incomplete" ? 0 : severity === "harm" ? 1 : 2);
-  return findings.toSorted((a, b) => rank(a) - rank(b) || a.us - b.us);
+  return findings.toSorted((a, b) => readingRank(a) - readingRank(b) || a.us - b.us);
 }
 
-/** Empty for the one that says that the list is incomplete. */
+/** A finding that says that the list is incomplete comes first, then harm, and then advice. */
+function readingRank({ kind, severity }: Finding): number {
+  if (kind === "incomplete") return 0;
+  return severity === "harm" ? 1 : 2;
+}
+
+/** The label of a finding's severity. It is empty for a finding that says that the list is incomplete. */
 export function severityLabel({ kind, severity }: Finding, language: Language): string {
   const labels = { harm: { en: "Harm", zh: "有害" }, advice: { en: "Advice", zh: "建议" } };
   return kind === "incomplete" ? "" : labels[severity][language];

@@ -2,7 +2,7 @@
 
 import type { Language } from "./language.js";
 
-/** Relative to the site. It covers the npm package and the native binary. */
+/** The page on installing the npm package and the native binary, relative to the site. */
 export const installPage = (language: Language): string => `manual/${language}/start/install.html`;
 
 const en = {

@@ -3,6 +3,8 @@
 import type { Language } from "./language.js";
 import { counted } from "./plural.js";
 
+const CTRL_C_STATUS = 130;
+
 const en = {
   panel: "Java",
   add: "Java program",
@@ -44,8 +46,10 @@ const en = {
   running: "Running…",
   paused: "Paused.",
   stopping: "Running its shutdown hooks…",
-  exited: (code: number): string =>
-    ({ 0: "Finished.", 130: "Stopped with Ctrl-C." })[code] ?? `Exited with status ${code}.`,
+  exited: (code: number): string => {
+    if (code === 0) return "Finished.";
+    return code === CTRL_C_STATUS ? "Stopped with Ctrl-C." : `Exited with status ${code}.`;
+  },
   crashedHere: "crashed here",
   restartedAfter: (line: number, code: string): string => `— crashed at line ${line} (${code}), and started again —`,
   killed: "Killed.",
@@ -125,7 +129,10 @@ const zh: JavaMessages = {
   running: "正在运行…",
   paused: "已暂停。",
   stopping: "正在执行 shutdown hook…",
-  exited: (code) => ({ 0: "运行结束。", 130: "已用 Ctrl-C 停止。" })[code] ?? `已退出，状态码 ${code}。`,
+  exited: (code) => {
+    if (code === 0) return "运行结束。";
+    return code === CTRL_C_STATUS ? "已用 Ctrl-C 停止。" : `已退出，状态码 ${code}。`;
+  },
   crashedHere: "在此崩溃",
   restartedAfter: (line, code) => `— 进程在第 ${line} 行（${code}）崩溃，随后重新启动 —`,
   killed: "已被强制结束。",

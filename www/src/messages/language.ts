@@ -5,7 +5,7 @@ export type Language = "en" | "zh";
 /** Any form of Chinese is `zh`; everything else is `en`. */
 export const languageOfTag = (tag: string): Language => (tag.toLowerCase().startsWith("zh") ? "zh" : "en");
 
-/** By the nearest `lang` attribute, also outside a shadow root. */
+/** The language of the nearest `lang` attribute, which may be outside the element's shadow root. */
 export function languageOf(element: Element): Language {
   const tag = element.closest("[lang]")?.getAttribute("lang");
   const root = element.getRootNode();
@@ -13,7 +13,7 @@ export function languageOf(element: Element): Language {
   return languageOfTag(tag ?? "");
 }
 
-/** For texts that are joined outside the tables. */
+/** The punctuation for texts that are joined outside the message tables. */
 export const PUNCTUATION = {
   en: { colon: ": ", comma: ", ", enumeration: ", ", aside: (text: string): string => ` (${text})` },
   zh: { colon: "：", comma: "，", enumeration: "、", aside: (text: string): string => `（${text}）` },

@@ -26,7 +26,7 @@ export interface MarkFacts {
   /** The name of the lane, or of a real client's card. */
   who: string;
   isClient: boolean;
-  /** Of a real client only the frames are known, not its calls. */
+  /** Whether the lane is a real client, of which only the frames are known, and not the calls. */
   isReal: boolean;
   inShareGroup: boolean;
   /** The other end of a link, if it has a lane. */
@@ -76,8 +76,10 @@ export function laneName(timeline: TimelineInfo, lane: number, language: Languag
 /** A record's value in quotes, so that a numeric value cannot be mistaken for an offset. */
 export function quoted(value: string | undefined): string {
   if (!value) return "";
+
   const characters = [...value];
-  return `“${characters.length > MAX_VALUE_CHARS ? `${characters.slice(0, MAX_VALUE_CHARS).join("")}…` : value}”`;
+  const shown = characters.length > MAX_VALUE_CHARS ? `${characters.slice(0, MAX_VALUE_CHARS).join("")}…` : value;
+  return `“${shown}”`;
 }
 
 /** Adds `mark` to `run` if one message can describe both. Returns whether it did. */
@@ -98,7 +100,7 @@ function continues(last: MarkView, { what, lane, partition }: MarkView): boolean
   switch (what.type) {
     case "appended":
     case "ok": {
-      // With acks=0, neither has an offset.
+      // With acks=0, neither mark has an offset.
       const previous = lastOffsetOf(last);
       return what.offset === (previous === undefined ? undefined : previous + 1);
     }
@@ -130,7 +132,7 @@ function markFacts({ first, last, count }: MarkRun, timeline: TimelineInfo, lang
   };
 }
 
-/** From `texts`, or for a fault its text of this form. */
+/** Describes a run of marks with `texts`. A fault has its own texts, among which `form` chooses. */
 export function markText(
   run: MarkRun,
   texts: MarkTexts,
@@ -142,6 +144,7 @@ export function markText(
   const facts = markFacts(run, timeline, language);
   if (what.type === "fault")
     return fixSpacing(faultMessages[what.fault.verb][language][form]({ ...facts, ...what.fault }));
+
   const labeled = "member" in what ? { ...what, member: clientLabels(timeline.lanes, language)(what.member) } : what;
   return fixSpacing(textOf<MarkEvent, MarkFacts>(texts, labeled, facts));
 }
@@ -152,16 +155,20 @@ export function markSentence(run: MarkRun, timeline: TimelineInfo, language: Lan
 
 /** One or two plain sentences about these marks, failures preferred. Empty if there are no marks. */
 export function caption(marks: MarkView[], timeline: TimelineInfo, language: Language): string {
-  const runs: MarkRun[] = [];
-  // One event can take a group through several states.
+  // One event can take a group through several states, and only the last one is described.
   const finalState = marks.findLast(({ kind }) => kind === "group-state");
-  for (const mark of marks.filter((mark) => mark.kind !== "group-state" || mark === finalState)) {
+  const runs: MarkRun[] = [];
+  for (const mark of marks) {
+    if (mark.kind === "group-state" && mark !== finalState) continue;
     const previous = runs.at(-1);
     if (!previous || !extendRun(previous, mark)) runs.push({ first: mark, last: mark, count: 1 });
   }
-  const chosen = runs
-    .toSorted((one, other) => Number(isFailure(other.first)) - Number(isFailure(one.first)))
-    .slice(0, MAX_SENTENCES);
+
+  const failures = runs.filter((run) => isFailure(run.first));
+  const others = runs.filter((run) => !isFailure(run.first));
+  const chosen = [...failures, ...others].slice(0, MAX_SENTENCES);
+
+  // The sentences keep the order of the marks.
   const sentences = runs.filter((run) => chosen.includes(run)).map((run) => markSentence(run, timeline, language));
   return [...new Set(sentences)].join(captionMessages[language].sentenceSeparator);
 }

@@ -15,7 +15,7 @@ export function durationOf(ms = 0): string {
 
 export const rangeOffsets = ({ first, last }: RecordSpan, language: Language): string => offsets[language](first, last);
 
-/** A text for each variant of an event, from its fields and a context. Those of faults are in faults.ts. */
+/** A text for each variant of an event, from its fields and a context. The texts of faults are in faults.ts. */
 export type TextsByType<Event extends { type: string }, Context> = {
   [Variant in Event as Exclude<Variant["type"], "fault">]: (facts: Context & Variant) => string;
 };

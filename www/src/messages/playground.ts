@@ -14,8 +14,10 @@ const en = {
   waitsForController: (action: string): string =>
     `“${action}” is waiting for a controller. It fails after 60 s, unless a majority of the controllers is back.`,
   actionFailed: (action: string, error: string): string => `“${action}” failed: ${error}`,
-  undoScope: (action: string, later: number): string =>
-    `“${action}”${later === 0 ? "" : later === 1 ? " and the action after it" : ` and the ${later} actions after it`}`,
+  undoScope: (action: string, later: number): string => {
+    if (later === 0) return `“${action}”`;
+    return later === 1 ? `“${action}” and the action after it` : `“${action}” and the ${later} actions after it`;
+  },
   willUndo: (scope: string): string => `Removes ${scope}`,
   undone: (scope: string): string => `Removed ${scope}. History keeps them in a branch.`,
   restore: "Restore them",
@@ -92,7 +94,7 @@ const en = {
   client: { crash: "Crash", close: "Shut down", restart: "Restart" },
   clientHints: { crash: "Without a flush or a commit", close: "Calls close() first", restart: "" },
   transaction: { begin: "Begin", commit: "Commit", abort: "Abort" },
-  /** Of the name that is suggested for a new client. */
+  /** The start of the name that is suggested for a new client. */
   namePrefixes: { producer: "p", consumer: "c", shareConsumer: "w" },
   noActions: "A console command runs this client. Press Ctrl-C in its terminal to stop it.",
   settings: "Settings…",

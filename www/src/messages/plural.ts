@@ -4,7 +4,7 @@ export function nounFor(count: number, one: string, many = `${one}s`): string {
   return count === 1 ? one : many;
 }
 
-/** `1 batch`, `3 batches`. */
+/** A count with its noun: `1 batch`, `3 batches`. */
 export function counted(count: number, one: string, many?: string): string {
   return `${count} ${nounFor(count, one, many)}`;
 }

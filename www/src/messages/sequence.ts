@@ -18,10 +18,11 @@ interface SequenceMessages {
   mark: MarkTexts;
 }
 
-/** `“a”`, `“a”, “b”` or `“a”…“f”`. Empty if the records have no values. */
+/** Lists the values of a run of records: `“a”`, `“a”, “b”` or `“a”…“f”`. It is empty if the records have no values. */
 function values({ count, record, lastRecord }: MarkFacts): string {
   if (count === 1) return record;
-  return record && lastRecord && `${record}${count === 2 ? ", " : "…"}${lastRecord}`;
+  if (!record || !lastRecord) return "";
+  return `${record}${count === 2 ? ", " : "…"}${lastRecord}`;
 }
 
 const recordsEn = (m: MarkFacts): string => values(m) || (m.count === 1 ? "record" : `${m.count} records`);
