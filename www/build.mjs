@@ -1,5 +1,5 @@
-// `npm run build -- [--quick | --draft] [experiment.toml…]`: builds the site into www/dist, and the npm package into dist.
-// `--no-cargo` and `--package-only` reuse the wasm of an earlier build. `npm start` forks this script, which then
+// `npm run build -- [--quick | --draft] [experiment.toml…]`: builds the site into www/dist, and the npm package into
+// dist. `--no-cargo` and `--package-only` reuse the wasm of an earlier build. `npm start` forks this script, which then
 // reports to it as soon as the page is built.
 import { parseArgs } from "node:util";
 import * as toolchain from "./scripts/toolchain.mjs";

@@ -17,7 +17,9 @@ export const PLAYGROUND_MODULES = ["src/playground/playground.ts", "src/playgrou
   idOf,
 );
 
-/** The parts that a page may load without a playground. A module goes into the chunk of the first part that imports it. */
+/**
+ * The parts that a page may load without a playground. A module goes into the chunk of the first part that imports it.
+ */
 const PARTS = {
   lesson: [LESSON],
   blocks: ["src/elements/shell-controls.ts", "src/elements/java-controls.ts", "src/elements/page-facts.ts"],

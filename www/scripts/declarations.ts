@@ -6,8 +6,8 @@ import ts from "typescript";
 import { writeFile } from "./write-file.js";
 
 /**
- * Emits the declarations of `entries`, which are TypeScript files in `www`. The output mirrors that directory. Its files
- * are CommonJS, which both kinds of module can import, and each entry also gets a .d.mts file that re-exports it.
+ * Emits the declarations of `entries`, which are TypeScript files in `www`. The output mirrors that directory. Its
+ * files are CommonJS, which both kinds of module can import, and each entry also gets a .d.mts file that re-exports it.
  */
 export function emitDeclarations(www: string, entries: string[], output: string): void {
   const { config } = ts.readConfigFile(join(www, "tsconfig.json"), ts.sys.readFile);

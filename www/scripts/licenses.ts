@@ -1,4 +1,5 @@
-// The licence files of the site and of a binary: ours, and those of the crates. Vite collects those of the npm packages.
+// The licence files of the site and of a binary: ours, and those of the crates. Vite collects those of the npm
+// packages.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
@@ -66,7 +67,9 @@ export async function writeRustLicenses(target: string): Promise<void> {
   writeFileSync(rustLicenses, await crateLicenses(target, selection));
 }
 
-/** The licences of the crates that a build links, as Markdown. `selection` is Cargo's options for packages and features. */
+/**
+ * The licences of the crates that a build links, as Markdown. `selection` is Cargo's options for packages and features.
+ */
 export async function crateLicenses(target: string, selection: string[]): Promise<string> {
   const firstWithText = new Map<string, string>();
   const sections = (await linkedCrates(target, selection)).map((crate) => crateSection(crate, firstWithText));

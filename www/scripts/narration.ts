@@ -1,5 +1,5 @@
-// The sentences of a lesson's steps for every knob value, or the task of a challenge or exercise, as plain text. They are
-// read from the experiment's file, not from a run.
+// The sentences of a lesson's steps for every knob value, or the task of a challenge or exercise, as plain text. They
+// are read from the experiment's file, not from a run.
 import { parse } from "smol-toml";
 
 import { renderMarkup } from "../src/basics/markup.js";

@@ -37,8 +37,8 @@ const FOR_NODE: InputOptions = {
 };
 
 /**
- * wasm-bindgen gives each class a `Symbol.dispose` and a finalizer, in statements that keep an unused class in a bundle.
- * `createCluster` needs none of the page's classes, and nothing of ours calls `Symbol.dispose`.
+ * wasm-bindgen gives each class a `Symbol.dispose` and a finalizer, in statements that keep an unused class in a
+ * bundle. `createCluster` needs none of the page's classes, and nothing of ours calls `Symbol.dispose`.
  */
 const removableClasses: Plugin = {
   name: "removable-classes",

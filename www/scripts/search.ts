@@ -144,7 +144,9 @@ export function manualIndex(pages: { url: string; title: string; html: string }[
   return { ignored, synonyms, documents };
 }
 
-/** A section's text, without labs (whose pictures have every label of the player), the notes below them, or hidden code. */
+/**
+ * A section's text, without labs (whose pictures have every label of the player), the notes below them, or hidden code.
+ */
 const prose = (html: string): string =>
   plainText(
     html.replace(

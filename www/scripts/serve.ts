@@ -30,7 +30,9 @@ interface Built {
   hasBook?: true;
 }
 
-/** Serves www/dist on the first free port from `port`, or the progress page for what is not built yet. Returns the URL. */
+/**
+ * Serves www/dist on the first free port from `port`, or the progress page for what is not built yet. Returns the URL.
+ */
 async function serve(port: number, state: Built): Promise<string> {
   mkdirSync(siteDirectory, { recursive: true });
   const server = await serveSite(siteDirectory, port, (request, response, next) => {
@@ -67,7 +69,9 @@ async function startBrokers(port: number): Promise<Live> {
   return liveView(await listeningCluster({ brokers: LIVE_BROKERS }, { port, advice: BROKER_PORT_ADVICE, live: true }));
 }
 
-/** Builds in a separate process, since some steps would keep the page and the brokers from responding for many seconds. */
+/**
+ * Builds in a separate process, since some steps would keep the page and the brokers from responding for many seconds.
+ */
 function build(files: string[], state: Built): { page: Promise<void>; site: Promise<void> } {
   const reports = new EventEmitter();
   const site = run(process.execPath, ["www/build.mjs", "--quick", ...files.map((file) => resolve(file))], {

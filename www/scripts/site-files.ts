@@ -3,7 +3,9 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 
-/** The paths that the script passes to `fetchSiteFile`. Storyboards are optional: they only save waiting for the engine. */
+/**
+ * The paths that the script passes to `fetchSiteFile`. Storyboards are optional: they only save waiting for the engine.
+ */
 export function dataFiles(site: string, { storyboards = true } = {}): string[] {
   const directories = ["assets", "experiments", "java", "links-v1"];
   if (storyboards) directories.push("storyboards");

@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 /**
- * The program and arguments to spawn without a shell. On Windows npm and npx are batch files, which Node does not spawn.
- * @returns {[string, string[]]}
+ * The program and arguments to spawn without a shell. On Windows npm and npx are batch files, which Node does not
+ * spawn. @returns {[string, string[]]}
  */
 export function spawnable(program, args) {
   if (program === "node") return [process.execPath, args];

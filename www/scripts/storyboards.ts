@@ -1,4 +1,5 @@
-// Stores the storyboards of the built-in lessons, and the opening pictures of the playgrounds, in www/public/storyboards.
+// Stores the storyboards of the built-in lessons, and the opening pictures of the playgrounds, in
+// www/public/storyboards.
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -40,7 +40,10 @@ const WASM_FEATURES = [
 export const compileWasm = (profile: Profile): Promise<void> =>
   profile === "dev" ? compileLocal() : compilePublished();
 
-/** Compiles the examples in crate/wasm. RUSTFLAGS is unset, or it would replace the optimizing flags of .cargo/config.toml. */
+/**
+ * Compiles the examples in crate/wasm. RUSTFLAGS is unset, or it would replace the optimizing flags of
+ * .cargo/config.toml.
+ */
 function compileLocal(): Promise<void> {
   const examples = MODULES.map(({ name }) => `--example=${name}-wasm`);
   return run("cargo", ["build", "--target", TARGET, ...examples], { env: { RUSTFLAGS: undefined } });

@@ -27,8 +27,8 @@ export function listedExperiments(experiments: Experiments): string[] {
 }
 
 /**
- * Writes the list as Markdown, with a page for each experiment. The route and the groups of lessons come first, numbered
- * as on the landing page. The exercises and all other experiments follow.
+ * Writes the list as Markdown, with a page for each experiment. The route and the groups of lessons come first,
+ * numbered as on the landing page. The exercises and all other experiments follow.
  */
 export function experimentList(experiments: Experiments, language: Language): { text: string; pages: Page[] } {
   const { route, groups } = experiments;

@@ -29,7 +29,9 @@ const icon = (path: string): string => `<svg viewBox="0 0 16 16" aria-hidden="tr
 const MENU_ICON = icon("M2 3.5h12M2 8h12M2 12.5h12");
 const SEARCH_ICON = icon("M11 11l3.5 3.5M12 7A5 5 0 1 1 2 7a5 5 0 0 1 10 0");
 
-/** Renders a whole HTML page. prerender.ts looks for its `</head>` and `<main>`. Only the stylesheet blocks rendering. */
+/**
+ * Renders a whole HTML page. prerender.ts looks for its `</head>` and `<main>`. Only the stylesheet blocks rendering.
+ */
 export function layout(page: Page, { name, language, parts, assets }: Volume): string {
   const text = bookMessages[language];
   const other = language === "en" ? "zh" : "en";

@@ -113,7 +113,9 @@ function lessonLink(experiment: string, site: string, { experiments, language }:
   return captioned(caption, site + experimentUrl(lesson.name, language), lesson.title[language], lesson.name);
 }
 
-/** A paragraph with a caption and a link. With `lesson`, the book's script marks the link once that lesson is finished. */
+/**
+ * A paragraph with a caption and a link. With `lesson`, the book's script marks the link once that lesson is finished.
+ */
 function captioned(caption: string, url: string, title: string, lesson?: string): string {
   const data = lesson ? ` data-lesson="${lesson}"` : "";
   return `\n<p class="lesson-link">${caption} · <a href="${escape(url)}"${data}>${escape(title)}</a></p>\n`;

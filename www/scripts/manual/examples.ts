@@ -17,8 +17,8 @@ const exampleNames = (): string[] =>
     .map(({ name }) => name);
 
 /**
- * Lists an example's files, without those that Git ignores. It reads the .gitignore files itself, because the build also
- * runs from an archive of the sources, which is not a Git repository.
+ * Lists an example's files, without those that Git ignores. It reads the .gitignore files itself, because the build
+ * also runs from an archive of the sources, which is not a Git repository.
  */
 function filesOf(name: string): string[] {
   const ignored = ignore().add(".gitignore");

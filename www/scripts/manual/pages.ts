@@ -26,7 +26,9 @@ interface Manual {
   searched: (Text & Link)[];
 }
 
-/** Arranges the manual. The URLs in `all` are relative to the site, and those in the result to this language's manual. */
+/**
+ * Arranges the manual. The URLs in `all` are relative to the site, and those in the result to this language's manual.
+ */
 export function arrange(all: Text[], language: Language): Manual {
   const texts = new Map(all.map(({ url, html }) => [posix.relative(`manual/${language}`, url), html]));
   const otherLanguage = language === "en" ? "zh" : "en";
@@ -78,7 +80,9 @@ const listedLinks = (html: string): Link[] =>
     title: plainText(title),
   }));
 
-/** Replaces mdBook's zoom, which needs its theme and has each picture twice in a checkbox's label, with a plain link. */
+/**
+ * Replaces mdBook's zoom, which needs its theme and has each picture twice in a checkbox's label, with a plain link.
+ */
 const linkPictures = (html: string): string =>
   html.replace(/<label class="checkbox-label">.*?(<img src="([^"]+)"[^>]*>).*?<\/label>/gs, '<a href="$2">$1</a>');
 

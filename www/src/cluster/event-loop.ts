@@ -152,7 +152,10 @@ export class EventLoop {
     this.#schedule();
   }
 
-  /** Runs `task` in a new task. Unlike a microtask, that lets awaiting callers continue first. Fake timers do not stop it. */
+  /**
+   * Runs `task` in a new task. Unlike a microtask, that lets awaiting callers continue first. Fake timers do not stop
+   * it.
+   */
   inNextTask(task: () => void): void {
     const { port1, port2 } = this.#createChannel();
     port1.addEventListener("message", () => {

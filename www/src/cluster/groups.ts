@@ -23,7 +23,9 @@ export function describeGroup({ engine }: EventLoop, id: string): GroupDescripti
   };
 }
 
-/** Requests a share group's offsets, which the share coordinators have. `admin` is the client that sends the request. */
+/**
+ * Requests a share group's offsets, which the share coordinators have. `admin` is the client that sends the request.
+ */
 export async function shareOffsets(loop: EventLoop, admin: number, group: GroupDescription): Promise<GroupOffset[]> {
   const reply = await loop.call(admin, { type: "shareOffsets", group: group.id }, "shareOffsets");
   const stored = reply.offsets.map(({ offset, lag = null, ...partition }) => ({

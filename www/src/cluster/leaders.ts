@@ -22,7 +22,10 @@ export class PartitionLeader {
     return this.#state.leader as number;
   }
 
-  /** Moves the leadership as an operator does: a reassignment makes `broker` the preferred replica, and an election follows. */
+  /**
+   * Moves the leadership as an operator does: a reassignment makes `broker` the preferred replica, and an election
+   * follows.
+   */
   async moveTo(broker: number, admin: number): Promise<void> {
     const { loop, topic, partition } = this;
     if (!this.#isAvailable(broker)) throw new Error(`broker ${broker} must be running, and not isolated, to lead`);

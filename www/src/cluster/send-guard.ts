@@ -11,7 +11,9 @@ export type SendRequest = Extract<ClientRequest, { type: "send" }>;
 const BUFFER_BYTES = 32 << 20;
 /** How often a record can be in memory: twice in a batch's allocation, in the request, and in the broker's buffer. */
 const COPIES = 4;
-/** Records that are sent together share one probe of the memory, up to this size. A probe leaves a far larger reserve. */
+/**
+ * Records that are sent together share one probe of the memory, up to this size. A probe leaves a far larger reserve.
+ */
 const UNPROBED_BYTES_MAX = 256 << 10;
 /** An allowance for a waiting record's own memory, so that empty ones count too. */
 const RECORD_OVERHEAD_BYTES = 1 << 10;

@@ -54,7 +54,9 @@ export async function listen(loop: EventLoop, options: ListenOptions): Promise<L
   return listeners;
 }
 
-/** Whether Node's streams work. sinon fakes the `process.nextTick` that they call. Jest fakes a copy, which is harmless. */
+/**
+ * Whether Node's streams work. sinon fakes the `process.nextTick` that they call. Jest fakes a copy, which is harmless.
+ */
 function streamsWork(loop: EventLoop): Promise<boolean> {
   return new Promise((resolve) => {
     new PassThrough().once("close", () => resolve(true)).destroy();
@@ -204,8 +206,9 @@ class TcpListeners implements Listeners {
 
   #handle(event: ClusterEvent): void {
     if (event.type === "brokersChanged") return this.#followBrokers();
+    if (!("socket" in event)) return;
 
-    const connection = "socket" in event ? this.#connections.get(event.socket) : undefined;
+    const connection = this.#connections.get(event.socket);
     if (!connection) return;
 
     const { socket } = connection;

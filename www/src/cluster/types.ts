@@ -8,7 +8,7 @@ export type Config = Record<string, string | number | boolean>;
 export type Data = string | Uint8Array | null;
 
 export interface ClusterOptions {
-  /** From 1 to 16. Their ids count from 1. Default: 1. */
+  /** The number of brokers, from 1 to 16. Their ids count from 1. Default: 1. */
   brokers?: number;
   /** Topics to create before the cluster is ready. */
   topics?: readonly (string | ({ name: string } & TopicOptions))[];
@@ -132,7 +132,7 @@ export interface GroupMember {
 export interface GroupOffset {
   topic: string;
   partition: number;
-  /** For a share group, its stored start offset, which trails as in Kafka. */
+  /** The committed offset. For a share group it is the stored start offset, which trails as in Kafka. */
   committed: number | null;
   /** The high watermark minus the committed offset, or a share group's unfinished records. `null` if unknown. */
   lag: number | null;
@@ -289,7 +289,9 @@ export interface Cluster extends AsyncDisposable {
   describeTopic(name: string): Promise<TopicDescription>;
   /** The id of the broker that leads a partition, by default partition 0. It waits for a failover. */
   leader(topic: string, partition?: number): Promise<number>;
-  /** Resolves once every running broker knows the new leader. A broker without a replica takes over the old leader's. */
+  /**
+   * Resolves once every running broker knows the new leader. A broker without a replica takes over the old leader's.
+   */
   moveLeader(topic: string, partition: number, broker: number): Promise<void>;
 
   /** Sends one record and waits for its acknowledgement, with retries. */
@@ -319,7 +321,9 @@ export interface Cluster extends AsyncDisposable {
    * `findings` then has those that were found.
    */
   findings(): Promise<Finding[]>;
-  /** Node only, and needs `record`. Writes the run so far, with its record values, as one HTML file that works offline. */
+  /**
+   * Node only, and needs `record`. Writes the run so far, with its record values, as one HTML file that works offline.
+   */
   saveReport(path: string, options?: ReportOptions): Promise<void>;
 
   /** SIGKILL: connections are reset, and written data is kept. Leaders move after `broker.session.timeout.ms`. */

@@ -1,4 +1,5 @@
-// The cluster's wall clock, which timestamps and retention use. Timers use the engine's elapsed time, which never jumps.
+// The cluster's wall clock, which timestamps and retention use. Timers use the engine's elapsed time, which never
+// jumps.
 
 /** `Date.now()` is below this only under fake timers that were not given a date. They start at 0. */
 const START_OF_1971 = 365 * 86_400_000;
@@ -48,7 +49,9 @@ export class WallClock {
     return hasJumped;
   }
 
-  /** How far a real client's timestamps can be behind. A client in this process reads `Date.now()`, which may be fake. */
+  /**
+   * How far a real client's timestamps can be behind. A client in this process reads `Date.now()`, which may be fake.
+   */
   leadOverClients(elapsed: number): number {
     return this.at(elapsed) - Math.min(this.#systemTime(), Date.now());
   }

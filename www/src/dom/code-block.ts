@@ -7,7 +7,9 @@ const FRAME =
 /** `language-sh`, Sphinx's `highlight-sh`, and Hexo's `highlight sh`. */
 const LANGUAGE_CLASS = /(?:^|\s)(?:lang|language|highlight)-([\w-]+)|^highlight ([\w-]+)$/i;
 const LINE_NUMBER = /^\s*\d+\s*$/;
-/** Shiki's `diff remove`, Expressive Code's `del`, Pygments' `gd`, and the usual classes of Docusaurus' magic comments. */
+/**
+ * Shiki's `diff remove`, Expressive Code's `del`, Pygments' `gd`, and the usual classes of Docusaurus' magic comments.
+ */
 const REMOVED_CLASS = /(?:^|[\s_-])(?:gd|del|deleted|deletion|removed?)(?:$|[\s_-])/;
 /** Prism's `diff-java` also names the language of the lines. */
 const DIFF_LANGUAGE = /^(?:u?diff|patch)(?:$|-)/;
@@ -112,7 +114,9 @@ function outerFrame(element: Element): Element {
   return frame ? outerFrame(frame) : element;
 }
 
-/** Splits code into lines. A line ends at a newline, a `<br>`, or the end of a row, a list item or a top-level `<div>`. */
+/**
+ * Splits code into lines. A line ends at a newline, a `<br>`, or the end of a row, a list item or a top-level `<div>`.
+ */
 function linesOf(code: Element): Piece[][] {
   const lines: Piece[][] = [[]];
   const visit = (node: Node, isInRemoved: boolean): void => {

@@ -1,4 +1,5 @@
-// Tells the reader of a page where to get steplog. It is on no registry, so every `steplog` command in a page needs this.
+// Tells the reader of a page where to get steplog. It is on no registry, so every `steplog` command in a page needs
+// this.
 
 import { html, type TemplateResult } from "lit";
 
@@ -24,7 +25,9 @@ export function downloadAddress(): URL | undefined {
 
 export const hasInvalidAddress = (): boolean => writtenAddress() !== undefined && !downloadAddress();
 
-/** A link to the download or the manual. A single file and a bundler's output have no manual, so they may get a text. */
+/**
+ * A link to the download or the manual. A single file and a bundler's output have no manual, so they may get a text.
+ */
 export function howToGetSteplog(language: Language): TemplateResult | string {
   const text = installMessages[language];
   const url = downloadAddress() ?? (globalThis.steplogFiles ? undefined : siteUrl(installPage(language)));

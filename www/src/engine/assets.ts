@@ -1,4 +1,5 @@
-// The files that are deployed beside the script: the wasm, compiled experiments, storyboards, and the tables for version 1 links.
+// The files that are deployed beside the script: the wasm, compiled experiments, storyboards, and the tables for
+// version 1 links.
 
 import { decompressed, fetchFile } from "./load.js";
 import { once } from "./once.js";
@@ -10,7 +11,7 @@ declare global {
 
 interface SiteFiles {
   locate(path: string): Promise<URL>;
-  /** For a file that is served with padding, the length of its content. */
+  /** The length of a file's content, if the file is served with padding. */
   lengthOf?(path: string): Promise<number | undefined>;
   /** Replaces fetching. A file's URL then only names it in errors. */
   read?(path: string): Response | Promise<Response>;

@@ -1,4 +1,5 @@
-// Loads the wasm modules for `createCluster` in a browser. It is separate from index.ts, which needs the site's bundler.
+// Loads the wasm modules for `createCluster` in a browser. It is separate from index.ts, which needs the site's
+// bundler.
 
 import * as codecs from "../../pkg/codecs.js";
 import * as engine from "../../pkg/steplog.js";

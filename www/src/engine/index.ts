@@ -32,7 +32,9 @@ async function loadWasm<Bindings extends { default: InitWasm }>(
   return bindings;
 }
 
-/** The captions of marks. Only a session has marks, so this module loads with the engine, and is undefined until then. */
+/**
+ * The captions of marks. Only a session has marks, so this module loads with the engine, and is undefined until then.
+ */
 export let captions: typeof import("../messages/mark-captions.js") | undefined;
 
 /** The loaders that run together with the engine's. A view adds one for the code that any session may need. */
@@ -48,7 +50,9 @@ export const loadEngine = once(async () => {
   return engine;
 });
 
-/** Loads the codecs. The engine calls them synchronously, so they must be loaded before a run meets a compressed batch. */
+/**
+ * Loads the codecs. The engine calls them synchronously, so they must be loaded before a run meets a compressed batch.
+ */
 export const loadCodecs = once(async () => {
   const [codecs, engine] = await Promise.all([
     loadWasm(loadChunk(import("../../pkg/codecs.js")), codecsFile),

@@ -32,7 +32,9 @@ async function firstBytes(response: Response): Promise<Uint8Array | undefined> {
 const isHtml = async (response: Response): Promise<boolean> =>
   HTML_START.test(new TextDecoder().decode(await firstBytes(response)));
 
-/** Spreads a stream over several tasks. A cached file arrives at once, and the browser would decompress it in one task. */
+/**
+ * Spreads a stream over several tasks. A cached file arrives at once, and the browser would decompress it in one task.
+ */
 function inTasks(): TransformStream<Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>> {
   return new TransformStream({
     async transform(part, output) {

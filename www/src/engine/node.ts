@@ -9,7 +9,9 @@ import { isGzip } from "./gzip.js";
 
 let isLoaded = false;
 
-/** Reads a wasm file. The package's files are gzipped, because it shares them with the site. Those of www/pkg are not. */
+/**
+ * Reads a wasm file. The package's files are gzipped, because it shares them with the site. Those of www/pkg are not.
+ */
 function readWasm(url: URL): Buffer<ArrayBuffer> {
   const bytes = readFileSync(url);
   if (!isGzip(bytes)) return bytes;
@@ -19,7 +21,10 @@ function readWasm(url: URL): Buffer<ArrayBuffer> {
   return gunzipSync(bytes, { chunkSize: size + 1 });
 }
 
-/** Loads synchronously, because the bindings' other loader reads the global `Response`, and Node then loads its HTTP client. */
+/**
+ * Loads synchronously, because the bindings' other loader reads the global `Response`, and Node then loads its HTTP
+ * client.
+ */
 export function loadEngine(): void {
   if (isLoaded) return;
   engine.initSync({ module: readWasm(new URL("../../pkg/steplog_bg.wasm", import.meta.url)) });

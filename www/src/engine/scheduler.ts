@@ -4,7 +4,10 @@ import type { Progress, Session } from "./index.js";
 
 const SLICE_MS = 12;
 
-/** Resolves in a new task. It uses a message, which unlike a timer is not delayed after a few rounds or in a background tab. */
+/**
+ * Resolves in a new task. It uses a message, which unlike a timer is not delayed after a few rounds or in a background
+ * tab.
+ */
 export function nextTask(): Promise<void> {
   const { port1, port2 } = new MessageChannel();
   return new Promise((resolve) => {
@@ -32,7 +35,8 @@ export async function workUntil(
   enough: (progress: Progress) => boolean,
   signal?: AbortSignal,
 ): Promise<Progress | undefined> {
-  // The first call has no budget and only reads the progress. A seek within what is computed thus ends in the same task.
+  // The first call has no budget and only reads the progress. A seek within what is computed thus ends in the same
+  // task.
   for (let budgetMs = 0; !signal?.aborted; budgetMs = SLICE_MS) {
     const progress = session.work(budgetMs);
     if (progress.ready && (progress.done || enough(progress))) return progress;

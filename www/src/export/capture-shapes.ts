@@ -77,7 +77,9 @@ function insetShadow(shadow: string): Shape["stroke"] {
   return color ? { color, width: Number(spread), dashes: [] } : undefined;
 }
 
-/** Draws each border separately. Solid sides meet at the diagonals of the corners, which is how CSS makes arrowheads. */
+/**
+ * Draws each border separately. Solid sides meet at the diagonals of the corners, which is how CSS makes arrowheads.
+ */
 function sideShapes(box: DOMRect, style: CSSStyleDeclaration, borders: Shape["stroke"][]): Shape[] {
   const [top = 0, right = 0, bottom = 0, left = 0] = SIDES.map((side) => px(style, `border-${side}-width`));
   // Corners count clockwise from the top left. `depth` goes from 0 at the border's outer edge to 1 at its inner edge.

@@ -16,7 +16,9 @@ export function embedTag(subject: Subject): string {
   return `<step-lab${attributes.join("")}>${children}</step-lab>`;
 }
 
-/** The attributes for the run's state. It uses those that an author can read and edit, if they can express the state. */
+/**
+ * The attributes for the run's state. It uses those that an author can read and edit, if they can express the state.
+ */
 function stateAttributes({ link, isScripted }: Subject): Record<string, string> {
   const { playground, destination, knobs, view, seed, text } = link;
   if (playground) return { mode: "playground", state: text };

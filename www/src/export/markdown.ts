@@ -55,7 +55,8 @@ function inline(markup: string): string {
     renderMarkup<Written>(markup, {
       bold(parts) {
         const inner = join(parts);
-        // In CommonMark, `**` between punctuation and a letter stays literal, and Chinese has no spaces to prevent that.
+        // In CommonMark, `**` between punctuation and a letter stays literal, and Chinese has no spaces to prevent
+        // that.
         const hasAlphanumericEnds = /^[\p{L}\p{N}](.*[\p{L}\p{N}])?$/u.test(inner);
         return { markdown: hasAlphanumericEnds ? `**${inner}**` : `<b>${inner}</b>` };
       },

@@ -55,7 +55,9 @@ export function rasterize({ width, height, background, marks }: Picture, scale: 
   return context;
 }
 
-/** Draws the marks with the canvas's own commands, because a strict Content Security Policy would refuse an SVG image. */
+/**
+ * Draws the marks with the canvas's own commands, because a strict Content Security Policy would refuse an SVG image.
+ */
 export function paint(context: CanvasRenderingContext2D, marks: Mark[], scale: number): void {
   for (const mark of marks) {
     const { opacity, clip, transform } = mark;

@@ -114,7 +114,7 @@ function eventSteps(run: Run, language: Language): Step[] {
   return [...opening, ...steps, { destination: { us: Infinity }, us: position.us, text }];
 }
 
-/** As many items as there is room for, at even intervals, with the first and the last. */
+/** Picks as many items as there is room for, at even intervals, with the first and the last. */
 function spread<T>(items: T[]): T[] {
   const count = STEPS_MAX - 2;
   if (items.length <= count) return items;

@@ -27,8 +27,8 @@ const MESSAGES = {
 /**
  * Creates or replaces a file, and creates its directory.
  *
- * It writes a complete new file beside the old one, and then renames it. A symbolic link stays a link, and the file keeps
- * its mode and owner.
+ * It writes a complete new file beside the old one, and then renames it. A symbolic link stays a link, and the file
+ * keeps its mode and owner.
  */
 export async function replaceFile(path: string, content: Content): Promise<void> {
   let failure: keyof typeof MESSAGES.en = "notWritten";
@@ -75,7 +75,9 @@ async function writeAndRename(path: string, content: Content, old: Stats | undef
   }
 }
 
-/** Copies the owner and the mode where possible: only root can give a file away, and some file systems have no modes. */
+/**
+ * Copies the owner and the mode where possible: only root can give a file away, and some file systems have no modes.
+ */
 async function copyPermissions({ uid, gid, mode }: Stats, file: FileHandle): Promise<void> {
   await file.chown(uid, gid).catch(() => undefined);
   await file.chmod(mode).catch(() => undefined);

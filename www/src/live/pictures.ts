@@ -21,7 +21,10 @@ const OVERFLOW_PX_MAX = 30;
 const TAB_CHARACTERS_MAX = 44;
 
 export class Pictures {
-  /** The chosen picture. It is undefined until the reader or a lack of room decides, and the brokers are shown meanwhile. */
+  /**
+   * The chosen picture. It is undefined until the reader or a lack of room decides, and the brokers are shown
+   * meanwhile.
+   */
   shown: PictureName | undefined;
   /** Whether the tabs for the pictures are shown. */
   #isOffered = false;

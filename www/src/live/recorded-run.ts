@@ -28,7 +28,7 @@ export class RecordedRun extends LiveRun {
   readonly #listener: RecordingListener;
   #downloads: Promise<void> = Promise.resolve();
   #follows = false;
-  /** For each action that the replay has not reached: an instant at which the host had applied it. */
+  /** An instant for each action that the replay has not reached, by which the host had applied that action. */
   #pendingUs: number[] = [];
 
   constructor(session: Session, host: Host | undefined, listener: RecordingListener) {

@@ -7,7 +7,7 @@ import { counted } from "./plural.js";
 interface Facts extends Pick<Finding, "count" | "offset" | "previousOffset" | "cause" | "transactionalId" | "error"> {
   client: string;
   group: string;
-  /** For example `orders-0`. */
+  /** The partition's name, such as `orders-0`. */
   partition: string;
 }
 

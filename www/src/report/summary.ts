@@ -28,7 +28,9 @@ export interface RunNote {
   /** The injected fault, or undefined if none happened. */
   fault: { us: number; lesson: string; method: string } | undefined;
   history: HistoryEntry[];
-  /** The findings to show. They replace the recording's, which include those that the sweep and its check have caused. */
+  /**
+   * The findings to show. They replace the recording's, which include those that the sweep and its check have caused.
+   */
   findings: Finding[];
 }
 

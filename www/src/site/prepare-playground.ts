@@ -1,5 +1,5 @@
-// Fills the browser's cache for the playground's page. A browser that has speculation rules then also opens that page in
-// the background.
+// Fills the browser's cache for the playground's page. A browser that has speculation rules then also opens that page
+// in the background.
 
 /** The list of the playground's files, which scripts/preload-playground.ts writes. */
 export const PLAYGROUND_FILES = "playground-files.json";

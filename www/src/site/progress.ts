@@ -1,4 +1,5 @@
-// Remembers which lessons and exercises the reader has finished. Only the site's own pages do this: the elements store nothing.
+// Remembers which lessons and exercises the reader has finished. Only the site's own pages do this: the elements store
+// nothing.
 
 import { readStored, store } from "../dom/storage.js";
 import type { StepLabElement } from "../lab/element.js";

@@ -36,7 +36,7 @@ export interface Match extends Pick<SearchDocument, "id" | "title" | "context"> 
 const SCORE = { title: 3, keyword: 3, text: 2, wholeQuery: 4 };
 /** A document that lacks some terms is listed if it has this share of the best score. */
 const PARTIAL_SCORE_MIN = 0.3;
-/** In a text of this length, one occurrence gives half of `SCORE.text`. */
+/** The length of a text in which one occurrence gives half of `SCORE.text`. */
 const USUAL_TEXT_LENGTH = 800;
 /** Characters that are shown before and after a match. Chinese ones are twice as wide. */
 const EXCERPT = { en: { before: 40, after: 90 }, zh: { before: 20, after: 45 } };
@@ -129,7 +129,9 @@ export class Search {
     });
   }
 
-  /** Splits Chinese into the longest pieces that some document has. Single characters that are left over say too little. */
+  /**
+   * Splits Chinese into the longest pieces that some document has. Single characters that are left over say too little.
+   */
   #chineseWords(run: string): string[] {
     const words: string[] = [];
     let start = 0;

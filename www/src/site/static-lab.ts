@@ -170,11 +170,16 @@ async function openRun(
  */
 const UNUSED_ATTRIBUTES = /\s((?<=<a\s)href|title|aria-(label|hidden)|data-(shape|part|record|place|hop))="[^"]*"/g;
 
-/** A key for the producers' cards of a scene. It ignores digits, because cards that differ only in those have one height. */
+/**
+ * A key for the producers' cards of a scene. It ignores digits, because cards that differ only in those have one
+ * height.
+ */
 const producersOf = ({ clients }: Scene): string =>
   JSON.stringify(clients.filter(({ role }) => role === "producer")).replace(/\d/g, "0");
 
-/** Draws the player's position at both widths. The pictures reserve the room that the live lab will reserve for `shots`. */
+/**
+ * Draws the player's position at both widths. The pictures reserve the room that the live lab will reserve for `shots`.
+ */
 function pictures(player: Player, shots?: Shot[]): Record<Language, string> {
   // The other views need script.
   const hasStoredSequence = player.view === "sequence" && player.run.state.sequence;

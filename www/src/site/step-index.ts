@@ -63,7 +63,9 @@ export class StepIndex extends LitElement {
     removeEventListener("hashchange", this.#followUrl);
   }
 
-  /** Waits until an opened playground has started. It fills the window, and rendering the lists below would delay it. */
+  /**
+   * Waits until an opened playground has started. It fills the window, and rendering the lists below would delay it.
+   */
   async #playgroundStarted(): Promise<void> {
     if (!isPlayground(this.opened ?? "")) return;
     await new Promise((resolve) => {

@@ -16,7 +16,7 @@ export function manageLabs(): void {
   widenPlaygrounds();
 }
 
-/** Only a page's first lab has its picture from the start. */
+/** Adds each lab's picture when it comes near. Only a page's first lab has its picture from the start. */
 function showNearbyPictures(): void {
   const nearby = new IntersectionObserver(
     (entries) => {
