@@ -65,7 +65,7 @@ impl Aborted {
                     }
                 }
             }
-            // Other records get the offsets that the new leader lacks.
+            // After an election, new records reuse the offsets beyond the new leader's log end, so those are forgotten.
             Note::BecameLeader { partition, .. } => {
                 let Offsets { open, aborted, fetched } = self.0.get_mut(partition)?;
                 let log_end = cx.led_by(cx.process, partition)?.log.log_end_offset();
@@ -84,7 +84,8 @@ impl Aborted {
         Some(())
     }
 
-    /// Removes the aborted offsets, and those from the last stable offset on.
+    /// Removes from `offsets` what a `read_committed` consumer cannot read: aborted records, and everything from the
+    /// first offset of an open transaction on.
     pub fn remove_unreadable(&self, partition: &TopicPartition, offsets: &mut Ranges) {
         let Some(Offsets { open, aborted, .. }) = self.0.get(partition) else { return };
         offsets.subtract(aborted);
@@ -107,7 +108,10 @@ impl Aborted {
     }
 }
 
-/// Reports the offsets that are both in `new` and in `all`. One of the sets is aborted, and the other is fetched.
+/// Reports the offsets that are both aborted and fetched.
+///
+/// After a fetch, `new` has the newly fetched offsets and `all` the aborted ones. After an abort, `new` has the newly
+/// aborted offsets and `all` the fetched ones.
 fn report(
     cx: &mut Context<'_>,
     partition: &TopicPartition,

@@ -9,7 +9,8 @@ use crate::ordered::BTreeMap;
 const REQUESTS_MIN: usize = 100;
 const WINDOW: Duration = Duration::from_ms(10_000);
 
-/// A request that follows the last response any later was waiting for the application, not for the broker.
+/// The longest gap between a response and the next request that is not a pause. After a longer gap, the producer was
+/// waiting for its application and not for the broker, so it is not sending as fast as it can.
 const PAUSE_MAX: Duration = Duration::from_ms(3);
 /// How many of the last [`REQUESTS_MIN`] requests may follow a pause, because a busy machine causes pauses too.
 const PAUSES_MAX: u32 = 33;
@@ -23,6 +24,7 @@ struct Producer {
     requests: Burst,
     /// A bit for each of the last requests, which is set if it followed a pause.
     pauses: u128,
+    /// The id of the batch that the producer sent last.
     last_batch: u64,
     /// When `last_batch` was acknowledged, in simulated time and in milliseconds of the wall clock.
     acknowledged_at: Option<(Instant, i64)>,
@@ -41,6 +43,8 @@ impl Batching {
         }
     }
 
+    /// Counts the Produce request that this event sends, if it has exactly one record and is not a retry. A request
+    /// with several records resets the producer's count.
     fn count_request(&mut self, cx: &mut Context<'_>) {
         let mut batches = cx.event.notes().filter_map(|note| match note {
             Note::Observed(Observation::Batch { client, batch, records, .. }) => Some((*client, *batch, records)),
@@ -58,7 +62,9 @@ impl Batching {
                 let follows_pause = producer.acknowledged_at.is_some_and(|(at, wall_ms)| {
                     cx.event.at.since(at) > PAUSE_MAX && record.timestamp.abs_diff(wall_ms) >= PAUSE_MAX.as_ms()
                 });
-                producer.pauses = (producer.pauses << 1 | u128::from(follows_pause)) & ((1 << REQUESTS_MIN) - 1);
+                // Shift this request's bit in, and keep only the bits of the last `REQUESTS_MIN` requests.
+                let last_requests_mask = (1 << REQUESTS_MIN) - 1;
+                producer.pauses = (producer.pauses << 1 | u128::from(follows_pause)) & last_requests_mask;
 
                 let count = producer.requests.add(cx.event.at, REQUESTS_MIN, WINDOW);
                 if producer.pauses.count_ones() <= PAUSES_MAX {

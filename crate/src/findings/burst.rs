@@ -6,12 +6,15 @@ use crate::node::{Duration, Instant};
 
 #[derive(Default)]
 pub(super) struct Burst {
+    /// The times of the occurrences in the window, oldest first.
     recent: VecDeque<Instant>,
+    /// How many of the occurrences in `recent` have not been reported yet.
     unreported: usize,
 }
 
 impl Burst {
-    /// Adds an occurrence. If `window` now has `threshold` of them, returns how many of those are not reported yet.
+    /// Adds an occurrence. If the last `window` now has `threshold` occurrences, returns how many of them have not been
+    /// reported yet. Otherwise returns 0.
     pub fn add(&mut self, now: Instant, threshold: usize, window: Duration) -> i64 {
         while self.recent.pop_front_if(|at| now.since(*at) > window).is_some() {}
         self.recent.push_back(now);
@@ -21,6 +24,7 @@ impl Burst {
             return 0;
         }
 
+        // The newest `threshold - 1` occurrences are enough to judge the next one.
         self.recent.pop_front();
         std::mem::take(&mut self.unreported) as i64
     }

@@ -11,7 +11,7 @@ const FIRST_COMMIT_WITHIN: Duration = Duration::from_ms(60_000);
 pub(super) struct Commits {
     /// The groups that have committed, or tried to.
     committing: BTreeSet<String>,
-    /// The others that have fetched a record.
+    /// The groups that have fetched a record, but have not tried to commit yet.
     uncommitted: BTreeMap<String, Uncommitted>,
 }
 
@@ -46,6 +46,7 @@ impl Commits {
                 cx.withdraw(&self.uncommitted.remove(group)?.finding);
             }
             Note::GroupStateChanged { group, state: GroupState::Empty, .. } => {
+                // No member is left that could still commit, so the finding is due at once.
                 let due = self.uncommitted.get_mut(group)?.due.as_mut()?;
                 *due = cx.event.at;
             }

@@ -90,7 +90,7 @@ pub enum FindingKind {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum FindingCause {
-    /// Only the leader had to have the records.
+    /// The records were sent with `acks=1`, so only the leader had to have them.
     AcksOne,
     /// An idempotent producer sent the records again with another partition, producer id or sequence number.
     NewSequence,
@@ -133,6 +133,7 @@ impl Finding {
         }
     }
 
+    /// Whether both findings report the same problem of the same client, group and partition, and so are merged.
     fn has_subject_of(&self, other: &Finding) -> bool {
         (self.kind, self.cause, self.severity) == (other.kind, other.cause, other.severity)
             && (&self.client, &self.group, &self.partition) == (&other.client, &other.group, &other.partition)

@@ -19,11 +19,13 @@ struct Group {
     /// The real clients, by member id.
     members: BTreeMap<String, Member>,
     has_had_simulated_member: bool,
+    /// The generation in which the group was last stable.
     stable_generation: i32,
     /// Members that were removed and that no later member has replaced.
     vacancies: u32,
     /// A member has filled a vacancy since the last rebalance.
     has_replacement: bool,
+    /// How many rebalances have completed since a member last joined or was removed.
     rebalances_with_same_members: u32,
     rebalances: Burst,
 }
@@ -33,7 +35,9 @@ struct Member {
     partitions: Vec<TopicPartition>,
 }
 
-/// The timeout for which a member was removed. A member that closed without leaving intended it, so it has none.
+/// The timeout for which a member was removed, or `None` if it was removed for another reason.
+///
+/// A client that closes without leaving its group intends its session to expire, so that does not count as a timeout.
 pub(super) fn timeout_of(cx: &Context<'_>, member_id: &str, reason: RemovalReason) -> Option<FindingCause> {
     let member = cx.lab.real_member(member_id);
     if member.is_some_and(|member| member.has_closed_without_leaving()) {
@@ -133,8 +137,9 @@ impl Group {
         }
     }
 
+    /// Counts a completed rebalance as a repeat if it has replaced a member, or if no change of members explains it.
     fn complete_rebalance(&mut self, cx: &mut Context<'_>, id: &str, generation: i32) {
-        // A new coordinator reports the generation that it has loaded.
+        // A new coordinator announces the stable generation that it has loaded, which is not a rebalance.
         if std::mem::replace(&mut self.stable_generation, generation) == generation {
             return;
         }

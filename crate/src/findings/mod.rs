@@ -1,5 +1,8 @@
 //! What went wrong for the real clients of a cluster: a fold over its events.
 //!
+//! Each submodule is a rule that observes the events, and reports through a [`Context`]. Where a rule's method returns
+//! `Option<()>`, that only lets it return early with `?`, and the result is ignored.
+//!
 //! docs/reference/findings.md states each rule and its threshold.
 
 mod aborted;
@@ -62,7 +65,7 @@ pub(crate) struct Findings {
     consumers: traffic::Consumers,
     #[cfg(target_arch = "wasm32")]
     sent: traffic::SentBatches,
-    /// `None` until a sweep resets the traffic.
+    /// The events from which `steplog sweep` describes a fault. They are recorded only after `reset_traffic`.
     #[cfg(target_arch = "wasm32")]
     pub record_events: Option<record_events::RecordEvents>,
 }
@@ -155,7 +158,9 @@ type ClientKey = (ProcessId, usize);
 /// The event that a rule looks at, and where it reports.
 struct Context<'a> {
     event: &'a Event,
+    /// The time of the event, in microseconds since the cluster was ready.
     us: i64,
+    /// The process in which the event happens.
     process: ProcessId,
     lab: &'a Lab,
     list: &'a mut Vec<Finding>,
@@ -173,7 +178,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Clears the deadline and returns true once it has come, or the client has exited before it.
+    /// Whether a deadline is due, which it also is as soon as the client has exited. A due deadline is cleared.
     fn take_if_due(&self, deadline: &mut Option<Instant>, (process, client): ClientKey) -> bool {
         let has_exited = || {
             self.lab

@@ -25,7 +25,8 @@ pub(super) struct MovedBack {
 struct GroupOffset {
     /// The client that fetched last. It is `None` if the group has not fetched since it was last empty.
     reader: Option<ClientKey>,
-    /// The offset that a commit must reach. It is `None` before the first commit, and once a replay has begun.
+    /// The last commit that did not move back. A later commit below it is a suspect. It is `None` before the first
+    /// commit, and after the group has begun to fetch records below it again.
     reached: Option<i64>,
     /// The producer id and offset of a commit in an open transaction.
     pending: Option<(i64, i64)>,
@@ -100,7 +101,9 @@ impl MovedBack {
         // A consumer's position can be beyond its last record, because markers and aborted records have offsets too.
         let mut repeated = reads.fetched_records(&group, &partition, offset..reached);
         aborted.remove_unreadable(&partition, &mut repeated);
-        if offset < 0 || repeated.count() == 0 || groups.has_had_simulated_member(&group) {
+        let repeats_nothing = offset < 0 || repeated.count() == 0;
+        // A simulated member's fetches are not observed, so it may have replayed the records on purpose.
+        if repeats_nothing || groups.has_had_simulated_member(&group) {
             known.reached = Some(offset);
             return;
         }
@@ -140,8 +143,10 @@ impl MovedBack {
             .or_default()
     }
 
-    /// A group that fetches below the offset that it had reached may commit a lower one. A fetch whose group is unknown
-    /// may be that of any group.
+    /// Handles a fetch at the offset `from`. If that is below the group's committed offset, the group is replaying
+    /// records on purpose, so a lower commit is no longer suspect.
+    ///
+    /// `fetcher` is the group that fetches. If it is unknown, the fetch counts for every group.
     fn accept_replay(&mut self, cx: &mut Context<'_>, fetcher: Option<&str>, partition: &TopicPartition, from: i64) {
         for (group, known) in self.offsets.get_mut(partition).into_iter().flatten() {
             if fetcher.is_none_or(|fetcher| fetcher == group) && Some(from) < known.reached {
@@ -164,7 +169,8 @@ impl MovedBack {
         commits
     }
 
-    /// The group has no member left that could correct an offset, and its next commit may be an administrator's.
+    /// Handles a group that has become empty. No member is left to correct an offset, so its suspects are due at once.
+    /// Its next commit may be an administrator's reset, so that commit is not judged.
     fn stop_reading(&mut self, cx: &Context<'_>, group: &str) {
         for known in self.offsets.values_mut().filter_map(|groups| groups.get_mut(group)) {
             known.reader = None;

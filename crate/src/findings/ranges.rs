@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-/// The ranges are ascending, and neither empty nor adjacent. Each takes a request, so the recording's limit bounds
-/// their number.
+/// The ranges are ascending, and neither empty nor adjacent. Their number needs no limit of its own, because each range
+/// comes from a request, and a recording has a limited number of requests.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Ranges(Vec<Range<i64>>);
 

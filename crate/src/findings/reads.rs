@@ -27,9 +27,9 @@ struct Progress {
     /// The client that fetched last.
     reader: Option<ClientKey>,
     fetched: Ranges,
-    /// The highest offset that a fetch has reached.
+    /// The end of the highest range of offsets that the group has fetched.
     position: i64,
-    /// The highest offset committed since the first fetch; before that, the last one.
+    /// The committed offset. Until the group's first fetch it is the last commit, and from then on the highest one.
     committed: Option<i64>,
     /// The producer id and offset of a commit in an open transaction.
     pending: Option<(i64, i64)>,
@@ -37,7 +37,7 @@ struct Progress {
     checked: i64,
     /// Why fetched records were left uncommitted. Without a cause, they may only have been prefetched.
     interruption: Option<FindingCause>,
-    /// The commit that failed was that of a member which the group had removed.
+    /// Whether the last failed commit came from a member that the group had already removed.
     was_removed: bool,
     /// The previous reader, and the uncommitted offsets that its successor has fetched again without a known cause.
     handover: Option<(ClientKey, Ranges)>,
@@ -76,7 +76,8 @@ impl Reads {
                     progress.interrupt(FindingCause::CommitFailed);
                 }
 
-                // The commit of a slow member arrives after another one has taken over.
+                // A slow member's commit can fail after another member has taken over. The records below its offset
+                // that the successor has already fetched again then prove to be repeats.
                 let (_, mut repeated) = progress.handover.take_if(|(previous, _)| *previous == client)?;
                 repeated.remove(*offset..i64::MAX);
                 repeated.subtract(&reads.exempt);
@@ -132,7 +133,7 @@ impl Reads {
         self.readers(partition, offset).next().is_some()
     }
 
-    /// The groups that have fetched this offset, and not committed it.
+    /// The groups that have fetched the record at this offset, and have not yet committed past it.
     pub fn holders(&self, partition: &TopicPartition, offset: i64) -> impl Iterator<Item = &str> {
         self.readers(partition, offset)
             .filter(move |(_, progress)| progress.committed <= Some(offset))
@@ -201,9 +202,11 @@ impl PartitionReads {
 }
 
 impl Progress {
+    /// Records that `client` has fetched `offsets`.
     fn fetch(&mut self, client: ClientKey, offsets: Range<i64>) {
         match self.reader.replace(client) {
-            // A group without a commit may start anywhere, as with auto.offset.reset=latest.
+            // This is the group's first fetch. Without a commit it may start anywhere, as with
+            // auto.offset.reset=latest, so the check for skipped offsets then begins here.
             None => {
                 self.committed = self.committed.min(Some(offsets.start));
                 self.checked = self.committed.unwrap_or(offsets.start);
@@ -212,6 +215,8 @@ impl Progress {
             Some(_) => {}
         }
 
+        // After a handover, remember the uncommitted records that are fetched again. They are reported if a commit of
+        // the previous reader fails later.
         if self.interruption.is_none()
             && let Some((_, repeated)) = &mut self.handover
         {
@@ -258,7 +263,7 @@ impl Progress {
     ) {
         let end = if self.interruption.is_some() { offsets.end } else { offsets.end.min(self.committed.unwrap_or(0)) };
         let repeated = self.fetched.count_in(offsets.start..end);
-        // Any of the offsets without a record may be among the repeated ones.
+        // Some offsets, such as markers, have no record. To never overcount, assume that they are all repeated ones.
         let offsets_without_record = (offsets.end - offsets.start - i64::from(records)).max(0);
         let count = repeated - offsets_without_record;
 
@@ -274,7 +279,7 @@ impl Progress {
         }
     }
 
-    /// Reports the offsets that the group has committed and fetched beyond, without fetching them.
+    /// Reports the offsets that the group has never fetched, although both its commits and its fetches are past them.
     fn check_skip(
         &mut self,
         cx: &mut Context<'_>,

@@ -1,4 +1,4 @@
-//! What the real clients did with records, in order. A sweep tells the history of a fault from it.
+//! What the real clients did with records, in order. `steplog sweep` uses the list to describe what a fault led to.
 
 use super::Context;
 use super::writes::Writes;
@@ -6,7 +6,7 @@ use crate::node::{Note, Observation, TopicPartition};
 use crate::record::payload::Payload;
 use crate::wire::ErrorCode;
 
-/// How much of a value is kept. It is this much because the history shows the part in which values differ.
+/// How much of a value is kept. The limit is generous, because a sweep's report shows the part in which values differ.
 const VALUE_BYTES_MAX: usize = 1 << 10;
 
 #[derive(Clone, Copy, PartialEq, Eq, serde::Serialize, tsify::Tsify)]

@@ -5,10 +5,11 @@ use crate::node::{Duration, Instant, Note, Observation, ObservedRecord, TopicPar
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 
+/// The most rejected records that are tracked.
 const RECORDS_MAX: usize = 32_768;
 /// The Java producer's default `delivery.timeout.ms`.
 const RETRIES_END_AFTER: Duration = Duration::from_ms(120_000);
-/// After these errors, the records may be in the log.
+/// The errors that do not count as rejections, because the records may be in the log all the same.
 const NO_REJECTIONS: [ErrorCode; 3] =
     [ErrorCode::REQUEST_TIMED_OUT, ErrorCode::NOT_ENOUGH_REPLICAS_AFTER_APPEND, ErrorCode::DUPLICATE_SEQUENCE_NUMBER];
 
@@ -19,9 +20,9 @@ pub(super) struct Rejections(BTreeMap<(ClientKey, TopicPartition, i16), Rejected
 struct Rejected {
     /// The finding, whose count is how many of the records are reported.
     finding: Finding,
-    /// How many records have each key and value.
+    /// The number of rejected records, by the hash of their key and value.
     payloads: BTreeMap<u64, u32>,
-    /// When to report the records, because a producer no longer retries them. `None` if all are reported.
+    /// When the producer will have stopped retrying, so that the records are reported. `None` if all are reported.
     due: Option<Instant>,
 }
 
@@ -77,8 +78,10 @@ impl Rejections {
     pub fn report_due(&mut self, cx: &mut Context<'_>) {
         for ((client, ..), rejected) in &mut self.0 {
             if cx.take_if_due(&mut rejected.due, *client) {
-                let reported = std::mem::replace(&mut rejected.finding.count, rejected.payloads.values().sum());
-                cx.report(Finding { count: rejected.finding.count - reported, ..rejected.finding.clone() });
+                let total = rejected.payloads.values().sum();
+                let unreported = total - rejected.finding.count;
+                rejected.finding.count = total;
+                cx.report(Finding { count: unreported, ..rejected.finding.clone() });
             }
         }
     }

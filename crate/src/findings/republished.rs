@@ -1,4 +1,8 @@
 //! Records that circulate: a group fetches one, and it is sent again before that group commits it, time after time.
+//!
+//! An example is an error handler that sends a failed record back to the topic from which it came. Records with the
+//! same key and value count as copies of each other, and form a [`Chain`]. A round is one fetch of the newest copy,
+//! followed by a new copy in a topic from which the chain has already been fetched.
 
 use super::reads::Reads;
 use super::writes::Writes;
@@ -7,12 +11,12 @@ use crate::node::{Note, Observation, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::ProcessId;
 
-/// Twice the default number of attempts of Spring's error handler.
+/// How many rounds are a finding. It is twice the default number of attempts of Spring's error handler.
 const ROUNDS_MIN: u32 = 20;
-/// A record is followed if it returns within this many others.
+/// A copy is certain to be recognized if at most this many other records were sent since the previous copy.
 const RECORDS_MAX: usize = 4_096;
 
-/// Each map is by the hash of a key and value.
+/// The key of each map is the hash of a record's key and value.
 #[derive(Default)]
 pub(super) struct Republished {
     recent: BTreeMap<u64, Chain>,
@@ -32,11 +36,13 @@ struct Chain {
     rounds: u32,
 }
 
+/// Whether a chain's record was produced once, or its application produces equal records anyway, such as periodic
+/// "alive" messages. The latter need more evidence, because their copies need not result from a fetch.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Source {
-    /// The `client.id` that sent the first copy. `None` for a sweep's set-up.
+    /// The record was produced once, by this `client.id`. It is `None` if the set-up of a sweep produced it.
     Once(Option<ProcessId>),
-    /// That client sent another copy, or a copy was sent before the previous one was fetched.
+    /// The first sender has sent another copy, or a copy was sent before the previous one was fetched.
     Repeating,
 }
 
@@ -44,10 +50,12 @@ enum Source {
 struct SentCopy {
     client: ClientKey,
     batch: u64,
+    /// The record's index in its batch.
     index: i64,
 }
 
 impl SentCopy {
+    /// The partition and offset of the copy, if it is in a log.
     fn locate(self, writes: &Writes) -> Option<(&TopicPartition, i64)> {
         let (partition, base_offset) = writes.locate((self.client.0, self.batch))?;
         Some((partition, base_offset? + self.index))
@@ -83,6 +91,7 @@ impl Republished {
                     self.recent.insert(record.payload, Chain { newest: copy, ..chain });
                 }
             }
+            // A group that commits past the newest copy has ended the circulation, so its finding is withdrawn.
             Note::OffsetCommitted { group, .. } => self.reported.retain(|payload, finding| {
                 let chain = self.recent.get(payload).or_else(|| self.older.get(payload));
                 let has_ended = finding.group.as_ref() == Some(group)
@@ -96,7 +105,8 @@ impl Republished {
         }
     }
 
-    /// Later records come from another program, even if it has the same `client.id`.
+    /// Forgets who sent each first copy, because later records come from another program, even under the same
+    /// `client.id`.
     #[cfg(target_arch = "wasm32")]
     pub fn forget_senders(&mut self) {
         for chain in self.recent.values_mut().chain(self.older.values_mut()) {
@@ -106,6 +116,7 @@ impl Republished {
         }
     }
 
+    /// Reports a chain's finding once, or withdraws the reported one if `finding` is `None`.
     fn set_finding(&mut self, cx: &mut Context<'_>, payload: u64, finding: Option<Finding>) {
         match finding {
             Some(_) if self.reported.contains_key(&payload) => {}
@@ -149,15 +160,18 @@ impl Chain {
         }
 
         let (partition, offset) = fetched?;
-        // A heartbeat also alternates with its fetches, but is not sent just between a fetch and its commit.
-        let is_in_step = |group: &&str| {
+
+        // Periodic records also alternate with their fetches, but are not sent just between a fetch and its commit.
+        // So with a repeating source, a round counts only if the group no longer holds the copy before the fetched one.
+        let has_released_previous = |group: &&str| {
             let previous = previous.and_then(|copy| copy.locate(writes));
             previous.is_some_and(|(partition, offset)| reads.holders(partition, offset).all(|other| other != *group))
         };
         let is_repeating = self.source == Source::Repeating;
         let mut holders = reads.holders(partition, offset);
-        let Some(group) = holders.find(|group| !is_repeating || is_in_step(group)) else {
-            // A periodic commit can overtake an asynchronous send.
+        let Some(group) = holders.find(|group| !is_repeating || has_released_previous(group)) else {
+            // This is not a round. A record that was produced once keeps its count, because a periodic commit can
+            // overtake the asynchronous send of its next copy.
             self.rounds = if is_repeating { 0 } else { rounds };
             return None;
         };

@@ -1,5 +1,5 @@
-//! How many records the real clients have written and fetched, and how far each consumer has come. A sweep's verdict
-//! needs these beside the findings.
+//! How many records the real clients have written and fetched, and how far each consumer has come. `steplog sweep`
+//! judges a run by these counts and by its findings.
 
 use super::Findings;
 use super::record_events::RecordEvents;
@@ -13,9 +13,9 @@ pub struct Traffic {
     written: i64,
     /// Records of aborted and open transactions.
     uncommitted: usize,
-    /// Records that were sent, and whose key and value are in no log, or only in such a transaction.
+    /// Records that were sent, and whose key and value are in no log, or only in an aborted or open transaction.
     dropped: usize,
-    /// Written records, outside such transactions, with the topic, key and value of an earlier one.
+    /// Written records with the topic, key and value of an earlier one. Aborted and open transactions do not count.
     copies: usize,
     /// Records that were fetched, including repeats.
     fetched: i64,
@@ -25,9 +25,10 @@ pub struct Traffic {
 /// How far one consumer has come. It counts only records that a `read_committed` consumer can get.
 #[derive(serde::Serialize, tsify::Tsify)]
 pub struct ConsumerProgress {
-    /// Empty for share consumers and those without a group, which count as one.
+    /// The group id. It is empty for share consumers and consumers without a group, which all count as one consumer.
     group: String,
-    /// The records below the offsets that it has committed or tried to, or has fetched if it never commits.
+    /// The records below the offsets that it has committed or tried to commit. For a consumer that never commits, the
+    /// records below the offsets that it has fetched.
     consumed: i64,
     /// The other records of its partitions.
     lag: i64,
@@ -61,8 +62,11 @@ pub(super) struct Consumers {
 
 #[derive(Default, Clone, Copy)]
 struct Offsets {
+    /// The offset at which the first fetch began.
     first_fetch: Option<i64>,
+    /// The end of the highest fetch.
     fetched: Option<i64>,
+    /// The highest offset in a commit request, whether or not the commit succeeded.
     sent_commit: Option<i64>,
 }
 
@@ -123,6 +127,7 @@ impl Findings {
         let mut by_topic = BTreeMap::<String, BTreeSet<u64>>::new();
         for SentBatch { id, payloads } in self.sent.0.iter().flatten() {
             match self.writes.locate(*id) {
+                // The batch is in no log.
                 Some((_, None)) => dropped.extend(payloads.iter().copied()),
                 Some((partition, Some(offset))) if self.aborted.is_uncommitted(partition, offset) => {
                     uncommitted += payloads.len();
@@ -133,6 +138,7 @@ impl Findings {
                     copies += payloads.iter().filter(|payload| !known.insert(**payload)).count();
                     delivered.push(payloads);
                 }
+                // The batch is no longer tracked, so it is assumed to be delivered.
                 None => delivered.push(payloads),
             }
         }
@@ -163,22 +169,27 @@ impl Findings {
 
     fn progress(&self, group: &str, partitions: &BTreeMap<TopicPartition, Offsets>) -> Option<ConsumerProgress> {
         let commit = |partition, offsets: &Offsets| offsets.sent_commit.max(self.reads.committed(group, partition));
-        let commits = partitions
+        let has_commits = partitions
             .iter()
             .any(|(partition, offsets)| commit(partition, offsets).is_some());
 
         let mut progress = None;
-        for (partition, known) in partitions {
-            // A fetch whose group is unknown may be that of any group with the partition.
+        for (partition, of_group) in partitions {
+            // A fetch whose group is unknown counts for the groups that read its partition, if there are any, and then
+            // not as a consumer of its own.
             if group.is_empty() && self.consumers.is_read_by_group(partition) {
                 continue;
             }
+
             let without_group = self.consumers.groups.get("").and_then(|all| all.get(partition));
-            let unknown = without_group.unwrap_or(known);
-            let position = if commits {
-                commit(partition, known).or(known.first_fetch).or(unknown.first_fetch)
+            let of_unknown_group = without_group.unwrap_or(of_group);
+            let position = if has_commits {
+                // In a partition without a commit, the consumer is still where it began.
+                commit(partition, of_group)
+                    .or(of_group.first_fetch)
+                    .or(of_unknown_group.first_fetch)
             } else {
-                known.fetched.max(unknown.fetched)
+                of_group.fetched.max(of_unknown_group.fetched)
             };
             let position = position.unwrap_or(0);
 

@@ -5,7 +5,8 @@ use super::{Context, Finding, FindingKind};
 use crate::node::{Duration, Instant, Note, Observation, TopicPartition};
 use crate::wire::ErrorCode;
 
-/// Every transaction blocks readers briefly. This is the `transaction.timeout.ms` of Kafka Streams.
+/// Every transaction blocks readers briefly, so only a longer block than this is reported. The value is the
+/// `transaction.timeout.ms` of Kafka Streams.
 const BLOCKED_MAX: Duration = Duration::from_ms(10_000);
 
 #[derive(Default)]
@@ -41,12 +42,13 @@ impl Transactions {
                 is_read_committed: true,
                 ..
             } => {
+                // The partition's block is over if the last stable offset has moved.
                 self.blocks
                     .retain(|block| block.partition != *partition || block.last_stable_offset == last_stable_offset);
 
-                if (last_stable_offset..high_watermark).contains(&next_offset)
-                    && self.blocks.iter().all(|block| block.partition != *partition)
-                {
+                let is_blocked = (last_stable_offset..high_watermark).contains(&next_offset);
+                let is_known = self.blocks.iter().any(|block| block.partition == *partition);
+                if is_blocked && !is_known {
                     let partition = partition.clone();
                     let group = group.clone();
                     let deadline = Some(cx.event.at + BLOCKED_MAX);

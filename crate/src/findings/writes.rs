@@ -1,4 +1,11 @@
 //! Lost, duplicated and reordered records: follows each batch from its request to the log and through elections.
+//!
+//! The gateway numbers a producer's records, and a retry has the numbers of the first attempt. Each attempt is a
+//! [`Batch`] that moves through the values of [`State`]. Duplicates and reordering are reported when the high watermark
+//! passes a batch. A loss is reported when a batch is both acknowledged and missing from the newest leader's log.
+//!
+//! Only the newest batches are tracked. A batch's *index* is its place among those, and its *position* is its place
+//! among all batches ever sent, which never changes.
 
 use std::collections::VecDeque;
 
@@ -18,7 +25,7 @@ pub(super) struct Writes {
     batches: VecDeque<Batch>,
     /// How many batches were forgotten. A batch's position is this plus its index.
     forgotten: usize,
-    /// The event that sent the last forgotten batch.
+    /// The ordinal of the event that sent the last forgotten batch.
     forgotten_sent: u64,
     /// The highest record number in the forgotten batches of each `client.id`.
     forgotten_records: BTreeMap<ProcessId, i64>,
@@ -34,7 +41,7 @@ struct Batch {
     client: ClientKey,
     id: u64,
     partition: TopicPartition,
-    /// The event that sent the request.
+    /// The ordinal of the event that sent the request.
     sent: u64,
     /// The numbers of its records.
     records: Ranges,
@@ -42,6 +49,7 @@ struct Batch {
     is_idempotent: bool,
     /// Its producer id, if it is in a transaction.
     transaction: Option<i64>,
+    /// Some of its records repeat earlier ones, but with other headers.
     has_other_headers: bool,
     /// Another batch has some of its records.
     is_repeated: bool,
@@ -292,8 +300,7 @@ impl Writes {
         let batch = &mut self.batches[index];
         batch.base_offset = base_offset;
         batch.leader_epoch = leader_epoch;
-
-        // A former leader has appended it, so it is not in the log of the newest one.
+        // A former leader has appended the batch, so the batch is not in the newest leader's log.
         if leader_epoch < partition.leader_epoch {
             batch.state = State::Truncated;
             self.check_loss(cx, index);
@@ -316,6 +323,7 @@ impl Writes {
             .filter(|partition| partition.leader == Some(broker))?;
         loop {
             let index = partition.uncommitted.front()?.checked_sub(self.forgotten);
+            // Skip the batches that are forgotten, or are already committed or truncated.
             if let Some(index) = index.filter(|index| self.batches[*index].state == State::Appended) {
                 return (self.batches[index].base_offset < high_watermark).then_some(index);
             }
@@ -337,10 +345,11 @@ impl Writes {
 
         // An application sends the records of an aborted transaction again on purpose.
         if batch.is_repeated && batch.transaction.is_none() {
+            // An earlier copy may be in a forgotten batch, where it cannot be found.
             if batch.records.first() <= self.forgotten_records.get(&batch.client.0).copied() {
                 cx.report_incomplete();
             }
-            let new = self.records_only_in(batch, |other| other.state == State::Committed);
+            let first_copies = self.records_only_in(batch, |other| other.state == State::Committed);
             let cause = if batch.has_other_headers {
                 Some(FindingCause::OtherHeaders)
             } else if batch.is_idempotent {
@@ -348,8 +357,11 @@ impl Writes {
             } else {
                 None
             };
-            batch.report(cx, FindingKind::Duplicate, batch.records.count() - new.count(), cause);
-            batch.report(cx, FindingKind::Reordered, new.count_in(0..newest_before), cause);
+            let duplicate_count = batch.records.count() - first_copies.count();
+            // A record is out of order if the log already had a record with a higher number from the same client.
+            let reordered_count = first_copies.count_in(0..newest_before);
+            batch.report(cx, FindingKind::Duplicate, duplicate_count, cause);
+            batch.report(cx, FindingKind::Reordered, reordered_count, cause);
         }
         Some(())
     }
@@ -374,6 +386,7 @@ impl Writes {
         Some(())
     }
 
+    /// Handles a broker that becomes the leader: the batches that its log lacks are truncated, and perhaps lost.
     fn elect(&mut self, cx: &mut Context<'_>, name: &TopicPartition, leader_epoch: i32) -> Option<()> {
         let leader = cx.led_by(cx.process, name)?;
         let partition = self.partitions.entry(name.clone()).or_default();
@@ -420,7 +433,7 @@ impl Writes {
         }
     }
 
-    /// The records of `batch` that are in no other batch that `counts` accepts.
+    /// The records of `batch` that no other batch has. Only the batches for which `counts` is true are considered.
     fn records_only_in(&self, batch: &Batch, counts: fn(&Batch) -> bool) -> Ranges {
         let mut records = batch.records.clone();
         if batch.is_repeated {

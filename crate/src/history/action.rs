@@ -90,7 +90,7 @@ impl FrameFaultKind {
     }
 }
 
-/// A position that does not depend on ordinals.
+/// A position in a run that does not depend on event ordinals, and so stays valid in another version of the engine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct TimePosition {
     /// Microseconds since t = 0.

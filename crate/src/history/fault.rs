@@ -51,7 +51,8 @@ fn link_ends(fault: &Fault) -> Option<(ProcessId, ProcessId)> {
     }
 }
 
-/// The process in whose lane a fault is shown: its own, or the first end of its link. `None` for a frame fault.
+/// The process in whose lane of the sequence diagram a fault is shown: the affected process, or the first end of the
+/// affected link. A frame fault has none.
 pub(super) fn lane_process(fault: &Fault) -> Option<ProcessId> {
     link_ends(fault).map(|(first, _)| first).or(fault.process())
 }

@@ -1,6 +1,8 @@
-//! The kinds by which views and narration classify marks and links.
+//! The kinds by which views and narration classify events.
 //!
-//! `a` and `b` are the numbers of their released forms. The typed events have the same values by name.
+//! A *mark* is a notable event in the lane of one process. A *link* is one step in an explanation of why something
+//! happened to a record. In the released API, each has a kind and two numbers, `a` and `b`, whose meaning is documented
+//! on the variants below. Inside the crate, typed events carry the same values in named fields.
 
 /// The type of a mark, which defines its `a` and `b`. From `GroupState` on, `b` is an index into the story's strings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
@@ -163,7 +165,7 @@ why_kinds! {
     FrameSent = "frame-sent",
     FrameDelivered = "frame-delivered",
     FrameLost = "frame-lost",
-/// The network lost the frame with its connection.
+    /// The network lost the frame when its connection was cut.
     FrameCut = "frame-cut",
     /// a: the record's offset, b: index into the story's partitions.
     Appended = "appended",
@@ -195,7 +197,7 @@ why_kinds! {
     Recovered = "recovered",
     /// a: new log end offset.
     Truncated = "truncated",
-/// A truncation that comes after the position. a: new log end offset.
+    /// A truncation that has not happened yet at the run's current position. a: new log end offset.
     WillTruncate = "will-truncate",
     /// The application sent a record that equals an earlier one.
     SentByApplication = "sent-by-application",

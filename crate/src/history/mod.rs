@@ -1,4 +1,5 @@
-//! A run over time. In: an experiment and a reader's actions. Out: its events as rows, and its state at any position.
+//! A run over time. It takes an experiment and a reader's actions, and provides the run's events as rows and its state
+//! at any position. A *position* is a point between two events.
 //!
 //! Each part imports only from those above it.
 //!
@@ -10,7 +11,7 @@
 //! | `recording` | the events, with the keyframes and actions that replay them |
 //! | `story` | the events as rows: lanes, frames, marks and records |
 //! | `accumulated` | what only past events tell, such as the result of each send |
-//! | `run` | computes those three one event at a time, and has a position in them |
+//! | `run` | computes `recording`, `story` and `accumulated` one event at a time, and has a position in them |
 //! | `observer` | the logs and the consumers' progress at one position |
 //! | `why` | the causes of a record's state |
 

@@ -1,4 +1,4 @@
-//! The errors of a run.
+//! The errors of a run. [`Unplayable`] is the form that the released API returns, and [`RunError`] the internal one.
 
 use crate::experiment::{BadConfig, InvalidConfig};
 use crate::lab::WarmUpError;
@@ -9,8 +9,9 @@ use crate::sim::ReplayDiverged;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Unplayable {
     Config(BadConfig),
+    /// The cluster did not complete its startup.
     Cold(WarmUpError),
-    /// A defect of the engine.
+    /// A replay differs from the first run, which is a defect of the engine.
     Astray(ReplayDiverged),
 }
 

@@ -27,6 +27,7 @@ impl Context for Observer<'_> {
 
     fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
         Some(match ids {
+            // These lists need every send, and a summarized history (a long live run) has only counted the older ones.
             Ids::Log | Ids::Landed | Ids::FailedButLanded if self.history.is_summarized => return None,
             Ids::Log => self.ids_in_logs().collect(),
             Ids::Landed => {
@@ -173,7 +174,10 @@ impl Observer<'_> {
         let observers = nodes.iter().filter(|node| !node.roles.contains(&Role::Controller));
         match field {
             Field::Controller => number(self.active_controller().unwrap_or(-1)),
-            Field::ControllerEpoch => number(self.history.quorum.0),
+            Field::ControllerEpoch => {
+                let (epoch, _leader) = self.history.quorum;
+                number(epoch)
+            }
             Field::Voters => list(voters.map(|node| node.id)),
             Field::Observers => list(observers.map(|node| node.id).filter(|node| self.is_up(*node))),
             _ => None,
@@ -312,7 +316,8 @@ impl Observer<'_> {
         };
         match wanted {
             SendObservation::Values => {
-                // A send is in `sent` a few events before its producer has it.
+                // A program lists a send a few events before its producer receives the call. Until then, the value
+                // comes from the program's own list.
                 let before_the_call = |id| Some(display_text(self.measures().sends.get::<usize>(id)?.value.as_bytes()));
                 let value = |id| self.history.sends.get(id).map(|send| text(&send.value));
                 let values = ids().filter_map(|id| value(id).or_else(|| before_the_call(id)));
@@ -357,7 +362,8 @@ impl Observer<'_> {
         number(marks.count())
     }
 
-    /// A request counts when it is sent, a response when it arrives.
+    /// Counts the requests or the responses of an API since t = 0. A request counts when it is sent, and a response
+    /// when it arrives.
     fn count_frames(&self, kind: FrameKind, api_key: i16, party: Option<&Party>) -> Option<Value> {
         let lane = self.lane(party)?;
         let frames = self.snapshot.story.frames.iter().filter(|frame| {
@@ -371,7 +377,8 @@ impl Observer<'_> {
     }
 }
 
-/// Fills a list of ids up to `total` with −1, which is the id of each send that is only counted.
+/// Pads a list of ids at the front with −1 until it has `total` items. Each −1 stands for an older send that a
+/// summarized history has only counted.
 fn padded(ids: Vec<i64>, total: usize) -> Vec<i64> {
     let older = total.saturating_sub(ids.len());
     std::iter::repeat_n(-1, older).chain(ids).collect()

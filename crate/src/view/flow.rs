@@ -120,7 +120,7 @@ impl FlowClients {
         self.cards.push(client.card.to_owned());
         self.lanes.push(client.lane);
         if client.is_connected {
-            // A group's coordinator knows how many members it has.
+            // A group's `active` is not counted here, because it comes from the members that its coordinator lists.
             if self.kind != FlowKind::Group {
                 self.active += 1;
             }

@@ -7,7 +7,8 @@ use crate::script::expression::{Expr, GroupObservation, Observation, Value};
 /// A longer list is written as its first and last item.
 const LIST_ITEMS_MAX: usize = 7;
 
-/// The value of `expression` with labels in place of client names. `None` if it names no client with a label.
+/// The value of `expression` with the lesson's labels in place of client names. Only a group's list of members is
+/// labelled, so this returns `None` for any other expression, and if no member has a label.
 pub(super) fn with_labels(expression: &Expr, value: &Value, presentation: &Presentation) -> Option<Text> {
     let names = match value {
         Value::Texts(names) => names.as_slice(),

@@ -58,7 +58,7 @@ pub struct QuestionView {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Narrator {
     presentation: Presentation,
-    /// The end of the newest committed metadata when a condition was last evaluated for the current step.
+    /// The end of the newest committed metadata when the current step's condition was last evaluated.
     evaluated_at: Option<i64>,
     steps: Vec<StepView>,
     answer: Option<usize>,
@@ -76,6 +76,7 @@ impl Narrator {
         let is_reached = match self.next_step().map(|step| &step.when) {
             Some(Anchor::Start) => true,
             Some(Anchor::When(condition)) => {
+                // Evaluating is costly, so it is skipped if nothing that the condition reads can have changed.
                 let metadata = newest_metadata_end(snapshot);
                 if self.evaluated_at == metadata && is_unaffected_by_last_event(condition, snapshot) {
                     return;
@@ -218,7 +219,8 @@ impl Narrator {
     }
 }
 
-/// Describes the first of a step's lines that the scene's output does not have.
+/// Describes the first of a step's `lines` that the scene does not show. A scene keeps only the last
+/// [`OUTPUT_LINES_MAX`] lines, so in a longer output every line number is a problem.
 fn lines_problem(lines: &[u32], snapshot: &Snapshot<'_>) -> Option<Message> {
     let count = snapshot.lab.programs().output().len();
     let is_printed = |line: &&u32| count <= OUTPUT_LINES_MAX && (1..=count).contains(&(**line as usize));
@@ -247,7 +249,7 @@ fn is_only_traffic(event: &Event) -> bool {
     let is_traffic = |effect: &EffectKind| match effect {
         EffectKind::Note(Note::RequestSent { batches, .. }) => batches.is_empty(),
         EffectKind::Note(note) => {
-            // API key 0 is Produce.
+            // API key 0 is Produce, which can change a log. Any other request is only traffic.
             matches!(note, Note::FollowerFetched { .. } | Note::RequestReceived { api_key: 1.., .. })
         }
         EffectKind::Send { .. } => true,

@@ -43,7 +43,8 @@ impl Scope {
 
     /// Whether a frame is only about other topics or groups.
     fn is_about_others(&self, run: &Run, frame: &FrameRow) -> bool {
-        // One event of a broker can concern many requests, so the requester's is read.
+        // The frame's subject is taken from the client's event, which sends the request or receives the response. A
+        // broker's event would not do, because it can concern many requests.
         let event = match frame.kind {
             FrameKind::Request if !is_node(run, frame.from) => Some(frame.event),
             FrameKind::Response => frame.delivered_in(),
@@ -66,10 +67,11 @@ impl Scope {
         self.lanes.contains(&lane) || is_node(run, lane)
     }
 
-    /// Whether a frame is in the scope by what it names. Only a client's request that names only other topics or groups
-    /// is not. The lane does not tell, because it can have several clients.
+    /// Whether a frame is in the scope, judged by the topics and groups that it names. Only a client's request that
+    /// names nothing but other topics or groups is outside. Its lane cannot decide that, because several clients can
+    /// share a lane.
     fn has_request(&self, run: &Run, frame: &FrameRow) -> bool {
-        // The events tell the topics of a Produce or a Fetch, at less cost.
+        // A Produce or a Fetch is not decoded here, because its event tells its topics at less cost.
         let has_records = [ApiKey::PRODUCE, ApiKey::FETCH].contains(&ApiKey(frame.api_key));
         if frame.kind != FrameKind::Request || is_node(run, frame.from) || has_records {
             return true;

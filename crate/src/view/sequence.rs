@@ -114,8 +114,10 @@ fn record_value(run: &Run, record: i64) -> Option<String> {
 fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
     // No fault can affect a frame of the warm-up.
     let write = if frame.sent >= 0 { frame.write().and_then(WriteId::of) } else { None };
-    let shared = run.share_records(frame).unwrap_or_default();
-    let sends = run.sends_of(&shared);
+
+    // A share consumer's frame names its records by their offsets. Any other frame has their ids in its row.
+    let share_records = run.share_records(frame).unwrap_or_default();
+    let sends = run.sends_of(&share_records);
     let (first, last) = match (sends.first(), sends.last()) {
         (Some(first), Some(last)) => (*first as i64, *last as i64),
         _ => frame.records,
@@ -144,7 +146,7 @@ fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
         api_version: frame.api_version,
         size: frame.size,
         records,
-        acknowledgement: shared.acknowledgement(),
+        acknowledgement: share_records.acknowledgement(),
         background: frame.background,
     }
 }
@@ -211,8 +213,10 @@ fn mark_count(run: &Run) -> usize {
         .partition_point(|mark| mark.event < run.ordinal())
 }
 
-/// The frames and marks of a scope between `from_us` and the position. With `fold`, without background traffic, except
-/// for the exchanges of which one of the steps has selected a frame.
+/// The frames and marks of a scope between `from_us` and the position.
+///
+/// With `fold`, background traffic is left out. A request and its response stay all the same if one of the lesson's
+/// `steps` has selected either of them.
 pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, from_us: i64, fold: bool) -> SequenceView {
     let story = run.story();
     let is_selected = |frame: &FrameRow| {

@@ -1,4 +1,5 @@
-//! What a step of a lesson begins with, so that the reader can be the one who does it.
+//! Finds the action with which a step of a lesson begins: a fault, a send or a join. The page offers that action to
+//! the reader, who then causes the step instead of only watching it.
 
 use std::ops::Range;
 
@@ -73,7 +74,8 @@ impl Step<'_, '_> {
         is_drawn.then(|| lane.name.clone())
     }
 
-    /// Whether the mark's lane is a Java program that no fault kills. Its exit kills its clients.
+    /// Whether the mark's lane is a client of a Java program that no fault of the experiment kills. A kill in that lane
+    /// only means that the program has exited.
     fn ends_by_itself(&self, mark: &MarkRow) -> bool {
         let experiment = self.snapshot.lab.experiment();
         let name = &self.snapshot.story.lanes[mark.lane].name;
@@ -87,11 +89,11 @@ impl Step<'_, '_> {
         let mut earlier = in_lane.map(|earlier| earlier.what.kind());
         match verb {
             Verb::Kill if self.ends_by_itself(mark) => false,
-            // A program's `restart` also kills a client that it has closed.
+            // A program's `restart` kills its client even after `close`. That kill is no fault.
             Verb::Kill => {
                 earlier.rfind(|kind| matches!(kind, MarkKind::Closed | MarkKind::Started)) != Some(MarkKind::Closed)
             }
-            // A Java program starts its clients itself.
+            // A start that is the lane's first mark is a Java program creating its client, and no restart.
             Verb::Restart => earlier.next().is_some(),
             _ => true,
         }
@@ -101,6 +103,7 @@ impl Step<'_, '_> {
     fn fault(&self) -> Option<StepAction> {
         let mut faults = Vec::new();
         for (index, mark) in self.marks.clone().zip(self.marks(self.marks.clone())) {
+            // Faults of single frames, which have a span or an error, are not offered as actions.
             let MarkEvent::Fault { fault: FaultEvent { verb, ms: None, error: None, .. }, .. } = &mark.what else {
                 continue;
             };
@@ -125,7 +128,8 @@ impl Step<'_, '_> {
         Some(StepAction::Fault { cards, verb })
     }
 
-    /// The sends with which the step begins, unless a result of something earlier comes first.
+    /// The sends with which the step begins. Returns `None` if the step first shows a result of something earlier, such
+    /// as an append or a poll.
     fn send(&self) -> Option<StepAction> {
         use MarkEvent::{Appended, Failed, Ok, Polled, Processed, SendCalled, SessionTimedOut};
         let first = self.marks(self.marks.clone()).find(|mark| match mark.what {

@@ -67,7 +67,8 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
     Ok(StepFrame { id, fields, summary: format!("{name}, {} → {}", lanes[frame.from].name, lanes[frame.to].name) })
 }
 
-/// Whether the last field's path ends with this dotted one. Array indices and `tagged_fields` are not part of a path.
+/// Whether the path of the last of `fields` ends with the dotted `path`. Array indices and `tagged_fields` are not part
+/// of a path, so `partitions.error_code` matches `body.responses.[0].partitions.[1].error_code`.
 fn has_path(fields: &[Field], path: &str) -> bool {
     let is_named = |field: &Field| !field.name.ends_with(']') && field.name != "tagged_fields";
 

@@ -22,7 +22,7 @@ pub struct Why {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct WhyCause {
-    /// One of the steps: a fault, or without any what the application or the cluster did.
+    /// The step that is to blame. It is a fault or, if there was none, an action of the application or the cluster.
     pub fault: WhyStep,
     pub reason: WhyReason,
 }
@@ -53,7 +53,7 @@ pub struct WhyStep {
 
 /// The program and line of the Java call in an event.
 fn java_line(run: &Run, event: u64) -> Option<(String, u32)> {
-    // The event of a line is the cause of its call.
+    // A call is caused by the event in which the program reached its line.
     let cause = run.event(event)?.cause?;
     let EventKind::Line { program, line } = run.event(cause.event.ordinal)?.what else { return None };
 
@@ -113,7 +113,7 @@ fn share_member(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
         covers(transition, group, partition, offset)
     });
 
-    // One event can release a record and then give it to another member.
+    // One event can release a record and then give it to another member. Only the acquisition has a lock.
     let is_acquisition = matches!(link.what, LinkEvent::Acquired { .. });
     let transition = of_record.find(|transition| transition.lock.is_some() == is_acquisition)?;
     real_member(run.lab(), &transition.member_id).cloned()

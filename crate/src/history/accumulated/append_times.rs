@@ -6,12 +6,14 @@ use crate::node::Instant;
 
 const BLOCK_BATCHES: usize = 128;
 
-/// Base offsets with their instants, ascending. No block is empty.
+/// The base offset and append time of each batch, ascending. They are kept in blocks that clones share, and no block is
+/// empty.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct AppendTimes(Vec<Arc<Vec<(i64, Instant)>>>);
 
 impl AppendTimes {
-    /// A new leader can append below the end of its predecessor's log, which replaces those batches.
+    /// Adds a batch. A new leader can append below the end of its predecessor's log, so the batches from `base_offset`
+    /// on are removed first.
     pub(super) fn push(&mut self, base_offset: i64, at: Instant) {
         while self.0.pop_if(|block| block[0].0 >= base_offset).is_some() {}
         if let Some(block) = self.0.last_mut().map(Arc::make_mut) {
@@ -25,17 +27,22 @@ impl AppendTimes {
         self.0.push(Arc::new(vec![(base_offset, at)]));
     }
 
+    /// Discards the blocks that lie wholly below `log_start`.
     pub(super) fn discard_before(&mut self, log_start: i64) {
         self.0.drain(..self.block_of(log_start).unwrap_or(0));
     }
 
+    /// The index of the last block that starts at or below `offset`.
     fn block_of(&self, offset: i64) -> Option<usize> {
         self.0.partition_point(|block| block[0].0 <= offset).checked_sub(1)
     }
 
+    /// When the batch that contains `offset` was appended.
     pub fn get(&self, offset: i64) -> Option<Instant> {
         let block = &self.0[self.block_of(offset)?];
-        Some(block[block.partition_point(|(base, _)| *base <= offset) - 1].1)
+        let next_batch = block.partition_point(|(base_offset, _)| *base_offset <= offset);
+        let (_, appended_at) = block[next_batch - 1];
+        Some(appended_at)
     }
 }
 

@@ -37,7 +37,7 @@ pub(crate) struct ClientHistory {
     pub is_active: bool,
     pub is_closed: bool,
     pub restarts: u32,
-    /// How many times a real client has retried a record, or one of ours a batch.
+    /// The number of retries. It counts records for a real client, and batches for a simulated one.
     pub retries: usize,
     /// The program line that crashed it.
     pub crash_line: Option<u32>,
@@ -57,6 +57,7 @@ pub(crate) struct ClientHistory {
     transactional_id: Option<String>,
     /// Its last call that begins or ends a transaction.
     transaction_call: Option<TransactionCall>,
+    /// Its call of `close()`.
     closing: Option<CallId>,
     /// Send ids by call.
     pub(super) sends: BTreeMap<CallId, usize>,
@@ -74,11 +75,11 @@ enum TransactionCall {
 pub(crate) struct ClientRecords {
     pub received: Vec<Received>,
     pub processed: Vec<Processed>,
-    /// Records that are older than those in `received`, and were perhaps skipped.
+    /// Records that are too old for `received`, and were not processed. The program has perhaps skipped them.
     pub unprocessed: Vec<Received>,
     /// The records that are only counted, by topic.
     pub older: BTreeMap<String, OlderRecords>,
-    /// The newest of the ranges that were deleted before it had read them.
+    /// The newest ranges of offsets that were deleted before the client had read them.
     pub missed: Vec<Missed>,
     /// A producer's sent records, or a consumer's received ones.
     pub meters: TopicMeters,
@@ -95,6 +96,7 @@ pub(crate) struct Missed {
     pub event: u64,
 }
 
+/// Counts of the records that a summarized history no longer keeps one by one.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct OlderRecords {
     pub acknowledged: usize,
@@ -206,7 +208,7 @@ impl ClientHistory {
     fn receive(&mut self, record: &ConsumerRecord) {
         let ConsumerRecord { partition, offset, leader_epoch, .. } = record;
         self.error = None;
-        // The fetch may have moved it further, past markers or compacted offsets.
+        // The position may already be further ahead, because a fetch moves it past markers and compacted offsets.
         let position = self.positions.entry(partition.clone()).or_default();
         *position = offset.saturating_add(1).max(*position);
 
@@ -254,6 +256,8 @@ impl History {
         }
     }
 
+    /// Resets a client's history for a new run of its process. Its records and configuration are kept, and its pending
+    /// sends are abandoned.
     pub(super) fn restart(&mut self, client: usize) {
         let Some(client) = self.clients.get_mut(client) else { return };
         let ClientHistory { restarts, records, client_id, acks, transactional_id, sends, .. } = std::mem::take(client);
@@ -278,7 +282,8 @@ impl History {
         if let EventKind::Handled { input: Input::Command(call, command), .. } = &event.what
             && ordinal >= self.first_event
         {
-            self.command(client, *call, command, event.at, !recording.has_direct_control(ordinal));
+            let is_scripted = !recording.has_direct_control(ordinal);
+            self.command(client, *call, command, event.at, is_scripted);
         }
 
         for (index, effect) in (0..).zip(event.effects()) {
@@ -363,6 +368,7 @@ impl History {
 
     fn reply(&mut self, client: usize, call: CallId, reply: &Reply, at: Instant) {
         let Some(client) = self.clients.get_mut(client) else { return };
+        // The id of the send that this call made, as a slice. It is empty for any other call.
         let send = client.sends.get(&call).map_or(&[][..], std::slice::from_ref);
         match reply {
             Reply::Acked(_) => {
@@ -419,6 +425,7 @@ impl History {
         }
     }
 
+    /// Adds the records that a program has processed, and marks those that it or its group had processed before.
     pub(super) fn add_processed(&mut self, Processing { client, group, records: new, .. }: &Processing) {
         let Some(ClientHistory { records, .. }) = self.clients.get_mut(*client) else { return };
         let mut group_offsets = group
@@ -473,6 +480,7 @@ impl History {
                 }
             }
 
+            // An older record stays in `unprocessed` until it is processed, so that a skipped one can still be shown.
             let mut candidates = std::mem::take(unprocessed);
             candidates.extend(self.clients[index].records.take_older_received());
             if lab.programs().handles_records(index) {

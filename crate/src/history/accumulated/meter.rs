@@ -13,6 +13,7 @@ pub(crate) struct Meter {
     pub total: u64,
     /// When it counted its first record.
     pub since: Option<Instant>,
+    /// The second in which the last record was counted.
     last_second: u64,
     /// The count of each recent second, at the index that [`slot`] gives.
     recent: [u64; SECONDS as usize],
@@ -29,6 +30,7 @@ fn slot(second: u64) -> usize {
 impl Meter {
     pub(super) fn add(&mut self, at: Instant, records: u64) {
         let second = at.0 / SECOND_US;
+        // The seconds since the last record reuse the slots of older seconds, so those slots are cleared.
         for passed in (self.last_second + 1..second + 1).take(SECONDS as usize) {
             self.recent[slot(passed)] = 0;
         }

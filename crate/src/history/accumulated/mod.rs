@@ -1,6 +1,7 @@
 //! State accumulated from past events: the offset of each send, each client's results, and how each process ended.
 //!
-//! A long live run keeps its newest records one by one, and the older ones as counts and offset sets.
+//! A long live run is *summarized*: it keeps only its newest records one by one, and the older ones as counts and
+//! offset sets.
 
 mod append_times;
 mod clients;
@@ -82,7 +83,7 @@ pub(crate) struct History {
     terminals: BTreeMap<ProcessId, TerminalHistory>,
     /// The offsets that each group has processed.
     group_processed: BTreeMap<String, ProcessedOffsets>,
-    /// The end of the metadata that each node's broker has applied.
+    /// The end offset of the metadata log that each node's broker has applied.
     metadata_ends: BTreeMap<i32, i64>,
     /// The brokers that have reported the creation of each topic.
     creations: BTreeMap<String, Vec<i32>>,
@@ -224,6 +225,7 @@ impl History {
                     }
                 }
                 Note::QuorumLeader { leader, epoch } => {
+                    // Every node reports what it knows. Within one epoch, only the leader's own report is used.
                     let (known_epoch, known_leader) = self.quorum;
                     let has_resigned = *epoch == known_epoch && known_leader == Some(node);
                     let is_elected = *epoch == known_epoch && *leader == Some(node);
@@ -231,7 +233,8 @@ impl History {
                         self.quorum = (*epoch, *leader);
                     }
                 }
-                // The previous transaction may complete after the next has begun.
+                // The coordinator now knows of the begun transaction. `CompleteCommit` or `CompleteAbort` would not
+                // show that, because the previous transaction may complete after the next one has begun.
                 Note::TransactionStateChanged { transactional_id, state, .. }
                     if matches!(&**state, "Ongoing" | "Empty") =>
                 {
@@ -251,7 +254,7 @@ fn kept(bytes: &Option<Bytes>) -> Option<Bytes> {
         .map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))
 }
 
-/// The frame that a process reads in this event. For a copy made by the network, the original.
+/// The frame that a process reads in this event. If a fault has resent the frame, this returns the original one.
 fn frame_read(event: &Event, recording: &Recording) -> Option<WriteId> {
     let EventKind::Handled { input: Input::Bytes { .. }, .. } = event.what else { return None };
     let cause = event.cause?;

@@ -5,13 +5,15 @@ use std::sync::Arc;
 
 const BLOCK_OFFSETS: i64 = 4_096;
 
+/// A bitmap of [`BLOCK_OFFSETS`] consecutive offsets, in words of 64 bits.
 type Block = [u64; BLOCK_OFFSETS as usize / 64];
 
 /// Blocks with their first offset, ascending.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct OffsetSet(Vec<(i64, Arc<Block>)>);
 
-/// The first offset of an offset's block, the index of its word, and its bit.
+/// Where an offset is stored: the first offset of its block, the index of its word, and the mask of its bit. For
+/// example, offset 4,162 gives `(4096, 1, 0b100)`.
 fn locate(offset: i64) -> (i64, usize, u64) {
     let within = offset.rem_euclid(BLOCK_OFFSETS);
     (offset - within, within as usize / 64, 1 << (within % 64))
@@ -53,6 +55,7 @@ impl OffsetSet {
 
     /// Its highest offset in `range`.
     pub fn last(&self, range: Range<i64>) -> Option<i64> {
+        // The logarithm of a word is the index of its highest set bit.
         self.words(range)
             .filter_map(|(first, word)| Some(first + i64::from(word.checked_ilog2()?)))
             .last()

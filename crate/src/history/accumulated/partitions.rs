@@ -22,7 +22,8 @@ pub(crate) const TAIL_OFFSETS: i64 = 32;
 pub(crate) struct PartitionHistory {
     /// The newest leadership that a broker has applied.
     pub leadership: Option<Leadership>,
-    /// The end of some committed metadata that has the partition.
+    /// An offset of the metadata log by which the partition exists: the end of the metadata that the broker had applied
+    /// when it reported `leadership`.
     pub listed_at: i64,
     pub last_leader: Option<LastLeader>,
     /// The end of the log after the last append by a leader.
@@ -100,19 +101,24 @@ pub(crate) struct ReplicaHistory {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct EpochOffsets {
     pub markers: OffsetSet,
-    /// This set and the next two have only the offsets of sends that are no longer kept one by one.
+    /// The acknowledged offsets. This set and the next two cover only the sends that are no longer kept one by one.
     pub acknowledged: OffsetSet,
+    /// The offsets that were acknowledged with `acks=all`.
     pub acknowledged_by_all: OffsetSet,
     pub duplicates: OffsetSet,
 }
 
 impl ReplicaHistory {
-    /// The offsets below `end` that the log has, or has had and deleted, from the leader of this epoch.
+    /// The ranges of offsets below `end` that the log has received from the leader of this epoch, even if it has since
+    /// deleted them. Ranges that the replica skipped count for every epoch.
     pub fn ranges_of(&self, leader_epoch: i32, end: i64) -> impl Iterator<Item = Range<i64>> {
-        let ends = self.epochs.iter().skip(1).map(|(first, _)| *first).chain([end]);
-        let runs = self.epochs.iter().zip(ends);
-        let runs = runs.filter(move |((_, epoch), _)| epoch.is_none_or(|epoch| epoch == leader_epoch));
-        runs.map(move |((first, _), next)| *first..next.min(end))
+        // Each epoch ends where the next one begins.
+        let epoch_ends = self.epochs.iter().skip(1).map(|(first, _)| *first).chain([end]);
+        self.epochs
+            .iter()
+            .zip(epoch_ends)
+            .filter(move |((_, epoch), _)| epoch.is_none_or(|epoch| epoch == leader_epoch))
+            .map(move |((first, _), epoch_end)| *first..epoch_end.min(end))
     }
 
     /// The leader epoch of an offset, unless the replica skipped that offset.
@@ -151,7 +157,7 @@ impl ReplicaHistory {
     }
 
     fn append(&mut self, offsets: Range<i64>, leader_epoch: i32) {
-        // A gap within one epoch belongs to it.
+        // A gap between two appends of the same epoch counts as part of that epoch.
         let is_same_epoch = self
             .epochs
             .last()
@@ -192,13 +198,14 @@ impl PartitionHistory {
     /// Keeps the offsets of a send that is only counted from now on.
     pub(super) fn add_older(&mut self, send: &Send) {
         let leader = self.last_leader.and_then(|leader| self.replicas.get(&leader.node));
-        let mut kept = send
+        let mut copies_in_log = send
             .appends
             .iter()
             .filter(|append| leader.is_some_and(|log| log.has_append(append)));
 
-        // The first copy in the leader's log is the record. Without such a copy, its last append stands for it.
-        let first = kept.next().or(send.appends.last());
+        // The first copy in the leader's log counts as the record, and the others as duplicates. If that log has no
+        // copy, the send's last append counts as the record.
+        let first = copies_in_log.next().or(send.appends.last());
         if send.state == SendState::Acknowledged
             && let Some(first) = first
         {
@@ -209,7 +216,7 @@ impl PartitionHistory {
             }
         }
 
-        for copy in kept {
+        for copy in copies_in_log {
             let offsets = self.epochs.entry(copy.leader_epoch).or_default();
             offsets.duplicates.insert(copy.offset);
         }
@@ -237,7 +244,8 @@ impl History {
         let replica = partition.replicas.entry(node).or_default();
         replica.append(offsets.clone(), leader_epoch);
 
-        // The request was read in this event, or in an earlier one if the append had to wait.
+        // Find the sends of the batch through its Produce request. The request was read in this event, or in an
+        // earlier one if the append had to wait.
         let earlier = effect
             .because
             .earlier
@@ -334,7 +342,8 @@ impl History {
         Some(())
     }
 
-    /// Every broker reports a topic's creation. A second report means that it was deleted and created again.
+    /// Handles a broker's report that a topic was created. Every broker reports it once, so a second report from the
+    /// same broker means that the topic was deleted and created again. The old topic's history is then forgotten.
     fn create_topic(&mut self, node: i32, topic: &str) {
         let reporters = self.creations.entry(topic.to_owned()).or_default();
         if reporters.contains(&node) {

@@ -24,7 +24,8 @@ pub(crate) struct Rejection {
 }
 
 impl Rejection {
-    /// The rejection that a note reports, if the event has read a request with just one batch for that partition index.
+    /// The rejection that a note reports. The sequence number is taken from the Produce request that the event reads.
+    /// Returns `None` if several topics in that request have a batch for the same partition index.
     pub(super) fn of(note: &Note, event: &Event, recording: &Recording) -> Option<Rejection> {
         let (partition, duplicate_of) = match note {
             Note::DuplicateBatch { partition, base_offset } => (partition, Some(*base_offset)),

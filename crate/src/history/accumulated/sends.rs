@@ -1,4 +1,6 @@
 //! Each send, from its call to its callback, and the offsets at which leaders appended it.
+//!
+//! A summarized history (see [`History`]) keeps only some sends one by one. The others are "only counted".
 
 use std::sync::Arc;
 
@@ -29,7 +31,7 @@ pub(crate) struct Sends {
     older_failed: usize,
     /// How many acknowledged sends that are only counted never reached a log, and how many of those had acks=all.
     pub never_appended: (usize, usize),
-    /// Whether any send had acks=0, so that its success is no acknowledgement.
+    /// Whether any send had acks=0. Such a send succeeds without a response from a broker.
     pub has_acks_zero: bool,
     /// The first send of each value, key and topic.
     originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
@@ -41,7 +43,7 @@ pub(crate) struct Sends {
 pub(crate) struct Send {
     /// Sends are numbered from 0.
     pub id: usize,
-    /// The client that sent the record. `None` for a host's own client, whose keys and values are not known.
+    /// The client that sent the record. It is `None` if the record is known only from a batch, without key and value.
     pub sender: Option<Sender>,
     pub topic: String,
     pub key: Option<Bytes>,
@@ -50,14 +52,14 @@ pub(crate) struct Send {
     pub bytes: usize,
     /// Whether the record names its partition.
     pub has_partition: bool,
-    /// The number, from 1, of its client's retry that last included this send. It is 0 if none did.
+    /// Which of its client's retries last included this send, counting from 1. It is 0 if the send was never retried.
     pub last_retry: usize,
     /// The first send with the same topic, key and value. It differs if a scripted program sent the record again, or a
     /// real client retried it in another partition or after its acknowledgement.
     pub original: usize,
     /// A real client's number for the record, which its retries share.
     pub observed_id: Option<u64>,
-    /// Another send of the same record represents it in lists and totals.
+    /// A real client's record has another send, which represents the record in lists and totals instead of this one.
     pub is_extra_attempt: bool,
     pub acks_all: bool,
     pub state: SendState,
@@ -79,7 +81,7 @@ pub(crate) enum Sender {
     Real(ProcessId, usize),
     /// The latest producer of one terminal.
     ToolProducer(ProcessId),
-    /// Any producer before the latest of its terminal. It has no card.
+    /// Any producer that ran in a terminal before the latest one. The scene does not show it.
     EarlierTool,
     /// The latest consumer of one terminal.
     ToolConsumer(ProcessId),
@@ -211,17 +213,21 @@ impl Sends {
         id
     }
 
-    /// Completes a real client's send. If a retry is a send of its own, the acknowledged one counts, or else the retry.
+    /// Adds to a real client's send what the gateway has observed of its record.
+    ///
+    /// A retry can be a new send, for example in another partition. Only one of the two attempts may count in totals:
+    /// the earlier one if it was acknowledged, and otherwise the retry.
     pub(super) fn observe(&mut self, id: usize, gateway: ProcessId, client: usize, record: &ObservedRecord) {
-        if record.is_retry && self.get(id).is_some_and(|send| send.observed_id.is_none()) {
+        let is_new_send = self.get(id).is_some_and(|send| send.observed_id.is_none());
+        if record.is_retry && is_new_send {
             let earlier = self.observed(gateway, record.id);
             let original = earlier.map_or(id, |send| send.original);
-            let extra = match earlier {
+            let extra_attempt = match earlier {
                 Some(earlier) if earlier.state != SendState::Acknowledged => earlier.id,
                 _ => id,
             };
             self.update(&[id], |send| send.original = original);
-            self.update(&[extra], |send| send.is_extra_attempt = true);
+            self.update(&[extra_attempt], |send| send.is_extra_attempt = true);
             self.extra_attempts += 1;
         }
 
@@ -325,7 +331,8 @@ impl History {
                 }
                 _ => false,
             };
-            if send.id >= first_recent || send.is_pending() || send.in_network || is_in_tail {
+            let is_complete = !send.is_pending() && !send.in_network;
+            if send.id >= first_recent || !is_complete || is_in_tail {
                 return true;
             }
 
@@ -362,7 +369,8 @@ impl History {
     /// Forgets the requests, batches and appends whose sends are all complete.
     fn forget_closed_batches(&mut self, first_recent: usize) {
         let mut requests = std::mem::take(&mut self.sends.requests);
-        // An append can wait for a transaction's verification, even after a send with acks=0 is complete.
+        // A recent send counts as open even if it is complete. With acks=0 a send completes at once, while its append
+        // can still be waiting for the verification of a transaction.
         let is_open = |id: &usize| {
             self.sends
                 .get(*id)

@@ -9,7 +9,8 @@ use crate::wire::frame::without_prefix;
 use crate::wire::messages::share::heartbeat::ShareGroupHeartbeatRequest;
 use crate::wire::{ApiKey, RequestFrame};
 
-/// How many ranges below a start offset a summarized history keeps. The leader limits the others.
+/// How many ranges below a start offset a summarized history keeps. The ranges above it need no limit here, because the
+/// leader limits how many records are in flight.
 const FINISHED_RANGES_MAX: usize = 64;
 /// Beyond this many members, those with the oldest heartbeats are forgotten.
 const MEMBERS_MAX: usize = 256;
@@ -34,7 +35,8 @@ pub(crate) struct SharePartitionHistory {
     pub group: String,
     pub partition: TopicPartition,
     pub start_offset: i64,
-    /// The broker that loaded the state last. A former leader's locks still expire, without any effect.
+    /// The broker that loaded the state last. Only its notes count, because a former leader still reports locks that
+    /// expire, although they have no effect.
     leader: i32,
     /// The state of each range of offsets. The ranges are ascending and disjoint.
     ranges: Vec<(Range<i64>, DeliveryState)>,

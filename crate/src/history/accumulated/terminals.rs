@@ -1,4 +1,5 @@
-//! The records of console tools and real clients. Their calls are not visible, so they are tracked by notes.
+//! The records of console tools and real clients. Their API calls are not visible in events, so their sends are
+//! reconstructed from their notes. "Terminal" here means a console's process, or the gateway of a real client.
 
 use std::sync::Arc;
 
@@ -16,6 +17,7 @@ use crate::wire::messages::produce::ProduceRequest;
 #[derive(Debug, Clone, Default)]
 pub(super) struct TerminalHistory {
     pub(super) sends: BTreeMap<CallId, usize>,
+    /// The highest call that has been added to a batch.
     last_call: Option<CallId>,
     /// The batches that have no result yet, by id. They are shared with checkpoints.
     pub(super) batches: BTreeMap<u64, Arc<TerminalBatch>>,
@@ -35,7 +37,7 @@ impl TerminalHistory {
         calls.push(call);
 
         let id = *self.sends.entry(call).or_insert_with(|| {
-            // A real producer may retry a send that seemed complete.
+            // A call that was seen before is a real producer's retry of a send that seemed complete.
             if Some(call) <= self.last_call
                 && let Some(earlier) = sends.observed(process, call.0)
             {

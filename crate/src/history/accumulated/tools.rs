@@ -12,7 +12,7 @@ pub(crate) struct ToolClient {
     pub terminal: ProcessId,
     pub kind: ClientKind,
     pub started: Instant,
-    /// Its terminal has started no tool since.
+    /// Whether this client belongs to the tool that its terminal started last.
     pub is_latest: bool,
     pub acks: Option<i16>,
     pub group: Option<String>,

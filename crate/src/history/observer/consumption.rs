@@ -38,7 +38,8 @@ impl<'a> Observer<'a> {
         let instance_id = self.config(client).remove("group.instance.id");
         let mut members = self.group_of(client).into_iter().flat_map(|group| &group.members);
 
-        // The history finds a member by `client.id`, but two Java programs have the same default one.
+        // The history finds a member by `client.id`, but two Java programs have the same default one. So a consumer
+        // that a Java program has created is asked for its member id.
         let lab = self.snapshot.lab;
         let member_id = match lab.consumer_state(client) {
             Some(consumer) if lab.programs().is_started_by_program(client) => consumer.member_id,
@@ -46,7 +47,8 @@ impl<'a> Observer<'a> {
         };
 
         members.find(|member| {
-            member_id.as_ref() == Some(&member.id) || (instance_id.is_some() && member.instance_id == instance_id)
+            let is_same_static_member = instance_id.is_some() && member.instance_id == instance_id;
+            member_id.as_ref() == Some(&member.id) || is_same_static_member
         })
     }
 
@@ -76,7 +78,7 @@ impl<'a> Observer<'a> {
         self.assignment(client).into_iter().filter_map(position).collect()
     }
 
-    /// The deleted offsets that its position has passed, and that neither it nor a member of its group has received.
+    /// The deleted offsets that a client's position has passed, and that no member of its group has received.
     pub fn missed(&self, client: usize) -> &[Missed] {
         let clients = 0..self.history.clients.len();
         let by_client = self
@@ -99,7 +101,8 @@ impl<'a> Observer<'a> {
             .collect();
 
         let unread = |missed: &Missed| {
-            // What lies between received offsets are markers and compacted records.
+            // Only the offsets after the last received one were missed. Gaps before it are markers and compacted
+            // records.
             let Missed { partition, offsets, .. } = missed;
             let last = readers
                 .iter()
@@ -137,6 +140,7 @@ impl<'a> Observer<'a> {
             return None;
         }
 
+        // Each restart begins a new run of the program. A run's skipped records follow its processed ones.
         let mut by_run: BTreeMap<u32, Vec<Consumed<'a>>> = BTreeMap::new();
         for processed in &history.records.processed {
             by_run

@@ -92,8 +92,10 @@ impl Observer<'_> {
         })
     }
 
-    /// Why a running consumer gets no records, if it will not get any by itself. Once it has received some, being at
-    /// the end of the log needs no reason.
+    /// Why a running consumer gets no records, unless records are available to it.
+    ///
+    /// For a consumer that has already received records, the end of the log is no surprise. It is explained only if it
+    /// has no partition, or if an open transaction blocks it.
     pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
         let history = self.history_of(sender)?;
         let client = self.running(sender)?;
@@ -119,7 +121,8 @@ impl Observer<'_> {
         }
 
         let source = consumer.pattern.as_ref()?;
-        // The state does not say whether the client or the coordinator evaluates the pattern.
+        // The state does not say whether the client (Java syntax) or the coordinator (RE2) evaluates the pattern, so
+        // both syntaxes are tried.
         let pattern = whole_name_regex(source).or_else(|_| re2::compile(source)).ok()?;
         let found = unknown
             .into_iter()
@@ -127,6 +130,7 @@ impl Observer<'_> {
         Some(&found.topic)
     }
 
+    /// Why a consumer that is not a share consumer is idle. The reasons are tried from the most basic one on.
     fn why_consumer_idle(&self, sender: Sender, consumer: ConsumerState) -> Option<Idle> {
         let reads = Some(Subscription::of(&consumer));
         if let Some(topic) = self.undiscovered_topic(&consumer) {
@@ -157,6 +161,8 @@ impl Observer<'_> {
             return Some(message!("idle-paused").into());
         }
 
+        // The consumer is idle only if it is at the end of every partition. It may have records behind it, or have an
+        // open transaction ahead of it.
         let mut is_past_records = false;
         let mut is_held_back = false;
         for (partition, position) in &positions {
@@ -176,8 +182,10 @@ impl Observer<'_> {
         let why = if !is_past_records {
             message!("idle-empty-partitions")
         } else if starts_at_end && !self.has_group_received(group) {
+            // `auto.offset.reset=latest` has skipped the existing records.
             if is_tool { message!("idle-tool-latest") } else { message!("idle-latest") }
         } else if member_id.is_some() {
+            // The group's committed offsets are at the end.
             if is_tool { message!("idle-tool-committed", group) } else { message!("idle-committed", group) }
         } else if is_tool {
             message!("idle-tool-at-end")

@@ -22,7 +22,7 @@ use crate::node::{FetchedBatch, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::ProcessState;
 
-/// Reads logs and groups on first use.
+/// Answers questions about a snapshot. It reads the logs and groups on first use, and caches them.
 pub(crate) struct Observer<'a> {
     pub snapshot: Snapshot<'a>,
     pub history: &'a History,
@@ -154,8 +154,8 @@ impl<'a> Observer<'a> {
         }
 
         let is_process_down = process.is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
-        // A run ends with its programs, so before the kill if the last of them ends with `crash`.
-        // Stepping stops before the kill too.
+        // A program's `crash` takes effect in a later event, which kills its process. A run that ends with that `crash`
+        // never reaches the kill, and a live run may be stepped to just before it. The program's own state counts then.
         let may_stop_before_kill = lab.programs().ended() || self.snapshot.is_live();
         let is_down = is_process_down || (may_stop_before_kill && lab.programs().is_down(client));
 
@@ -169,7 +169,8 @@ impl<'a> Observer<'a> {
 
     /// The leader of the metadata quorum, unless it is down.
     pub fn active_controller(&self) -> Option<i32> {
-        self.history.quorum.1.filter(|node| self.is_up(*node))
+        let (_epoch, leader) = self.history.quorum;
+        leader.filter(|node| self.is_up(*node))
     }
 
     pub fn is_up(&self, node: i32) -> bool {

@@ -1,4 +1,4 @@
-//! The states from which a recording replays.
+//! Keyframes: clones of the simulation, from which a recording replays to a position.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -25,12 +25,13 @@ impl State {
     }
 }
 
-/// Each keyframe is the state right after an event. A few temporary ones follow the position, where replaying is slow.
+/// Each keyframe is the state right after an event. In runs that are slow to replay, a few temporary keyframes are also
+/// kept close behind the current position.
 #[derive(Clone)]
 pub(super) struct Keyframes {
     /// The permanent keyframes, oldest first. There is at least one.
     permanent: VecDeque<State>,
-    /// The last one that was passed is first. A replay on demand adds to them.
+    /// The temporary keyframes, with the most recently added first. A read-only replay adds to them, hence the cell.
     temporary: RefCell<VecDeque<State>>,
 }
 
@@ -61,7 +62,8 @@ impl Keyframes {
         }
     }
 
-    /// The last state that has at most these many events and actions. It is `current` unless a keyframe is later.
+    /// The state from which to replay: the latest one that has at most `ordinal` events and `actions` actions. The
+    /// candidates are the keyframes and the caller's `current` state.
     pub fn nearest(&self, ordinal: u64, actions: usize, current: Option<State>) -> State {
         let is_before = |state: &State| state.ordinal() <= ordinal && state.actions <= actions;
         let index = self

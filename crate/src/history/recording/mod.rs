@@ -1,5 +1,8 @@
 //! The events of one history, with the keyframes and actions that replay it, and a position in it.
 //!
+//! The *frontier* is the simulation after the last computed event. The *position* is the point that the reader looks
+//! at. The state at an earlier position is replayed from the nearest keyframe.
+//!
 //! An action discards everything after the position, so there are no branches. The oldest events can be discarded too.
 
 mod keyframes;
@@ -48,7 +51,8 @@ pub(crate) struct Position {
 struct RecordedAction {
     ordinal: u64,
     at: Instant,
-    /// Some entries of the world's queue cause no event. Those up to this instant were processed before the action.
+    /// The instant up to which the world's queue had been processed before the action. A replay must do the same,
+    /// because some entries of the queue cause no event, and so are not covered by `ordinal`.
     idle_until: Option<Instant>,
     action: Action,
 }
@@ -66,7 +70,7 @@ pub(crate) struct Recording {
     /// State hashes by ordinal.
     checks: Vec<(u64, u64)>,
     frontier: Lab,
-    /// The frontier has no event up to this instant.
+    /// The frontier has been stepped up to this instant since its last event, without finding another one.
     idle_until: Option<Instant>,
     /// Every event before this instant has been computed.
     reached: Instant,
@@ -81,6 +85,7 @@ impl Trace for VecDeque<Event> {
     }
 }
 
+/// The notes that the Java programs made during the lab's last event.
 fn last_notes(lab: &Lab) -> impl Iterator<Item = JavaNote> {
     let event = lab.next_ordinal().saturating_sub(1);
     // Only a checker reads operations, which hold whole records.
@@ -152,7 +157,8 @@ impl Recording {
         if self.is_at_frontier() {
             return &self.frontier;
         }
-        // Only reached if the frontier has moved on from the position. A seek reports divergence.
+        // The state is missing only if the frontier has moved on since the position was set. The result of the replay
+        // is ignored here, because only a seek can report a divergence.
         &self.state.get_or_init(|| self.replay(None).0).lab
     }
 
@@ -194,7 +200,8 @@ impl Recording {
         has_advanced
     }
 
-    /// Computes the next event, unless it is after `limit` or would be more than the `events_max`-th at that instant.
+    /// Computes the next event, unless it is after `limit`. At the instant `limit` itself, at most `events_max` events
+    /// are computed; `usize::MAX` allows all. Returns whether there was an event.
     pub fn compute_until(&mut self, limit: Instant, events_max: usize) -> bool {
         let at_limit = self.events.iter().rev().take_while(|event| event.at == limit);
         let is_full = events_max < usize::MAX && at_limit.count() >= events_max;
@@ -244,7 +251,8 @@ impl Recording {
         }
     }
 
-    /// Stores the frontier if it is right after the first `ordinal` events. Returns whether there is such a keyframe.
+    /// Stores the frontier as a keyframe, if it has exactly `ordinal` events and has neither idled nor taken an action
+    /// since the last of them. Returns whether there is now a keyframe at `ordinal`.
     pub fn add_keyframe(&mut self, ordinal: u64) -> bool {
         let is_untouched = self.idle_until.is_none() && self.actions.last().is_none_or(|taken| taken.ordinal < ordinal);
         if ordinal == self.computed() && is_untouched && self.keyframes.last_ordinal() < ordinal {
@@ -366,7 +374,8 @@ impl Recording {
     /// Acts at the position, which must be the frontier.
     pub fn act(&mut self, action: Action) {
         let Position { ordinal, at, .. } = self.position;
-        // The order of the world's queue must not depend on how far the first run had looked ahead.
+        // The order of the world's queue must not depend on how far the first run had looked ahead. So every run first
+        // processes the entries before the action's instant.
         let before = (at <= self.reached).then(|| Instant(at.0.saturating_sub(1)));
         let taken = RecordedAction { ordinal, at, idle_until: self.idle_until.take().max(before), action };
 

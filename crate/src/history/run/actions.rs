@@ -1,4 +1,6 @@
-//! Actions during a run: finding their position, taking them, and listing them for a journal.
+//! The reader's actions during a run: finding their position, taking them, and listing them for a journal.
+//!
+//! A journal stores an action by names and times ([`UserAction`]). To be taken, it is resolved to an [`Intervention`].
 
 use super::Run;
 use crate::experiment::java::schedule_generation;
@@ -8,7 +10,7 @@ use crate::lab::{Action, Setting};
 use crate::node::{CallId, Command, Input};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
 
-/// An action in terms of one run.
+/// An action whose frame, if it has one, is resolved to a write of this particular run.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Intervention {
     Reconfigure(Setting),
@@ -37,6 +39,7 @@ impl Intervention {
 /// An action that is to be replayed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Placement {
+    /// An entry of a journal, which has the action's time.
     Named(Entry),
     /// An action from a version 1 link, which is taken when this many events have happened.
     AtOrdinal(u64, Intervention),
@@ -55,6 +58,7 @@ pub(super) struct Taken {
 }
 
 impl Taken {
+    /// Remembers the first event in which the action takes effect.
     pub(super) fn observe(&mut self, event: &Event) {
         let is_effect = match (&self.intervention, &event.what) {
             (Intervention::FrameFault(write, _), EventKind::Fault(Fault::Frame { write: affected, .. })) => {
@@ -158,7 +162,8 @@ impl Run {
             Placement::Named(Entry { position, action }) => {
                 let intervention = self.intervention(action)?;
                 self.seek_position(*position, earliest).ok()?;
-                // The fault has the same effect right after the frame was sent.
+                // If the frame is not in flight at that position, the fault is injected right after the frame was sent,
+                // which has the same effect.
                 if let Intervention::FrameFault(write, _) = intervention
                     && !self.is_in_flight(write)
                 {
@@ -192,18 +197,20 @@ impl Run {
         }
     }
 
+    /// Moves to a position given by time, but not to before the ordinal `earliest`.
     fn seek_position(
         &mut self,
         TimePosition { us, events }: TimePosition,
         earliest: u64,
     ) -> Result<(), ReplayDiverged> {
         self.seek(us)?;
+        // The seek has passed all events of that microsecond, so step back over those that come after the position.
         let surplus = self.events_at(us, self.ordinal()).saturating_sub(events);
         let ordinal = earliest.max(self.ordinal() - surplus as u64);
         if ordinal == self.ordinal() { Ok(()) } else { self.seek_ordinal(ordinal) }
     }
 
-    /// How many of the first `ordinal` events happen at `us`, which is not before the last of them.
+    /// How many of the first `ordinal` events happen at the instant `us`. None of those events may be later than `us`.
     fn events_at(&self, us: i64, ordinal: u64) -> usize {
         (0..ordinal)
             .rev()

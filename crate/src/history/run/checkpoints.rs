@@ -1,5 +1,9 @@
-//! Keyframes and saved folds, which make a seek or an action independent of the run's length, and the memory limits of
+//! Keyframes and checkpoints, which make a seek or an action independent of the run's length, and the memory limits of
 //! a live run.
+//!
+//! A *keyframe* is a clone of the simulation. A *checkpoint* is a copy of what the run has derived from its events: the
+//! [`History`] and the story. A live run keeps only a *window* of its newest events. Any other run is *scripted*, and
+//! keeps all of them.
 //!
 //! Sizes are estimated from the events and the disks, so that every build discards and stops at the same event.
 
@@ -15,18 +19,19 @@ const KEYFRAME_EVERY: u64 = 256;
 /// The most events between two checkpoints of a live run, which has a keyframe at each and no others.
 const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
 
-/// Large records bring a checkpoint forward, and with it the check of the limits.
+/// The most bytes of events between two checkpoints of a live run. Large records thus cause an earlier checkpoint, at
+/// which the limits are checked.
 const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
 
-/// On the way to a distant instant, the events between two checkpoints are this many times as large as the copied
-/// sends, up to a part of the window.
+/// While a run is far from its horizon, the events between two checkpoints must be this many times as large as the
+/// sends that a checkpoint copies. That distance is capped at [`FAR_CHECKPOINT_BYTES_MAX`].
 const FAR_DISTANCE_FACTOR: usize = 8;
 const FAR_CHECKPOINT_BYTES_MAX: usize = WINDOW_BYTES_MAX / 3;
 
 /// What a live run keeps for rewinding.
 const WINDOW_BYTES_MAX: usize = 96 << 20;
 
-/// A host's logs and journal can be larger than a playground's, so they take up to this much of the window.
+/// The most bytes of the window that are set aside for the logs and the journal of a run with real clients.
 const HOSTED_BYTES_MAX: u64 = 72 << 20;
 
 /// A live run stops when the files on all its disks are larger.
@@ -38,20 +43,20 @@ const FILES_MAX: usize = 20_000;
 /// A live run stops when more sends are waiting for their callback.
 const PENDING_SENDS_MAX: usize = 50_000;
 
-/// A keyframe's share of a server's state for each file on its disk.
+/// The estimated memory of a server's state in a keyframe, for each file on its disk.
 const KEYFRAME_BYTES_PER_FILE: usize = 1_000;
 
 /// A keyframe keeps its own copy of the last chunk of each log that grows, and of the indexes.
 const KEYFRAME_BYTES_PER_REPLICA: usize = 16_000;
 
-/// A send in a keyframe's producer and in a checkpoint's history and story.
+/// The estimated memory of one send, which is copied with a keyframe's producer and a checkpoint's history and story.
 const CHECKPOINT_BYTES_PER_SEND: usize = 300;
 
 /// The programs' lists grow with the run, and each keyframe copies them. That copy may be this many times as large as
 /// the events since the previous keyframe, so the memory and time of all keyframes are linear in the run's length.
 const PROGRAM_BYTES_PER_EVENT_BYTE: usize = 2;
 
-/// The folds over the events before some ordinal.
+/// The history and the story of the events before some ordinal.
 #[derive(Clone)]
 pub(super) struct Checkpoint {
     history: History,
@@ -118,7 +123,8 @@ impl Run {
         }
     }
 
-    /// A real client can have thousands of sends in flight, and a checkpoint copies each.
+    /// Whether a checkpoint would copy too much for the events since the last one. That concerns only real clients,
+    /// which can have thousands of sends in flight, each of which a checkpoint copies.
     fn is_checkpoint_too_costly(&self) -> bool {
         if !self.frontier().is_hosted() {
             return false;
@@ -132,7 +138,7 @@ impl Run {
         self.bytes_since_keyframe < distance
     }
 
-    /// Whether the horizon is further ahead than the last checkpoint is behind.
+    /// Whether the time left to the horizon is longer than the time since the last checkpoint.
     fn is_far_from_horizon(&self) -> bool {
         let ordinal = self.history.events;
         let Some(horizon) = self.horizon else { return false };
@@ -176,7 +182,8 @@ impl Run {
             if lab.is_hosted() { None } else { exceeded_limit(files, disk_bytes, self.history.sends.pending()) };
     }
 
-    /// Discards the oldest events until the rest fit, but keeps those since the last checkpoint but one.
+    /// Discards the oldest checkpoints and their events until the rest fit into the window. The newest two checkpoints
+    /// always stay.
     fn shrink_window(&mut self) {
         let lab = self.frontier();
         // Twice the logs, to allow for the journal and for the deleted segments that keyframes keep.
@@ -217,7 +224,7 @@ impl Run {
         self.names.take();
     }
 
-    /// The history before the events that a seek can reach; before the warm-up, unless a live run has discarded it.
+    /// The history at the oldest checkpoint. That is before the warm-up, unless a live run has discarded events.
     pub(crate) fn oldest_history(&self) -> &History {
         &self.checkpoints[0].history
     }
@@ -238,11 +245,12 @@ impl Run {
             .get_or_init(|| self.fold(self.checkpoint_at(self.ordinal()).history.clone()))
     }
 
-    /// Keeps the history of the previous position if it is nearer than a checkpoint.
+    /// Updates the cached history after a seek. The history of the previous position is extended if it lies between
+    /// the nearest checkpoint and the new position. Otherwise it is dropped, and is computed again on demand.
     pub(super) fn move_history(&mut self) {
-        let nearer = self.checkpoint_at(self.ordinal()).ordinal()..=self.ordinal();
+        let since_checkpoint = self.checkpoint_at(self.ordinal()).ordinal()..=self.ordinal();
         if let Some(history) = self.history_at_position.take()
-            && nearer.contains(&history.events)
+            && since_checkpoint.contains(&history.events)
             && self.ordinal() != self.history.events
         {
             self.history_at_position = self.fold(history).into();

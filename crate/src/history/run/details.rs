@@ -7,7 +7,7 @@ use crate::history::recording::Processing;
 use crate::history::story::{FrameRow, ShareRecords};
 use crate::node::TopicPartition;
 
-/// A real client can name any range of offsets.
+/// The most offsets whose sends are looked up for one frame. A real client's request can name a range of any size.
 const OFFSETS_MAX: usize = 10_000;
 
 impl Run {

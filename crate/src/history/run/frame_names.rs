@@ -1,12 +1,13 @@
 //! Names for frames that do not depend on event ordinals, correlation ids or timing. Share links hold them, so the
 //! format must not change.
 //!
-//! A request is `FROM.TO.API[_SUBJECT].N`: the n-th request between those two lanes with that API and subject. The
-//! subject of a Produce is its records and that of a Fetch its offsets. A response is its request's name and
-//! `.response`.
+//! A *counted* name of a request is `FROM.TO.API[_SUBJECT].N`, such as `producer.1.Produce_3-5.2`: the n-th request
+//! between those two lanes with that API and subject. The subject of a Produce is its records and that of a Fetch its
+//! highest offset. A response has its request's name with `.response` appended.
 //!
-//! A live run discards old frames, so it cannot count them. Its names are `FROM.TO.API.atUS.N`: the n-th frame between
-//! those two lanes with that API that was sent in this microsecond.
+//! A live run discards old frames, so it cannot count them. Its *timed* names are `FROM.TO.API.atUS.N`, such as
+//! `producer.1.Produce.at52000.1`: the n-th frame between those two lanes with that API that was sent in this
+//! microsecond.
 
 use super::Run;
 use crate::history::story::{FrameKind, FrameRow, Story};
@@ -110,6 +111,7 @@ fn timed_name(story: &Story, id: usize) -> Option<String> {
     Some(format!("{from}.{to}.{}.at{}.{}", ApiKey(frame.api_key).name(), frame.sent, same.count() + 1))
 }
 
+/// The frame that has exactly this timed name.
 fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
     let sent: i64 = name.rsplit('.').nth(1)?.strip_prefix("at")?.parse().ok()?;
     let (_, frame) = story
@@ -118,8 +120,8 @@ fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
     WriteId::of(frame.write()?)
 }
 
-/// The frame that a timed name has meant, if no other one with its lanes and API was sent within `drift_us` of its
-/// time.
+/// The frame that a timed name meant before its time drifted. It must be the only frame with the name's lanes and API
+/// that was sent within `drift_us` of the name's time.
 fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
     let (route, sent) = name.strip_suffix(".1")?.rsplit_once(".at")?;
     let sent: i64 = sent.parse().ok()?;
@@ -132,7 +134,8 @@ fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
         return None;
     }
 
-    // In a loop the drift adds up, and may have put this frame in the place of its neighbour.
+    // In a loop, each earlier frame on this route adds to the drift. If the sum can exceed the gap to the previous
+    // frame, the name may have meant a neighbour of this one.
     let is_earlier = |other: &&FrameRow| other.sent < frame.sent && route_of(other) == route_of(frame);
     let earlier = Vec::from_iter(story.numbered_frames().map(|(_, other)| other).filter(is_earlier));
     let is_distinct = earlier

@@ -1,7 +1,8 @@
 //! One history of an experiment, computed one event at a time, and a position in it.
 //!
 //! Only [`Run::advance`] simulates new events; seeking is limited to those that have been computed. A run ends with its
-//! programs unless it is live. A live run is computed up to a horizon, and keeps only its newest events.
+//! programs unless it is *live*, as in the playground. A live run has no end: it is computed up to a time that the
+//! caller sets, its *horizon*, and keeps only its newest events.
 
 mod actions;
 mod checkpoints;
@@ -69,7 +70,8 @@ impl WarmUp {
         }
     }
 
-    /// Simulates up to `limit`, for a host that runs in real time. Returns whether [`WarmUp::advance`] has a result.
+    /// Simulates up to `limit`, for a host that runs in real time. Returns whether the warm-up has completed, failed or
+    /// timed out, in which case [`WarmUp::advance`] gives the result.
     pub fn advance_until(&mut self, limit: Instant) -> bool {
         let is_over = |lab: &Lab| lab.begun().is_some() || !lab.programs().measures().failures.is_empty();
         while !is_over(&self.lab) && self.lab.step_until(limit, &mut self.events) {}
@@ -330,7 +332,7 @@ impl Run {
         self.seek_ordinal(event.saturating_add(1))
     }
 
-    /// Moves to the next or previous stop, if there is one.
+    /// Moves to the next or previous stop, if there is one. With `fold`, background traffic is skipped.
     pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), ReplayDiverged> {
         match self.story().step(kind, forward, self.ordinal(), fold) {
             Some(ordinal) => self.seek_ordinal(ordinal),
@@ -355,8 +357,8 @@ impl Run {
         Ok(true)
     }
 
-    /// Makes the position the newest instant. A live run stays readable; any other must be advanced until its story is
-    /// current.
+    /// Discards everything after the position. The story may fall back to an earlier checkpoint. For a live run it is
+    /// rebuilt here; for any other run, the caller must advance until the story is current.
     fn discard_future(&mut self) {
         self.recording.discard_future();
         self.samples.truncate(self.ordinal());

@@ -11,7 +11,7 @@ use crate::sim::{Event, Replayable};
 
 const SAMPLE_EVERY_US: i64 = 500_000;
 
-/// A little more than an hour.
+/// The most samples that are kept. They cover a little more than an hour.
 const SAMPLES_MAX: usize = 8_192;
 
 #[derive(Debug, Clone)]
@@ -38,7 +38,7 @@ struct Peak {
 #[derive(Clone, Default)]
 pub(super) struct Samples {
     regular: VecDeque<Sample>,
-    /// The peaks, which are only added until the run is live.
+    /// The peaks, oldest first. A live run adds none.
     peaks: Vec<Peak>,
 }
 

@@ -11,7 +11,7 @@ use crate::sim::Event;
 #[derive(Clone, Copy)]
 pub(crate) struct Snapshot<'a> {
     pub lab: &'a Lab,
-    /// Computed at least up to `ordinal`. What it has beyond that is ignored.
+    /// The story, which may reach beyond `ordinal`. Users of a snapshot must ignore the rows of later events.
     pub story: &'a Story,
     /// How many events have happened.
     pub ordinal: u64,

@@ -53,9 +53,9 @@ pub struct MemberView {
 #[non_exhaustive]
 pub struct OffsetView {
     pub partition: TopicPartition,
-    /// The start offset of a share group.
+    /// The committed offset. For a share group, it is the start offset.
     pub committed: Option<i64>,
-    /// Sent to a transaction that is still open.
+    /// An offset that was committed in a transaction that is still open.
     pub pending: Option<i64>,
     /// The high watermark minus the committed offset, as in `kafka-consumer-groups`. `None` if either is unknown.
     pub lag: Option<i64>,
@@ -66,7 +66,7 @@ impl GroupView {
         self.protocol == "share"
     }
 
-    /// The sum over its partitions. `None` until it has committed an offset.
+    /// The sum of the lags of its partitions. It is `None` until the group has committed an offset.
     pub(crate) fn lag(&self) -> Option<i64> {
         self.offsets
             .iter()

@@ -39,7 +39,8 @@ pub(crate) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partitio
     files.into_iter().flatten().filter_map(segment).collect()
 }
 
-/// The batches from `offset` on, after some earlier ones. The last batch of the segment of `offset` is always included.
+/// The batches from `offset` on. A few earlier batches may come first, because reading starts at an index entry. If
+/// `offset` is beyond the end of its segment, that segment's last batch is still included.
 pub(crate) fn batches_from(segments: &[Segment<'_>], offset: i64) -> impl Iterator<Item = Batch<Bytes>> {
     let first = segments
         .partition_point(|segment| segment.base_offset <= offset)
@@ -58,8 +59,10 @@ impl Segment<'_> {
         };
         let position = self.position_before(offset);
         let mut batches = read(position);
-        // After a power cut, the index may not match the log.
-        if position > 0 && batches.peek().is_none_or(|first| first.base_offset() > offset) { read(0) } else { batches }
+
+        // After a power cut, the index may not match the log. The segment is then read from its start.
+        let is_index_wrong = position > 0 && batches.peek().is_none_or(|first| first.base_offset() > offset);
+        if is_index_wrong { read(0) } else { batches }
     }
 
     /// The position in the last entry of the offset index that is not after `offset`, or 0.
@@ -78,10 +81,10 @@ impl Segment<'_> {
             (self.base_offset + (entry >> 32) as i64, entry & u64::from(u32::MAX))
         });
 
-        // The unused rest of the file is zeros.
+        // The unused rest of the index file is zeros, so an entry with position 0 is ignored.
         let found = entries
             .rev()
-            .find(|(last, position)| *last <= offset && (1..self.len).contains(position));
+            .find(|(entry_offset, position)| *entry_offset <= offset && (1..self.len).contains(position));
         found.map_or(0, |(_, position)| position)
     }
 }

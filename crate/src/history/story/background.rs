@@ -1,4 +1,7 @@
-//! Which frames are background traffic, which is hidden by default.
+//! Decides which frames are background traffic, which the sequence diagram hides by default.
+//!
+//! An experiment's `focus` lists the APIs that it is about. Exchanges of other APIs are background, and so are fetches
+//! and heartbeats that change nothing.
 
 use super::frames::payload;
 use super::{ShareRecords, StoryBuilder};
@@ -37,6 +40,7 @@ impl StoryBuilder {
                 is_idle_share_heartbeat(request, response, events).unwrap_or(false)
             }
             key if !in_focus(key) => true,
+            // A fetch that makes a follower append is shown, unless it replicates only internal topics.
             ApiKey::FETCH => replicates_internal_topics(response, events)
                 .unwrap_or_else(|| self.is_idle_fetch(request, response, events)),
             ApiKey::CONSUMER_GROUP_HEARTBEAT => is_idle_heartbeat(request, response, events).unwrap_or(false),
@@ -50,10 +54,12 @@ impl StoryBuilder {
             return false;
         }
 
-        // At the present of a live run, every follower and consumer has a fetch that is still waiting.
+        // A fetch without a response yet is hidden in a live run, where every follower and consumer always has one
+        // waiting.
         let Some(response) = decode::<FetchResponse>(response, events) else { return self.is_live };
 
-        // An idle quorum replicates a no-op record twice a second.
+        // An idle quorum replicates a no-op record twice a second. A live run ignores those records, unless the
+        // experiment is about the quorum.
         let focus = &self.experiment.focus.apis;
         let shows_quorum = !self.is_live || focus.iter().any(|api| api == ApiKey::VOTE.name());
         let topics = response.responses.iter();

@@ -16,7 +16,7 @@ use crate::ordered::BTreeMap;
 use crate::runner::ProgramNote;
 use crate::sim::{Event, EventKind, Events, Frames, Invariants, ProcessId};
 
-/// Further violations of invariants are not listed.
+/// The most violations of invariants that a story lists.
 const VIOLATIONS_MAX: usize = 1_000;
 
 #[derive(Clone)]
@@ -31,7 +31,7 @@ pub(crate) struct StoryBuilder {
     pub(super) invariants: Invariants,
     /// The processes that have been considered for a lane, each with its lane if it has one.
     pub(super) processes: BTreeMap<ProcessId, Option<usize>>,
-    /// The lanes without a program: console tools, real clients and a host's own.
+    /// The *terminals*, which are the lanes without a program: console tools, real clients and a host's own clients.
     pub(super) terminals: Vec<usize>,
     /// Parallel to the story's lanes: whether the client was closed and has not started again.
     pub(super) closed: Vec<bool>,
@@ -39,7 +39,7 @@ pub(crate) struct StoryBuilder {
     pub(super) partition_index: BTreeMap<TopicPartition, usize>,
     /// Parallel to the story's partitions.
     pub(super) partitions: Vec<PartitionState>,
-    /// The outages of processes that are paused now.
+    /// The outages of the processes that are paused now, as indices into the story's outages.
     pub(super) paused: Vec<usize>,
     /// The event of each client's first call.
     pub(super) first_calls: BTreeMap<usize, u64>,
@@ -103,8 +103,8 @@ impl StoryBuilder {
         self.observe_marks(event, lab);
         self.mark_processed(processing);
         self.observe_frames(event, events);
-        // A real client can have thousands of frames in flight. Its story is read only after `Session::simulate`, which
-        // extends them once.
+        // With real clients, thousands of frames can be in flight, which is too many to extend after every event.
+        // `Session::simulate` extends them once instead, before the story is read.
         if !lab.is_hosted() {
             self.extend_frames_in_flight();
         }
@@ -149,7 +149,8 @@ impl StoryBuilder {
             .is_some_and(|config| config.contains_key(key))
     }
 
-    /// Whether the lane is a client that its program had not called by this event. All its traffic is background.
+    /// Whether the lane is a client that its program had not yet called at this event. The traffic of such a client
+    /// is background.
     pub(super) fn is_idle(&self, lane: usize, event: u64) -> bool {
         self.client(lane)
             .is_some_and(|client| self.first_calls.get(&client).is_none_or(|called| event < *called))

@@ -1,11 +1,14 @@
 //! Restores a story to an earlier event, and discards its oldest rows.
+//!
+//! Rows are only appended, so a checkpoint does not copy them. It stores how many there were, and restoring truncates
+//! the later story to those counts and undoes what later events have filled in.
 
 use super::{FrameRow, RowCounts, Story, StoryBuilder};
 
 /// Completed calls and frames are kept for this many events, because later replies and notes may refer to them.
 const RECENT_EVENTS: u64 = 256;
 
-/// A builder without the rows of its story that can be recovered from a later version of it.
+/// The state of a builder at one event, without the rows of its story.
 #[derive(Clone)]
 pub(crate) struct StoryCheckpoint {
     /// Its story has only what [`Story::outline`] keeps.
@@ -138,7 +141,7 @@ impl Story {
         for lines in self.lines.values_mut() {
             lines.retain(|change| change.event >= ordinal);
         }
-        // The last earlier call tells whether the client is blocked.
+        // The last call before the checkpoint is kept, because the client may still be blocked in it.
         for calls in self.calls.values_mut() {
             let earlier = calls.partition_point(|(called, _)| *called < ordinal);
             calls.drain(..earlier.saturating_sub(1));

@@ -28,6 +28,7 @@ impl Label {
 /// Which of a call's replies get a mark.
 #[derive(Clone, Copy)]
 struct MarkedReplies {
+    /// Whether an exception from the call gets a mark.
     failure: bool,
     /// The mark for `Reply::Done`, which does not identify the command.
     completion: Option<Completion>,
@@ -51,6 +52,7 @@ pub(super) struct Labeler {
 }
 
 impl Labeler {
+    /// Remembers which replies to a call get a mark, and returns the label of the call itself, if it has one.
     pub(super) fn command(&mut self, lane: usize, call: CallId, command: &Command, in_group: bool) -> Option<Label> {
         let text = java_call(command);
         let completion = match command {
@@ -61,7 +63,7 @@ impl Labeler {
         let failure = text.is_some() || matches!(command, Command::Poll { .. });
         self.calls.insert((lane, call), MarkedReplies { failure, completion });
 
-        // Without a group, a seek is usually how `drain` starts reading.
+        // A consumer without a group usually seeks only because the script command `drain` begins with a seek.
         let background = matches!(command, Command::Seek { .. }) && !in_group;
         Some(Label { what: MarkEvent::Called { call: text? }, background })
     }
@@ -112,7 +114,7 @@ impl Labeler {
                 MarkEvent::OffsetPending { partition: name(partition), committed_offset: *offset }
             }
             Note::OffsetCommitted { group, partition, offset, .. } => {
-                // Auto-commit repeats an unchanged offset.
+                // A commit of an unchanged offset, as auto-commit makes periodically, is background.
                 let committed = self.committed.entry(group.clone()).or_default();
                 background = committed.insert(partition.clone(), *offset) == Some(*offset);
                 MarkEvent::OffsetCommitted { partition: name(partition), committed_offset: *offset }

@@ -1,4 +1,7 @@
-//! The arrows of the diagram: Kafka frames, and the TCP segments that open and close connections.
+//! The arrows of the sequence diagram: Kafka frames, and the TCP segments that open and close connections.
+//!
+//! "The world's frames" are all frames of the simulation. A frame becomes a row of the story only if both its ends have
+//! a lane, so its index among the world's frames differs from the id of its row.
 
 use bytes::Bytes;
 
@@ -23,7 +26,8 @@ pub enum FrameKind {
 /// Where a row's bytes are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FrameSource {
-    /// Sent by `write`. `bytes` is the same, except for a duplicated frame, where it is the original write.
+    /// A Kafka frame. `write` is the effect that sent it, and `bytes` is the effect that has its bytes. They differ
+    /// only for a frame that a fault has duplicated, whose bytes are those of the original.
     Written { write: Cause, bytes: Cause },
     /// A TCP control segment, without a payload.
     Control,
@@ -37,8 +41,10 @@ pub struct FrameRow {
     /// The event at which it arrived or was lost. `None` while it is in flight.
     pub ended: Option<u64>,
     pub conn: u64,
+    /// The lanes of the sender and the receiver.
     pub from: usize,
     pub to: usize,
+    /// When it was sent, and when it arrived or was lost, in microseconds since t = 0.
     pub sent: i64,
     pub end: i64,
     /// 0: still in flight at the story's last event, 1: delivered, 2: lost.
@@ -83,7 +89,7 @@ pub(crate) const IN_FLIGHT: u8 = 0;
 pub(crate) const DELIVERED: u8 = 1;
 const LOST: u8 = 2;
 
-/// The connection number of a refused attempt, which has none.
+/// The placeholder for the connection number of a refused attempt. It is small enough to be exact in JavaScript.
 const NO_CONNECTION: u64 = u64::MAX >> 12;
 
 #[derive(Clone, Default)]
@@ -115,7 +121,7 @@ impl StoryBuilder {
         }
 
         match event.what {
-            // A lost frame takes its duplicate with it.
+            // A lost frame's duplicate is lost in the same event, so every frame in flight is checked.
             EventKind::Lost { .. } => {
                 for index in Vec::from_iter(self.rows.in_flight.keys().copied()) {
                     self.complete(index, events);
@@ -199,7 +205,7 @@ impl StoryBuilder {
         Some(())
     }
 
-    /// Updates a frame's row and, if it is a response, its request's.
+    /// Decides again whether a frame's row is background. For a response, it also updates the row of its request.
     fn update_background(&mut self, index: usize, events: &dyn Events) {
         let Some(frame) = self.frames.get(index) else { return };
         let Some(row) = self.story.frame_written(frame.write) else { return };
@@ -222,8 +228,8 @@ impl StoryBuilder {
         self.is_idle(frame.from, frame.event) || self.is_idle(frame.to, frame.event)
     }
 
-    /// Adds the row of a connection attempt, a refusal, a reset or an orderly close. Each becomes known when it
-    /// arrives.
+    /// Adds the row of a connection attempt, a refusal, a reset or an orderly close. Such a row is added only when the
+    /// segment arrives, so the event that caused the arrival is its start.
     fn add_control_row(&mut self, event: &Event, events: &dyn Events) -> Option<()> {
         let cause = events.get(event.cause?.event)?;
         let (from, to, conn, kind) = match &event.what {
@@ -276,7 +282,7 @@ impl StoryBuilder {
     }
 }
 
-/// The number that both ends of a connection share.
+/// The number that both ends of a connection share. The ends have the ids `2n` and `2n + 1`.
 fn connection_number(end: ConnId) -> u64 {
     end.0 / 2
 }

@@ -19,6 +19,8 @@ pub(crate) struct MarkRow {
     pub background: bool,
 }
 
+/// What happened at a mark.
+///
 /// A `member` is a client id, or the name of a real client's card. A `partition` is Kafka's name for it, such as
 /// `orders-0`, and an `exception` is a class name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -30,7 +30,7 @@ impl StoryBuilder {
         let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
 
         match &event.what {
-            // A terminal starts and kills its process for each command, which is not a failure.
+            // A terminal's process is started and killed for each command. That is no failure, so it gets no mark.
             EventKind::Fault(fault) if fault.process().is_some() && self.terminals.contains(&lane) => {}
             EventKind::Fault(fault) => self.mark_fault(lane, fault, real_sender),
             EventKind::Handled { process, input, effects } => {
@@ -198,6 +198,7 @@ impl StoryBuilder {
         let background = match note {
             // Only the leader's append is shown.
             Note::Appended { .. } if state.leader.is_some_and(|leader| leader != lane) => return,
+            // The only replica of a partition always becomes its leader, so that is background.
             Note::BecameLeader { .. } => {
                 state.leader = Some(lane);
                 !state.is_replicated

@@ -1,4 +1,11 @@
-//! A run as rows: lanes, frames, marks, records and program lines.
+//! A run as the rows of a sequence diagram.
+//!
+//! - A *lane* is the column of one process.
+//! - A *frame* is an arrow between two lanes.
+//! - A *mark* is a notable event on one lane.
+//! - A *record* is one send, with its requests, appends and callback.
+//!
+//! *Background* rows are routine traffic, which is hidden when the view is *folded*.
 //!
 //! [`StoryBuilder`] adds them one event at a time. Each row has the ordinal of the event that makes it true, so the
 //! rows at a position are found by comparing ordinals.
@@ -48,13 +55,17 @@ pub struct Lane {
     pub client: Option<usize>,
 }
 
-/// A period in which a server or a client is paused or down.
+/// A period in which a server or a client is paused or down. Its instants are microseconds since t = 0.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Outage {
     pub lane: usize,
+    /// When the process stopped responding.
     pub dying: i64,
+    /// When the process went down. For a pause, it is the end of the pause so far.
     pub dead: i64,
+    /// When the process was restarted or resumed.
     pub start: Option<i64>,
+    /// When the process served again.
     pub serving: Option<i64>,
 }
 
@@ -103,7 +114,7 @@ pub struct Story {
     /// The frames, in the order in which they became known. `Viewer` and `Story::tell` sort them by the instant of
     /// sending.
     pub frames: Vec<FrameRow>,
-    /// The released form of `mark_rows`.
+    /// The same marks as `mark_rows`, in the form that the released API exposes.
     pub marks: Vec<Mark>,
     /// The records, in the order of their sends.
     pub records: Vec<RecordStory>,
@@ -132,6 +143,7 @@ pub struct Story {
     lanes_added: Vec<i64>,
     /// Parallel to `broken`: the instant of each violation.
     violation_times: Vec<i64>,
+    /// How many of the oldest rows a live run has discarded.
     discarded: RowCounts,
 }
 
@@ -150,8 +162,10 @@ pub fn since(begun: Instant, at: Instant) -> i64 {
 }
 
 impl Story {
-    /// The line of a Java program's first file, from 1, at which that program last ended before `event`. The newest
-    /// `later_ends` ends are skipped.
+    /// The last line that a Java program executed in its first file before it ended, counting from 1.
+    ///
+    /// A restarted program can end several times before `event`. With `later_ends` = 0 the newest of those ends is
+    /// meant, with 1 the one before it, and so on.
     pub(crate) fn line_before_end(&self, client: usize, event: u64, later_ends: usize) -> Option<u32> {
         let past = &self.stops[..self.stops.partition_point(|stop| stop.event < event)];
         let mut newest_first = past.iter().rev().filter(|stop| stop.client == client);
@@ -254,10 +268,12 @@ impl Story {
         beats
     }
 
-    /// The first and last instant at which each lane has something drawn: with background traffic, and without.
+    /// The first and last instant at which something is drawn in each lane. Element 0 includes background traffic, and
+    /// element 1 does not.
     pub(crate) fn spans(&self) -> Vec<[Option<(i64, i64)>; 2]> {
         let mut spans = vec![[None; 2]; self.lanes.len()];
         let mut extend = |lane: usize, from: i64, to: i64, background: bool| {
+            // A background row extends only element 0.
             let affected = if background { 1 } else { 2 };
             for span in &mut spans[lane][..affected] {
                 let (first, last) = span.unwrap_or((from, to));
@@ -291,7 +307,8 @@ impl Story {
         Some(self.writes[at].1)
     }
 
-    /// The request that a response belongs to. A request is its own, and a duplicated one stands for its original.
+    /// The request of the exchange to which a frame belongs. For a request, that is the frame itself. If a fault has
+    /// duplicated the request, it is the original.
     pub(crate) fn request_of(&self, frame: &FrameRow) -> Option<&FrameRow> {
         let is_request = |other: &&FrameRow| {
             other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)

@@ -1,4 +1,5 @@
-//! The two numbers of a released mark, link or violation. Their meaning depends on its kind.
+//! The two numbers `a` and `b` that a mark, link or violation has in the released API. Their meaning depends on its
+//! kind, as `history::kinds` lists. For example, an append has its first and its last offset.
 
 use serde::{Serialize, Serializer};
 
@@ -39,6 +40,7 @@ pub(crate) fn optional(name: &'static str, value: i64) -> Number {
     ((value >= 0).then_some(name), value)
 }
 
+/// An index as a number, with −1 for none.
 pub(crate) fn index(index: Option<usize>) -> i64 {
     index.map_or(-1, |index| index as i64)
 }
@@ -47,6 +49,7 @@ pub(crate) fn record(id: Option<usize>) -> Number {
     optional("recordId", index(id))
 }
 
+/// The number `a` of a fault: its error code, its span in milliseconds, or the lane at the other end of its link.
 pub(crate) fn fault_parameter(fault: &FaultEvent) -> Number {
     if let Some(error) = fault.error {
         return named("errorCode", error.0);

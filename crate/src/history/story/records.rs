@@ -95,7 +95,7 @@ impl RecordIndex {
 
     /// Drops what later events cannot refer to: completed calls before `recent`, and what the story has discarded.
     pub(super) fn prune(&mut self, story: &Story, frames: &Frames, recent: u64) {
-        // A poll may block for longer than the story reaches back, so a lane's last call stays.
+        // A poll may block for longer than the story reaches back, so a lane's last call counts as stored, however old.
         let mut last_calls = BTreeMap::new();
         for ((lane, _), call) in &self.calls {
             let last = last_calls.entry(*lane).or_insert(0);
@@ -140,7 +140,7 @@ impl StoryBuilder {
             self.add_call(ordinal, lane, *call, command);
         }
         if matches!(input, Input::Started) && self.is_terminal(*process) {
-            // Each tool uses the same call ids.
+            // A new tool starts in the terminal and reuses the call ids, so the previous tool's calls are forgotten.
             self.records.calls.retain(|(caller, _), _| Some(*caller) != lane);
         }
 
@@ -183,6 +183,8 @@ impl StoryBuilder {
         let client = self.client(lane)?;
         let call = self.records.calls.get_mut(&(lane, call))?;
 
+        // Callbacks and printed output are replies too, but do not end the call. A send is special: it returns at once,
+        // and is complete only when its callback runs.
         let has_returned = !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. });
         call.is_complete |= match reply {
             Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_) => true,
@@ -284,6 +286,7 @@ impl StoryBuilder {
         for (index, id) in (0..).zip(batch.records) {
             let Some(record) = self.story.record_mut(id) else { continue };
             match result {
+                // With acks=0 the base offset is unknown, and so is each record's offset.
                 Ok(base_offset) => record.ok = Some((ordinal, if base_offset < 0 { -1 } else { base_offset + index })),
                 Err(text) => record.failed = Some((ordinal, text)),
             }
@@ -336,7 +339,7 @@ impl StoryBuilder {
         }
     }
 
-    /// Whether a transaction marker commits, if the note is the append of a marker to a shown partition.
+    /// If the note is the append of a transaction marker to a shown partition, returns whether that marker commits.
     pub(super) fn marker(&self, note: &Note, lab: &Lab) -> Option<bool> {
         let Note::Appended { partition, base_offset, leader_epoch, size, .. } = note else { return None };
         // The note does not identify a control batch, so the log is read.

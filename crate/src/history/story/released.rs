@@ -1,4 +1,7 @@
-//! The released form of a mark. It is written here because [`Story::marks`] is a public field. Only `compat` reads it.
+//! Converts a mark to the form of the released API: a kind and two numbers.
+//!
+//! The builder stores that form beside each [`MarkRow`], because [`Story::marks`] is a public field. Inside the crate,
+//! only `compat` reads it.
 
 use super::numbers::{Numbers, UNUSED, fault_parameter, index, named, optional, record};
 use super::{MarkEvent, MarkRow, RecordSpan, Story};

@@ -44,6 +44,8 @@ impl Story {
         match kind {
             StepKind::Event if fold => frames.chain(marks.map(|mark| mark.event)).for_each(visit),
             StepKind::Event => {
+                // Every event is a stop, so only the neighbours of the position matter. A step forward stops after
+                // event `near`, and a step back stops after event `near - 2`.
                 let near = ordinal.clamp(self.events.start, self.events.end);
                 (near.saturating_sub(2)..=near)
                     .filter(|event| self.events.contains(event))
@@ -51,7 +53,7 @@ impl Story {
             }
             StepKind::Frame => frames.for_each(visit),
             StepKind::Line => {
-                // A Java program has stops, which replace its line changes.
+                // A Java program is stepped by its stops. Only scripts, which have none, use their line changes.
                 let is_script = |client: usize| self.stops.iter().all(|stop| stop.client != client);
                 let scripts = self.lines.iter().filter(|(client, _)| is_script(**client));
                 let changes = scripts.flat_map(|(_, lines)| lines).map(|change| change.event);

@@ -119,7 +119,7 @@ impl StoryBuilder {
                     let Some(index) = self.add_partition(partition, false) else { continue };
                     let state = &mut self.partitions[index];
                     state.is_replicated |= in_sync_replicas.len() > 1;
-                    // Every replica reports the same change.
+                    // Every replica reports the same change, so only a higher partition epoch is a new decision.
                     if state.is_replicated && state.partition_epoch < Some(*partition_epoch) {
                         state.partition_epoch = Some(*partition_epoch);
                         self.story.decisions.push(Decision {

@@ -43,7 +43,7 @@ pub enum WhyReason {
     // --- lost ---
     /// The record was sent with acks=0, and no leader appended it.
     NeverAppended,
-    /// The record was sent with acks=0 or 1, and no follower had copied it, or the next leader had not.
+    /// The record was sent with acks=0 or 1. Either no follower had copied it, or the next `leader` had not.
     NotReplicated { acks: u8, leader: Option<i32> },
     /// The record was sent with acks=all, but the leader was the whole ISR.
     AloneInIsr,
@@ -54,10 +54,11 @@ pub enum WhyReason {
     /// The leader came from outside the ISR: by the topic's setting, or at an administrator's request. With
     /// `was_alone`, the previous leader had been the whole ISR when it acknowledged the record with acks=all.
     UncleanElection { leader: i32, is_requested: bool, was_alone: bool },
-    /// The next leader had lost it from its disk, and no follower that had it was eligible. Either flag alone explains
-    /// that; with neither, the eligible replicas had shut down uncleanly.
+    /// The next leader had lost the record from its disk, and no follower that had the record was eligible. The reason
+    /// is that ELR is off, or that `min.insync.replicas` is 1. If neither flag is set, the eligible replicas had shut
+    /// down uncleanly.
     NoEligibleFollower { is_elr_off: bool, is_min_isr_1: bool },
-    /// The leader had truncated it as a follower, because `truncation-by-leader-epoch` is off.
+    /// The leader had truncated the record as a follower, because `truncation-by-leader-epoch` is off.
     TruncatedToHighWatermark { leader: i32 },
     /// Another rule of the protocol is off.
     RuleOff { leader: i32, rule: &'static str },

@@ -57,14 +57,19 @@ pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding
         .rev()
         .filter(fetches_record)
         .map(|event| past.link(event, LinkEvent::Polled));
-    Some(Finding::new(fetches.next()?, WhyReason::FetchedAgain, vec![fetches.next()?]))
+    let latest = fetches.next()?;
+    let previous = fetches.next()?;
+    Some(Finding::new(latest, WhyReason::FetchedAgain, vec![previous]))
 }
 
 /// Explains a record that a client has skipped.
 pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
     let consumer = Consumer::new(past, client, query)?;
     let position = (consumer.partition, consumer.offset);
-    let is_queried = |consumed: &Consumed<'_>| matches!(consumed, Consumed::Skipped(record) if (&record.partition, record.offset) == position);
+    let is_queried = |consumed: &Consumed<'_>| match consumed {
+        Consumed::Skipped(record) => (&record.partition, record.offset) == position,
+        Consumed::Processed(_) => false,
+    };
     if !past.observer.consumed(client)?.iter().any(is_queried) {
         return None;
     }
@@ -209,10 +214,12 @@ impl<'b, 'a> Consumer<'b, 'a> {
         self.group.as_deref() == Some(group) && partition == self.partition
     }
 
+    /// Explains why two polls returned the record: a seek, a reset of the group's offset, or a missing commit.
     fn polled_again(&self) -> Option<Finding> {
         let polls = self.polls();
         let last = polls.iter().rposition(|poll| poll.client == self.client)?;
-        // A consumer that lost its partition can process a record after its successor has.
+        // Take the client's last poll and the group's poll before it. If there is none before it, take the one after
+        // it, because a consumer that lost its partition can process a record after its successor has.
         let &[first, second] = polls[last.saturating_sub(1)..].first_chunk()?;
 
         let past = self.past;
@@ -220,18 +227,18 @@ impl<'b, 'a> Consumer<'b, 'a> {
         let to = second.event.id.ordinal;
         let mut links = vec![past.link(second.event, LinkEvent::Polled), past.link(first.event, LinkEvent::Polled)];
         let last_commit = between(past, 0, to).rev().find_map(|event| self.commit(event));
-        let end = first_stop(past, first, to);
+        let stop = first_stop(past, first, to);
 
         let (fault, reason) = if let Some(seek) = self.seek(second, from) {
             links.push(seek.clone());
             // A close or a crash before the seek is why the application had to seek.
-            let fault = end.filter(|end| end.event < seek.event).unwrap_or(seek);
+            let fault = stop.filter(|stop| stop.event < seek.event).unwrap_or(seek);
             (fault, WhyReason::Sought)
         } else if let Some(reset) = self.reset(from, to) {
             (reset, WhyReason::OffsetReset)
         } else {
             links.extend(last_commit.clone());
-            let fault = end.or_else(|| self.removal(first, to));
+            let fault = stop.or_else(|| self.removal(first, to));
             let fault = fault.unwrap_or_else(|| past.link(second.event, LinkEvent::Rebalanced));
             let reason = self.uncommitted(first, &fault, last_commit.as_ref())?;
             (fault, reason)
@@ -246,12 +253,16 @@ impl<'b, 'a> Consumer<'b, 'a> {
         let mut since_start = events
             .rev()
             .take_while(|event| !matches!(event.what, EventKind::Booted { .. }));
-        let is_seek = |event: &&Event| matches!(command(event), Some(Command::Seek { partition, .. }) if partition == self.partition);
+        let is_seek = |event: &&Event| match command(event) {
+            Some(Command::Seek { partition, .. }) => partition == self.partition,
+            _ => false,
+        };
         let seek = since_start.find(is_seek)?;
         Some(self.past.link(seek, LinkEvent::Sought))
     }
 
-    /// The event that lowered or deleted a committed offset beyond the record.
+    /// The last event from `from` to `to` that moved the committed offset from beyond the record back to or before it,
+    /// or deleted it.
     fn reset(&self, from: u64, to: u64) -> Option<Link> {
         let mut is_beyond = false;
         let mut reset = None;
@@ -306,7 +317,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
         })
     }
 
-    /// Why the group had no offset beyond the record at a fault. `None` if it had committed one.
+    /// Why the group's committed offset was not beyond the record when the fault happened. Returns `None` if it was.
     fn uncommitted(&self, poll: Delivery<'_>, fault: &Link, last_commit: Option<&Link>) -> Option<WhyReason> {
         let past = self.past;
         let from = poll.event.id.ordinal;

@@ -1,4 +1,8 @@
 //! A record that a leader appended and the log no longer has: follows its copies, and finds the election that lost it.
+//!
+//! [`Replicas`] replays the partition's events, and tracks which replicas have the record and who leads. If disk faults
+//! destroyed every copy, the last of them is the cause. Otherwise the cause is the fault that led to the election of a
+//! leader without the record.
 
 use super::past::{Past, cuts};
 use super::{Finding, Link, LinkEvent, WhyReason};
@@ -14,7 +18,8 @@ use crate::wire::ApiKey;
 /// A replica's copy of the record.
 #[derive(Clone, Copy)]
 enum RecordCopy<'a> {
-    /// The replica has the record. The event is a disk fault since which its log has not been loaded.
+    /// The replica has the record. If its disk has had a fault since it last loaded its log, this is that event, and
+    /// the next load shows whether the copy has survived.
     Kept(Option<&'a Event>),
     /// This disk fault destroyed the copy.
     Destroyed(&'a Event),
@@ -49,7 +54,7 @@ struct Replicas<'b, 'a> {
     is_election_requested: bool,
     /// An election that the new leader has not applied yet.
     pending: Option<Election<'a>>,
-    /// The first election since which no leader has had the record, with that leader's copy at the time.
+    /// The election that lost the record, with its leader's copy at the time. No leader since has had the record.
     loss: Option<(Election<'a>, Option<RecordCopy<'a>>)>,
     links: Vec<Link>,
 }
@@ -147,6 +152,7 @@ impl<'a> Replicas<'_, 'a> {
         matches!(self.copies.get(&node), Some(RecordCopy::Kept(_)))
     }
 
+    /// Handles a node that loads its log. If the log now ends before the record, that node's copy is gone.
     fn load(&mut self, event: &Event, node: i32, log_end: i64, torn_bytes: u64) {
         let Some(&RecordCopy::Kept(fault)) = self.copies.get(&node) else { return };
         if log_end > self.append.offset {
@@ -159,6 +165,7 @@ impl<'a> Replicas<'_, 'a> {
         self.links.push(self.past.link(event, what));
     }
 
+    /// Handles a change of the partition's leader or ISR.
     fn change(&mut self, event: &'a Event, new: Leadership) {
         // Every broker reports the same change, and reports it again after a restart.
         let is_known = self
@@ -191,7 +198,8 @@ impl<'a> Replicas<'_, 'a> {
         self.last_leader = Some(leader);
     }
 
-    /// Applies an election. It is the loss if its leader is the first without the record.
+    /// Handles a broker that takes up the leadership. If it is the first leader without the record, its election is the
+    /// loss. A leader that has the record, or that was elected before the append, cancels an earlier loss.
     fn lead(&mut self, election: Election<'a>, event: &Event, leader_epoch: i32) {
         if event.id.ordinal < self.append.event || self.has_copy(election.leader) {
             self.loss = None;
@@ -250,7 +258,7 @@ impl<'a> Replicas<'_, 'a> {
         fault.process() == Some(process) || peers.any(|peer| cuts(fault, process, *peer))
     }
 
-    /// The last fault of each replica, and the ISR that they left.
+    /// The links that give the background of the loss: the last fault of each replica, and the last shrink of the ISR.
     fn context(&self) -> Vec<Link> {
         let outages = self.outages();
         let history = self.past.observer.history.partitions.get(self.partition);
@@ -266,7 +274,8 @@ impl<'a> Replicas<'_, 'a> {
             .collect()
     }
 
-    /// A record is lost with the election, but its copies stay until their replicas fetch from the new leader.
+    /// The truncations after the run's position that will remove the remaining copies. A record is lost with the
+    /// election, but its copies stay until their replicas fetch from the new leader.
     fn upcoming_truncations(&self) -> Vec<Link> {
         if self.loss.is_none() {
             return Vec::new();
@@ -336,13 +345,17 @@ impl<'a> Replicas<'_, 'a> {
             .topic_configs(&self.partition.topic, config)
             .get(topic_key!("unclean.leader.election.enable" as bool));
 
-        // With ELR, the last known leader is elected from outside the ISR whatever the setting.
+        // With ELR, the last known leader is elected again from outside the ISR whatever the setting. That does not
+        // count as unclean, unless an administrator requested the election.
         let is_unclean = election.is_unclean && (election.previous != Some(leader) || election.is_requested);
         let is_off = |rule| rules_off.contains(&rule);
         let rule_off = |rule: &Rule| {
             let text = Rule::ALL.iter().find(|text| text.rule == *rule)?;
             Some(WhyReason::RuleOff { leader, rule: text.name })
         };
+
+        // `copy` is what the new leader had of the record. `rules_off` are the rules of the protocol that the
+        // experiment has disabled to show their purpose.
         let reason = match copy {
             _ if is_unclean && is_off(Rule::CleanElections) => rule_off(&Rule::CleanElections)?,
             _ if is_unclean => WhyReason::UncleanElection {
@@ -350,6 +363,7 @@ impl<'a> Replicas<'_, 'a> {
                 is_requested: election.is_requested && !allows_unclean,
                 was_alone: send.acks_all && self.copies.len() == 1,
             },
+            // The new leader had lost the record from its disk.
             Some(RecordCopy::Destroyed(_)) if is_off(Rule::UncleanStopCostsEligibility) => {
                 rule_off(&Rule::UncleanStopCostsEligibility)?
             }
@@ -357,8 +371,11 @@ impl<'a> Replicas<'_, 'a> {
                 is_elr_off: !image.is_elr_enabled(),
                 is_min_isr_1: log.metadata.min_isr == 1,
             },
+            // The new leader had truncated the record.
             Some(_) if is_off(Rule::TruncationByLeaderEpoch) => WhyReason::TruncatedToHighWatermark { leader },
+            // The new leader had never received the record.
             None if !send.acks_all => WhyReason::NotReplicated { acks: self.acks(send), leader: Some(leader) },
+            // The protocol allows no other loss, so a disabled rule must be the reason.
             _ => rule_off(rules_off.first()?)?,
         };
 

@@ -1,4 +1,5 @@
-//! Why a record is in its state: a chain of events, and for an anomaly the fault and the setting that caused it.
+//! Explains why a record is in its state, as a chain of events, each of which is a [`Link`]. For an anomaly, such as a
+//! lost or duplicated record, it also finds the fault and the setting that caused it.
 
 mod cause;
 mod deliveries;
@@ -41,13 +42,16 @@ impl Finding {
 /// Explains a record at the run's position.
 pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
     let past = Past::new(run);
-    let shared = shares::explain(&past, query).unwrap_or_default();
-    // In a share group, a second delivery explains a duplicate. The rules of consumer groups do not apply.
-    let is_explained = shared.cause.is_some() && query.group.is_some() && query.anomaly == Some(Anomaly::Duplicate);
+
+    // If a share group has delivered the record twice, that explains its duplicate, and the rules of consumer groups
+    // do not apply.
+    let in_share_group = shares::explain(&past, query).unwrap_or_default();
+    let is_explained =
+        in_share_group.cause.is_some() && query.group.is_some() && query.anomaly == Some(Anomaly::Duplicate);
     let diagnosis = if is_explained { Finding::default() } else { diagnose(&past, query).unwrap_or_default() };
-    let mut cause = diagnosis.cause.or(shared.cause);
+    let mut cause = diagnosis.cause.or(in_share_group.cause);
     let mut found = diagnosis.links;
-    found.extend(shared.links);
+    found.extend(in_share_group.links);
 
     if let Some(marker) = abort_marker(&past, query) {
         found.push(marker.clone());
@@ -58,12 +62,13 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
         .record
         .map(|record| walk::of_record(&past, record))
         .unwrap_or_default();
-    // That cause is a link for the same call, which is not listed twice.
+    // If the cause is that the application sent the record again, it replaces the plain link of that `send` call.
     if let Some((Link { what: LinkEvent::SentByApplication, event, .. }, _)) = cause {
         links.retain(|link| link.event != event || !matches!(link.what, LinkEvent::SendCalled { .. }));
     }
 
-    // A lost request and the callback have separate causes. Any other chain goes back in time.
+    // The links are sorted newest first. A lost request is the exception: it and the callback have separate chains of
+    // causes, which sorting would interleave.
     let is_lost_request = matches!(links.first(), Some(Link { what: LinkEvent::FrameLost | LinkEvent::FrameCut, .. }));
     for link in found {
         if !links.contains(&link) {
@@ -135,7 +140,7 @@ fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
     }
 }
 
-/// Explains why a send's record is not in its log, unless it is.
+/// Explains why a send's record is not in its log. Returns `None` if the record is there.
 fn explain_absence(past: &Past<'_>, send: &Send) -> Option<Finding> {
     match past.observer.logs().presence(send.id)? {
         Presence::Lost if send.appends.is_empty() => requests::never_appended(past, send),

@@ -94,6 +94,7 @@ impl<'a> Past<'a> {
             match event.what {
                 EventKind::Fault(Fault::Frame { .. }) => {}
                 EventKind::Fault(fault) if Appearance::of(&fault).why.is_some() => outages.push((fault, event)),
+                // A repair before `from` cancels the faults that it ends.
                 EventKind::Fault(end) if event.id.ordinal < from => outages.retain(|(fault, _)| !ends(&end, fault)),
                 _ => {}
             }
@@ -102,6 +103,7 @@ impl<'a> Past<'a> {
     }
 }
 
+/// Whether the action `end` repairs `fault`, as a restart repairs a kill.
 fn ends(end: &Fault, fault: &Fault) -> bool {
     match (*end, *fault) {
         (Fault::MendLink { between, .. }, _) => cuts(fault, between.0, between.1),

@@ -60,7 +60,8 @@ fn fail_last<'a>(attempts: &mut [Attempt<'a>], event: &'a Event, error_code: Opt
 }
 
 impl Attempt<'_> {
-    /// The last fault up to event `end` of the request's connection, or else of its ends or the link between them.
+    /// The fault that affected the request, up to event `end`. It is the last fault of a frame on the request's
+    /// connection. Without one, it is the last outage of the producer, the broker or the link between them.
     fn fault(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let story = past.story();
         let id = story.frame_of(self.write)?;
@@ -94,7 +95,7 @@ impl Attempt<'_> {
         past.fault(event)
     }
 
-    /// Why the producer retried it or gave up. Without that, the fault before event `end`.
+    /// Why the producer retried the request or gave up. If it did neither, returns the fault before event `end`.
     fn failure(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let Some((event, error_code)) = self.failed else { return self.fault(past, end) };
         let error = NamedError(error_code.unwrap_or(ErrorCode::REQUEST_TIMED_OUT.0));
@@ -120,7 +121,8 @@ pub(super) fn never_appended(past: &Past<'_>, send: &Send) -> Option<Finding> {
     Some(Finding::new(fault, WhyReason::NeverAppended, Vec::new()))
 }
 
-/// Explains the copy at `offset`, if it is a later one.
+/// Explains the copy of a record at `offset`. Either the same send was appended earlier, because its batch was retried,
+/// or another send had the same record.
 pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Finding> {
     let log = past.observer.logs().partitions.get(send.partition.as_ref()?)?;
     let is_in_log = |append: &&Append| log.entry(append.leader_epoch, append.offset).is_some();
@@ -130,7 +132,8 @@ pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Fin
     };
 
     let attempts = attempts(past, send)?;
-    // A delayed request can be appended after its retry.
+    // Blame the last attempt before the first append that failed. That need not be the last one sent, because a delayed
+    // request can be appended after its retry.
     let mut sent_before = attempts.iter().filter(|attempt| attempt.write.ordinal < first.event);
     let last_failed = sent_before.clone().rfind(|attempt| attempt.failed.is_some());
     let attempt = last_failed.or(sent_before.next_back())?;

@@ -6,6 +6,7 @@ use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
 use crate::node::{AcknowledgeType, Note, RecordState, ShareTransition, TopicPartition, TransitionCause};
 use crate::sim::Event;
 
+/// The changes of record states in share groups that an event reports.
 pub(crate) fn transitions(event: &Event) -> impl Iterator<Item = &ShareTransition> {
     event.notes().filter_map(|note| match note {
         Note::ShareTransition(transition) => Some(&**transition),
@@ -13,6 +14,7 @@ pub(crate) fn transitions(event: &Event) -> impl Iterator<Item = &ShareTransitio
     })
 }
 
+/// Whether a transition concerns this offset of this group and partition.
 pub(crate) fn covers(transition: &ShareTransition, group: &str, partition: &TopicPartition, offset: i64) -> bool {
     transition.group == group
         && transition.partition == *partition
@@ -46,7 +48,8 @@ fn deliveries(past: &Past<'_>, group: &str, partition: &TopicPartition, offset: 
                 Note::SharePartitionLoaded { group: id, partition: loaded, leader_epoch, start_offset }
                     if id == group && loaded == partition && *start_offset <= offset =>
                 {
-                    // The group coordinator, which has no leader epoch, reports an administrator's change.
+                    // A negative leader epoch marks a note of the group coordinator, which reports that an
+                    // administrator has reset the start offset. Any other load is by a new partition leader.
                     if *leader_epoch < 0 && !chain.finding.links.is_empty() {
                         chain.finding.cause = None;
                         chain.release(

@@ -1,4 +1,7 @@
-//! Traverses the causes of a record's append, callback or lost request.
+//! Builds the chain of events that led to a record's append, callback or lost request.
+//!
+//! Each event of the simulator knows the events that caused it. A [`Walk`] follows those causes backwards to the
+//! record's `send` call, and makes a link of each event on the way that concerns the record.
 
 use super::past::Past;
 use super::{Link, LinkEvent};
@@ -14,6 +17,7 @@ struct Walk<'b, 'a> {
     past: &'b Past<'a>,
     story: &'a Story,
     record: &'a RecordStory,
+    /// The id of the record's send.
     index: usize,
     seen: BTreeSet<EventId>,
     links: Vec<Link>,
@@ -44,7 +48,8 @@ pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
     links
 }
 
-/// The causes of a send's appends and of its callback, or before that of the loss of its last request.
+/// The links of one send. The walk starts at the loss of its last request, if it was never appended, then at each of
+/// its appends, and then at its callback.
 fn of_send(past: &Past<'_>, index: usize) -> Vec<Link> {
     let story = past.story();
     let Some(record) = story.record(index) else { return Vec::new() };
@@ -62,7 +67,8 @@ fn of_send(past: &Past<'_>, index: usize) -> Vec<Link> {
 }
 
 impl Walk<'_, '_> {
-    /// Adds the links of an event and of its causes. `unrelated` counts the effects since the last one with a link.
+    /// Adds the links of an event and of its causes. `unrelated` is the number of events without a link that this path
+    /// has passed since its last link.
     fn visit(&mut self, id: EventId, unrelated: u32) {
         if !self.seen.insert(id) {
             return;
@@ -87,7 +93,7 @@ impl Walk<'_, '_> {
 
         let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
         for cause in causes(past, event, |effect| self.is_about_record(effect)) {
-            // A fault of the experiment has no further cause, and the warm-up explains nothing.
+            // Events of the warm-up explain nothing. The cause of a fault is followed only if it is another fault.
             let is_relevant = |cause: &Event| past.at(cause) >= 0 && (!is_fault(event) || is_fault(cause));
             if past.get(cause).is_some_and(is_relevant) {
                 self.visit(cause, unrelated);

@@ -3,7 +3,7 @@
 use super::{File, FileKind, IndexEntry, TimeIndexEntry, js_safe};
 use crate::view::inspect::signed;
 
-/// Big-endian integers: name and length.
+/// Consecutive big-endian integer fields, each with its name and its length in bytes.
 pub(super) type Integers = &'static [(&'static str, usize)];
 
 pub(super) struct Layout {
@@ -62,7 +62,8 @@ impl Layout {
         Some(signed(entry.get(size_of(before)..)?.get(..*length)?))
     }
 
-    /// The offset that an entry refers to.
+    /// The offset that an entry refers to. The two indexes store it relative to the segment's base offset, and the
+    /// other files as `last_offset`.
     pub fn offset(&self, file: &File, entry: &[u8]) -> Option<i64> {
         let relative = self
             .value(entry, "relative_offset")

@@ -55,13 +55,14 @@ pub struct Found {
 impl Directory {
     /// Finds the first batch that ends at or after `offset`. `None` if the offset is outside the segments.
     pub fn find_offset(&self, offset: i64) -> Option<Lookup> {
-        let first = self
+        let last_at_or_below = self
             .segments()
             .filter(|segment| segment.info.base_offset <= offset)
             .count()
             .checked_sub(1)?;
 
-        self.segments().skip(first).find_map(|segment| {
+        // If compaction has removed the end of that segment, the search continues in the next one.
+        self.segments().skip(last_at_or_below).find_map(|segment| {
             let index_entry = self.index_entry(segment, offset);
             let mut scan = segment
                 .scan(index_entry.map_or(0, |entry| entry.position))
@@ -74,7 +75,8 @@ impl Directory {
 
     /// Finds the first record whose timestamp is at least `timestamp`.
     pub fn find_timestamp(&self, timestamp: i64) -> Option<Lookup> {
-        // A broker keeps each segment's largest timestamp in memory.
+        // A broker finds the segment from the largest timestamps that it keeps in memory. Here they are read from the
+        // batches, and that does not count as scanning.
         let segment = self
             .segments()
             .find(|segment| segment.scan(0).any(|(_, batch)| batch.max_timestamp() >= timestamp))?;
@@ -89,6 +91,8 @@ impl Directory {
             .scan(index_entry.map_or(0, |entry| entry.position))
             .enumerate();
         let (skipped, (position, batch)) = scan.find(|(_, (_, batch))| batch.max_timestamp() >= timestamp)?;
+
+        // The visit stops at the batch's first record with a large enough timestamp, which leaves its offset here.
         let mut offset = batch.base_offset();
         visit_records(&batch, &mut |record| {
             offset = record.offset;

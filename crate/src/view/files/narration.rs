@@ -26,6 +26,8 @@ pub(crate) fn observe(observer: &Observer<'_>, wanted: FileObservation, argument
         },
         _ => None,
     };
+
+    // Most functions list or sum a value of each segment.
     let each = |values: &dyn Fn(&File) -> Vec<i64>| Value::List(directory.segments().flat_map(values).collect());
     let sum = |value: &dyn Fn(&File) -> u64| Value::Int(directory.segments().map(value).sum::<u64>() as i64);
 
@@ -103,7 +105,7 @@ pub(crate) fn flushed_offset(directory: &Directory) -> Option<i64> {
     end
 }
 
-/// Checks that what a step's `files` names exists at the step's event.
+/// Checks that the partition, file, batch and field in a step's `files` key exist at the step's event.
 pub(crate) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), Message> {
     let directory =
         directory(observer, &focus.partition, focus.broker).ok_or_else(|| message!("narration-no-partition"))?;

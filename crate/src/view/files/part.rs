@@ -9,9 +9,9 @@ use crate::view::inspect::{Field, add_batch, add_batch_header, signed};
 
 const PAGE_ENTRIES: usize = 16;
 const PAGE_BYTES: usize = 1024;
-/// A batch's further records get no fields.
+/// How many records of a batch are broken down into fields.
 const RECORDS_MAX: i32 = 1000;
-/// Longer keys and values are cut. Their bytes are complete.
+/// How many characters of a field's text are shown. The part's `bytes` are never cut.
 const VALUE_CHARS_MAX: usize = 120;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -26,7 +26,7 @@ pub struct FilePart {
     pub fields: Vec<Field>,
     /// A link for each entry that refers to an offset.
     pub links: Vec<LogLink>,
-    /// Positions in the neighbouring parts.
+    /// A position in the previous part, and one in the next part, if those exist.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub previous: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -73,7 +73,7 @@ impl FilePart {
         }
     }
 
-    /// The page that holds `position`, of the pages from `first` to the end of the file.
+    /// The page of [`PAGE_BYTES`] that holds `position`. The pages begin at the byte `first`.
     fn page(file: &File, first: usize, position: usize) -> FilePart {
         let position = position.min(file.bytes.len().saturating_sub(1)).saturating_sub(first);
         FilePart::new(file, first + position / PAGE_BYTES * PAGE_BYTES, PAGE_BYTES, file.bytes.len())
@@ -128,29 +128,30 @@ fn batch(file: &File, position: usize) -> FilePart {
 
 /// The page of entries that holds `position`. The first page also has the file's header.
 fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
-    let header = size_of(layout.header);
+    let header_size = size_of(layout.header);
     let size = size_of(layout.entry);
     let count = layout.entries(file).count();
-    let index_at_position = (position.saturating_sub(header) / size).min(count.saturating_sub(1));
-    let first = index_at_position / PAGE_ENTRIES * PAGE_ENTRIES;
-    let start = if first == 0 { 0 } else { header + first * size };
-    let end = header + count * size;
-    let after = end.min(header + (first + PAGE_ENTRIES) * size);
+    let index_at_position = (position.saturating_sub(header_size) / size).min(count.saturating_sub(1));
+    let first_index = index_at_position / PAGE_ENTRIES * PAGE_ENTRIES;
 
-    // A file that ends inside an entry keeps those bytes on its last page.
-    let incomplete = file
+    let start = if first_index == 0 { 0 } else { header_size + first_index * size };
+    let entries_end = header_size + count * size;
+    let page_end = entries_end.min(header_size + (first_index + PAGE_ENTRIES) * size);
+
+    // If the file ends inside an entry, the bytes of that incomplete entry are shown on the last page.
+    let incomplete_size = file
         .bytes
         .len()
-        .checked_sub(after)
+        .checked_sub(page_end)
         .filter(|rest| *rest < size)
         .unwrap_or(0);
-    let mut part = FilePart::new(file, start, after + incomplete - start, end.min(file.bytes.len()));
-    if first == 0 {
+    let mut part = FilePart::new(file, start, page_end + incomplete_size - start, entries_end.min(file.bytes.len()));
+    if first_index == 0 {
         part.push_integers(layout.header, 0, 0);
     }
 
-    for (index, entry) in layout.entries(file).enumerate().skip(first).take(PAGE_ENTRIES) {
-        let at = header + index * size - start;
+    for (index, entry) in layout.entries(file).enumerate().skip(first_index).take(PAGE_ENTRIES) {
+        let at = header_size + index * size - start;
         part.push(format!("entry [{index}]"), format!("{size} B"), at, size, 0);
         part.push_integers(layout.entry, at, 1);
 
@@ -174,6 +175,7 @@ fn lines(file: &File, position: usize) -> FilePart {
         .ok()
         .filter(|text| text.chars().all(|c| !c.is_control() || c.is_whitespace()));
 
+    // A checkpoint file has a line with its version, a line with its number of entries, and then the entries.
     let entry = match file.info.name.as_str() {
         "leader-epoch-checkpoint" => Some("leader_epoch start_offset"),
         name if name.ends_with("-offset-checkpoint") => Some("topic partition offset"),

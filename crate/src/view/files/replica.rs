@@ -13,7 +13,7 @@ use crate::lab::Lab;
 use crate::log::parse_log_directory_name;
 use crate::node::TopicPartition;
 
-/// An index is read in blocks of this size, which holds whole entries of both indexes.
+/// An index is read in blocks of this size. It is a multiple of the entry sizes of both indexes, 8 and 12 bytes.
 const INDEX_BLOCK_BYTES: u64 = 24 * 64;
 
 /// A partition's directory on one node.
@@ -99,7 +99,7 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
 pub(crate) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
     let (_, server) = servers(lab).find(|(id, _)| *id == node)?;
     let mut written = readable(server);
-    // What survives a power cut in a second copy of the disk is what was flushed.
+    // To learn how much of each file is flushed, cut the power of a second copy of the disk and see what survives.
     let mut flushed = written.clone();
     flushed.power_cut();
     let log_dir = log_dirs(server).find(|log_dir| written.exists(&join(log_dir, name)))?;
@@ -127,7 +127,7 @@ pub(crate) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
     Some(directory)
 }
 
-/// A copy that shares the disk's contents, and in which a failed directory can be read.
+/// A copy of a server's disk for reading. Ending its process also clears failed directories, so those can be read.
 fn readable(server: &Server<MemoryDisk>) -> MemoryDisk {
     let mut disk = server.disk().clone();
     disk.process_kill();

@@ -21,10 +21,11 @@ const MAGIC_POSITION: usize = 16;
 #[non_exhaustive]
 pub struct SegmentPage {
     pub batches: Vec<BatchInfo>,
-    /// The whole batches in the file, and how many of them come before this page.
+    /// The number of whole batches in the file.
     pub total: usize,
+    /// How many batches come before this page.
     pub skipped: usize,
-    /// Positions in the neighbouring pages.
+    /// A position in the previous page, and one in the next page, if those exist.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub previous: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -107,8 +108,9 @@ impl<'a> Scan<'a> {
     /// Reads the next batch. Returns `Ok(None)` at the end of the file, or of the part of it that was loaded.
     fn read(&self) -> Result<Option<Batch<&'a [u8]>>, DamageKind> {
         let rest = self.file.bytes.get(self.position..).unwrap_or_default();
-        // A batch that is not all here is damaged only if the file ends before it does.
-        let needs = |size: u64| {
+        // The result if the loaded bytes end within the next `size` bytes. A large file may be loaded only in part, so
+        // the batch is damaged only if the file itself ends there too.
+        let out_of_bytes = |size: u64| {
             let is_past_end = self.position as u64 + size > self.file.info.size;
             if is_past_end { Err(DamageKind::Incomplete) } else { Ok(None) }
         };
@@ -118,7 +120,7 @@ impl<'a> Scan<'a> {
 
         let length = rest.get(LENGTH_POSITION..).and_then(<[u8]>::first_chunk);
         let (Some(length), Some(&magic)) = (length, rest.get(MAGIC_POSITION)) else {
-            return needs(RECORD_BATCH_OVERHEAD as u64);
+            return out_of_bytes(RECORD_BATCH_OVERHEAD as u64);
         };
         let size = i64::from(i32::from_be_bytes(*length)) + LOG_OVERHEAD as i64;
         if magic < 2 && size >= (LOG_OVERHEAD as i64 + i64::from(crate::record::MIN_RECORD_OVERHEAD)) {
@@ -130,7 +132,7 @@ impl<'a> Scan<'a> {
 
         match rest.get(..size as usize) {
             Some(bytes) => Batch::new(bytes).map(Some).map_err(|_| DamageKind::InvalidHeader),
-            None => needs(size as u64),
+            None => out_of_bytes(size as u64),
         }
     }
 }

@@ -64,7 +64,7 @@ pub struct RecordRow {
     headers: Vec<RowHeader>,
     /// The number of headers, including those that are left out.
     header_count: usize,
-    /// The record as a cell of the picture. It has a send id only while the run has the events that explain it.
+    /// The record as a cell of the scene. It has a send id only while the run still has the events that explain it.
     view: RecordView,
 }
 
@@ -102,7 +102,7 @@ impl Snapshot<'_> {
             all.push(found);
         }
 
-        // Only the records that get a row are converted.
+        // Making a row is costly, so first select the newest `query.rows` records of all partitions by append time.
         let mut order = Vec::new();
         for (index, found) in all.iter().enumerate() {
             for offset in &found.offsets {
@@ -138,6 +138,7 @@ fn newest<'a>(
     pattern: Option<&Pattern>,
     rows: usize,
 ) -> Option<Found<'a>> {
+    // How many offsets are read from the end. Markers and compacted offsets have no record, so it may have to grow.
     let mut span = if pattern.is_some() { i64::MAX } else { rows as i64 + 1 };
     loop {
         let mut found = Found::read(observer, name, |end| end - span)?;
@@ -170,10 +171,11 @@ impl<'a> Found<'a> {
         let mut rows = Vec::new();
         let entries = if self.offsets.is_empty() { Vec::new() } else { self.log.entries(self.history) };
         for batch in &self.log.batches {
-            let next = self
+            // Decode only the batches that contain one of the offsets.
+            let next_wanted = self
                 .offsets
                 .get(self.offsets.partition_point(|offset| *offset < batch.base_offset()));
-            if next.is_none_or(|offset| *offset >= batch.next_offset()) {
+            if next_wanted.is_none_or(|offset| *offset >= batch.next_offset()) {
                 continue;
             }
 
@@ -183,7 +185,8 @@ impl<'a> Found<'a> {
                     return;
                 }
 
-                // The picture's entries also have the marks that compare sends.
+                // Prefer the observer's entry, which also has marks such as `Duplicate`. It exists only for the part of
+                // the log that the observer has read.
                 let index = usize::try_from(offset - self.log.read_from).ok();
                 let read_entry = index.and_then(|index| entries.get(index));
                 let Some(entry) = self.partition.entry_at(offset).or(read_entry) else { return };

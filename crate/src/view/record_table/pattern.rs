@@ -1,4 +1,5 @@
-//! What a search looks for in a record's bytes.
+//! What a search looks for in a record's bytes. A text matches in three ways: as text in any ASCII case, as a whole
+//! big-endian number (`42`), and as bytes in hex (`0xff01`).
 
 use crate::record::Record;
 
@@ -60,7 +61,7 @@ impl Pattern {
         let is_word = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_alphanumeric);
         let first = self.text[0] | CASE_BIT;
         let len = self.text.len();
-        // The first comparison is only a fast filter.
+        // Comparing the first byte is only a fast filter before the full comparison.
         let is_text_at =
             |at: usize| bytes[at] | CASE_BIT == first && bytes[at..at + len].eq_ignore_ascii_case(&self.text);
         let is_inside_word = |at: usize| is_word(at.wrapping_sub(1)) || is_word(at + len);

@@ -1,4 +1,6 @@
 //! The clients of a scene, with the records that each has sent, received and processed.
+//!
+//! Each client is drawn as a *card*. A card has lists of records, whose items are *chips*.
 
 use std::cmp::Reverse;
 
@@ -21,7 +23,7 @@ use crate::sim::WriteId;
 use crate::sorting::SharedSort;
 use crate::wire::ApiKey;
 
-/// What fits on a card: this many worker threads, each on one line.
+/// How many worker threads fit on a card, each on one line.
 const THREADS_MAX: usize = 4;
 const THREAD_LIMITS: ListLimits = ListLimits { chips: 3, is_narrowable: false, older: 0 };
 
@@ -61,6 +63,7 @@ pub(super) fn client(
         None
     };
 
+    // A crashed program shows the line at which it ended.
     let line = if status == Status::Crashed && owner == index {
         history.crash_line.or_else(|| last_java_line(observer, index))
     } else {
@@ -83,6 +86,7 @@ pub(super) fn client(
         group: config.get("group.id").cloned(),
         is_member: match observer.group_of(index) {
             Some(_) => observer.member(index).is_some(),
+            // The group is unknown while its coordinator is down, so the client's history decides.
             None => history.member_id.is_some() && status != Status::Closed,
         },
         gauges: gauges::of(observer, index, presentation),
@@ -92,7 +96,7 @@ pub(super) fn client(
             .get("isolation.level")
             .is_some_and(|level| level == "read_committed"),
         processed: observer.consumed(index).map(|mut records| {
-            // A row that the program has selected from its database is in no topic.
+            // A row that the program has selected from its database is in no topic, and is always listed.
             records.retain(|record| {
                 is_drawn(&record.partition().topic) || !observer.history.partitions.contains_key(record.partition())
             });
@@ -115,7 +119,7 @@ fn last_java_line(observer: &Observer<'_>, client: usize) -> Option<u32> {
     Some(line - 1)
 }
 
-/// What the cards of our own clients and of real ones share.
+/// Builds the parts of a card that simulated clients, real clients and console tools have in common.
 pub(super) struct Card<'a, 'b> {
     pub observer: &'a Observer<'b>,
     pub sender: Sender,
@@ -125,6 +129,7 @@ pub(super) struct Card<'a, 'b> {
 }
 
 impl Card<'_, '_> {
+    /// The limits of one list. `count` selects how many of a topic's older records belong to that list.
     fn limits(&self, count: fn(&OlderRecords) -> usize) -> ListLimits {
         let older = self
             .history
@@ -139,7 +144,7 @@ impl Card<'_, '_> {
         }
     }
 
-    /// A card with only what the history has.
+    /// A card with the lists and counts from the client's history. The caller fills in the other fields.
     pub fn records(&self, name: &str, kind: ClientKind) -> ClientView {
         let Card { observer, sender, history, is_drawn, .. } = *self;
         let sends = |states: &[SendState], older| {
@@ -264,7 +269,8 @@ fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, limits: Lis
         .filter(|send| !send.is_extra_attempt && is_listed(send));
     let mut records: Vec<_> = sends.map(|send| (send, mark(send))).collect();
 
-    // Without sequence numbers, a failed batch returns to the front of its queue.
+    // A producer without idempotence puts a failed batch back at the front of its queue. So its pending records are
+    // listed with the most recently retried ones first.
     if let Some((first, _)) = records.first()
         && matches!(first.state, SendState::Buffered | SendState::InFlight)
         && let Some(Sender::Client(client)) = first.sender
@@ -370,6 +376,9 @@ fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListL
 }
 
 /// The client's latest frame that is held, or is lost and not yet followed by a successful request of the same API.
+///
+/// A request has succeeded when its response has arrived. If the client `expects_no_response`, as with acks=0, the
+/// arrival of the request is enough.
 pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response: bool) -> Option<NetworkView> {
     let story = observer.snapshot.story;
     let ordinal = observer.snapshot.ordinal;

@@ -1,4 +1,7 @@
-//! Shortens a sequence of records to a given number of cells and gaps.
+//! Shortens a sequence of records to a given number of columns, its *width*.
+//!
+//! A column is a *cell*, which shows one record, or a *gap*, which stands for several. For example, 100 records at
+//! width 5 become `0, 1..97, 97, 98, 99`. An [`Interest`] says which positions deserve a cell.
 
 use std::ops::Range;
 
@@ -14,13 +17,13 @@ const NEWEST: i64 = 2;
 /// Which positions matter, other than the newest and the oldest.
 #[derive(Default)]
 pub(super) struct Interest {
-    /// The positions from here on are shown first.
+    /// The first position of a gap that the reader has opened. The positions from there on get cells first.
     pub opened: Option<i64>,
     /// Consecutive positions with the same mark.
     pub runs: Vec<(Range<i64>, RecordMark)>,
     /// A column should start at each of these.
     pub boundaries: Vec<i64>,
-    /// Earlier positions are in a gap, unless there is only one.
+    /// The first position that may get a cell. The earlier ones form a gap, unless there is only one of them.
     pub first_cell: i64,
 }
 
@@ -80,8 +83,10 @@ pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<R
     ranges(&all, &cells)
 }
 
-/// Tells the page how to narrow `wide`. For each smaller width, from the least, it lists the indices of the ranges of
-/// `wide` at which `elide_to` starts a range. Returns `None` if there is no smaller width.
+/// Tells the page how to show the columns `wide` in less space, without asking the engine again.
+///
+/// The result has an element for each smaller width, from [`WIDTH_MIN`] up. That element lists the indices of the
+/// columns of `wide` that still start a column at that width. Returns `None` if there is no smaller width.
 pub(super) fn narrower(wide: &[Range<i64>], elide_to: impl Fn(usize) -> Vec<Range<i64>>) -> Option<Vec<Vec<usize>>> {
     let starts = |width| {
         let narrow = elide_to(width);

@@ -1,4 +1,5 @@
-//! How near a client is to the limits, in bytes or in time, that decide what it does next.
+//! Gauges, which show how near a client is to the limits that decide what it does next. For example, the gauge of an
+//! open batch has two *levels*: its bytes against `batch.size`, and its age against `linger.ms`.
 
 use serde::Serialize;
 
@@ -60,7 +61,7 @@ pub(crate) struct Level {
 }
 
 pub(super) fn level(setting: &'static str, value: i64, limit: impl Into<i64>) -> Level {
-    // `linger.ms` can be larger than a number of JavaScript.
+    // The limit is capped, because `linger.ms` can be too large for a JavaScript number.
     Level { setting, value, limit: limit.into().min(i32::MAX.into()) }
 }
 
@@ -96,7 +97,7 @@ fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
         .last()
         .filter(|record| record.restarts == history.restarts);
     let mut offsets = observer.group_of(client)?.offsets.iter();
-    let is_committed = last.is_some_and(|last| {
+    let is_last_record_committed = last.is_some_and(|last| {
         offsets.any(|offset| offset.partition == last.partition && offset.committed > Some(last.offset))
     });
 
@@ -105,7 +106,7 @@ fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
         .map(|timer| elapsed("auto.commit.interval.ms", timer, now));
     let (kind, ms) = match interval {
         None => (GaugeKind::ManualCommit, None),
-        Some(level) if !is_committed => (GaugeKind::AutoCommit, Some(level)),
+        Some(level) if !is_last_record_committed => (GaugeKind::AutoCommit, Some(level)),
         Some(_) if history.is_closing() => (GaugeKind::CommittedByClose, None),
         Some(level) => (GaugeKind::CommittedByPoll, Some(Level { value: level.limit, ..level })),
     };
@@ -122,7 +123,7 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
         .iter()
         .rfind(|send| send.sender == Some(sender))?;
 
-    // A lesson also shows the last batch of a producer that has closed.
+    // Unlike `running`, `running_client` also finds a producer that has closed, whose last batch a lesson still shows.
     let client =
         if let Sender::Client(client) = sender { lab.running_client(client) } else { observer.running(sender) };
     let producer = client?.producer_state(&send.topic, lab.world().now())?;
@@ -144,7 +145,7 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
         }),
         _ => {
             let mut bytes = vec![level("max.request.size", send.bytes as i64, config.max_request_size)];
-            // The topic's limit applies after compression.
+            // The topic's limit applies to the compressed size, so it is comparable only without compression.
             if config.compression == Compression::NONE {
                 bytes.extend(topic_size_level(observer, send));
             }

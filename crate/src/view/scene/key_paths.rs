@@ -9,7 +9,7 @@ use crate::node::TopicPartition;
 use crate::record::payload::display_text;
 use crate::script::program::plugins::To;
 
-/// How many keys fit on a card. The first keys are shown, so that each keeps its line.
+/// How many keys fit on a card. The first keys that were sent are shown, so that the lines never change places.
 const KEYS_MAX: usize = 4;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -40,6 +40,7 @@ pub(crate) enum KeyRule {
     Program,
 }
 
+/// The path of each of a producer's first keys, taken from that key's latest send.
 pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
     let mut latest: Vec<&Send> = Vec::new();
     for send in observer.history.sends.recent() {
@@ -64,7 +65,7 @@ pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
 
 fn path(observer: &Observer<'_>, client: usize, send: &Send) -> Option<KeyPath> {
     let lab = observer.snapshot.lab;
-    // The history has only the start of a longer key.
+    // The history keeps only the start of a very long key, whose hash would be wrong, so such a key has no path.
     let key = send.key.as_deref().filter(|key| key.len() < KEPT_BYTES_MAX)?;
     let producer = lab
         .running_client(client)?

@@ -49,8 +49,10 @@ impl Snapshot<'_> {
 
         let topics = if options.topics.is_empty() && !self.is_live() { &presentation.topics } else { &options.topics };
         let is_drawn = |topic: &str| topics.is_empty() || topics.iter().any(|drawn| drawn == topic);
-        // In a live run the topics are the reader's filter. It changes the cards only if it selects clients too.
+        // In a live run, the topics are a filter that the reader has set. The cards list only the records of those
+        // topics if the filter also selects clients, and all records otherwise.
         let is_on_cards = |topic: &str| (self.is_live() && options.cards.is_none()) || is_drawn(topic);
+
         let clients = observer.drawn_clients(presentation);
         let tools = tools::drawn(&observer, options);
         let Outcome { counters, totals } = observer.outcome(presentation);
@@ -157,8 +159,9 @@ impl Observer<'_> {
         listed.chain(others).collect()
     }
 
-    /// Whether a Java program has ended this further client and created another of its kind. A program that does so for
-    /// each record would fill the picture.
+    /// Whether this is an additional client of a Java program that has ended, and after which the program has created
+    /// another of the same kind. It is not drawn, because a program that creates a client for each record would
+    /// otherwise fill the scene.
     fn is_replaced(&self, client: usize) -> bool {
         let clients = &self.snapshot.lab.experiment().clients;
         let programs = self.snapshot.lab.programs();
@@ -245,7 +248,7 @@ impl Observer<'_> {
 
         let value = value.map(|value| match value {
             Value::Int(number) => ReadingValue::Number(number),
-            // A reading is the same in every language, so an empty list is not a word.
+            // A reading is not translated, so an empty list is a dash instead of a word.
             Value::List(list) if list.is_empty() => ReadingValue::Text("–".to_string()),
             Value::Texts(list) if list.is_empty() => ReadingValue::Text("–".to_string()),
             other => ReadingValue::Text(format_value(&other).en),

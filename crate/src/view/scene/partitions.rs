@@ -26,7 +26,7 @@ use crate::view::files::narration::{directory, flushed_offset};
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
 type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
 
-/// Every partition, by its index in a scene: first those of the story, in its order.
+/// The names of all partitions, in the order of their indices in a scene. The story's partitions come first.
 pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
     let shown = snapshot.story.partitions.iter();
     let mut names: Vec<_> = shown
@@ -210,7 +210,7 @@ impl Partitions<'_, '_> {
 /// Adds the runs of marked records in each replica's entries, and the ranges that consumers have missed.
 fn add_runs(interest: &mut Interest, replicas: &[Vec<Entry>], missed: &[Range<i64>]) {
     for entries in replicas {
-        // The records that compaction has kept matter more than the offsets that it has removed.
+        // Offsets that compaction has removed are left out, so that the cells go to the records that remain.
         let kept = entries
             .iter()
             .filter(|entry| entry.mark != Some(RecordMark::Compacted));
@@ -231,6 +231,7 @@ fn last_stable_offset(
     let log = log.reference();
     let is_transactional = log.batches.iter().any(Batch::is_transactional);
     let in_batches = is_transactional.then(|| log.last_stable_offset());
+    // The whole log was read.
     if log.read_from == log.start {
         return in_batches;
     }
@@ -244,7 +245,8 @@ fn last_stable_offset(
     (has_markers || !known.open.is_empty()).then_some(known.last_stable_offset)
 }
 
-/// Splits a log into columns. The offsets that have not been read are one gap, or two if a boundary lies among them.
+/// Splits a log into columns. The offsets that were not read, which are those before `interest.first_cell`, form one
+/// gap. If a boundary lies among them, they form two gaps that meet at that boundary.
 fn columns(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>> {
     // Each of the two gaps must have at least two offsets, because a single offset is a cell.
     let inside = all.start + 2..interest.first_cell.min(all.end) - 1;

@@ -1,4 +1,4 @@
-//! The cards of real clients. They have only what the frames prove.
+//! The cards of real clients. A real client's state is not visible, so a card has only what its frames show.
 
 use super::TopicFilter;
 use super::clients::{Card, acks_text, network};
@@ -25,6 +25,7 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
     // The newest clients come first, so that they get the cards of disconnected clients.
     for (lane, &Lane { process, .. }) in observer.snapshot.story.lanes.iter().enumerate().rev() {
         let Some(frames) = lab.frame_observer(process) else { continue };
+        // A `client.id` whose frames show no producer or consumer is drawn as an admin client.
         let admin = [RealClient::new(frames.client_id().to_owned(), ClientKind::Admin)];
         let clients = if frames.clients().is_empty() { &admin } else { frames.clients() };
         for (index, client) in clients.iter().enumerate().rev() {
@@ -32,7 +33,8 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                 continue;
             }
 
-            // Some connections carry only requests that name no producer or member.
+            // Some connections carry only requests that name no producer or member, and so belong to no particular
+            // client. If the `client.id` has just one client, all its connections count.
             let is_connected = if clients.len() == 1 { frames.is_connected() } else { !client.connections.is_empty() };
             if !is_connected {
                 disconnected += 1;

@@ -13,11 +13,11 @@ use crate::history::state::{latest_leader, servers};
 use crate::message::{Message, message};
 use crate::node::{GroupState, Instant, TopicPartition};
 
-/// A refresh that is due sooner needs no explanation.
+/// A metadata refresh that is due sooner than this gets no reason, because the wait is about to end.
 const REFRESH_MS_MIN: i64 = 1_000;
-/// Nobody waits for a longer retention.
+/// A retention that is longer than this gets no reason, because no reader would wait for it.
 const RETENTION_MS_MAX: i64 = 3_600_000;
-/// This many records in one partition make a reader wonder.
+/// After this many keyless records in a row have gone to one partition, the sticky partitioner is explained.
 const STICKY_RECORDS_MIN: usize = 3;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -84,6 +84,7 @@ impl Finder<'_, '_> {
             .count() as i32
     }
 
+    /// A reason with the time until the client's next metadata refresh, unless that refresh is imminent.
     fn until_refresh(&self, why: Message, refresh: Timer) -> Option<Reason> {
         let is_far = refresh.due_ms > (self.now.0 / 1000).cast_signed() + REFRESH_MS_MIN;
         is_far.then(|| Reason::timed(why, Some(elapsed("metadata.max.age.ms", refresh, self.now))))
@@ -101,7 +102,8 @@ impl Finder<'_, '_> {
             .or_else(|| self.held_fetch(sender, &consumer))
     }
 
-    /// The reason why a classic group has not assigned a new partition. With any other protocol, the broker assigns it.
+    /// The reason why a stable classic group has not assigned a new partition: its members have not refreshed their
+    /// metadata yet. In any other kind of group, the broker assigns new partitions itself.
     fn unassigned(&self, consumer: &ConsumerState) -> Option<Reason> {
         let group = self.observer.group(consumer.group.as_ref()?)?;
         let is_settled = group.protocol == "classic" && group.state == GroupState::Stable;
@@ -127,6 +129,7 @@ impl Finder<'_, '_> {
         self.until_refresh(message!("reason-unassigned", partitions), consumer.metadata_refresh)
     }
 
+    /// The reason of a consumer that has records to read, while `fetch.min.bytes` holds its fetch back.
     fn held_fetch(&self, sender: Sender, consumer: &ConsumerState) -> Option<Reason> {
         let gauge = || if let Sender::Client(client) = sender { gauges::fetch(self.observer, client) } else { None };
         let is_behind = |(partition, position): &(TopicPartition, Option<i64>)| {
@@ -138,6 +141,8 @@ impl Finder<'_, '_> {
         is_held.then(|| Reason::gauged(message!("reason-fetch-wait"), gauge()))
     }
 
+    /// The reason of a producer: its sends are stalled, or it does not know of new partitions yet, or the sticky
+    /// partitioner keeps choosing one partition.
     fn of_producer(&self, sender: Sender) -> Option<Reason> {
         let observer = self.observer;
         let client = observer.running(sender);
@@ -182,6 +187,7 @@ impl Finder<'_, '_> {
         Some(Reason::gauged(why, gauges::of_producer(observer, sender, Detail::Partitioner)))
     }
 
+    /// The reason why retention or compaction has not yet removed records from a partition's log.
     fn of_log(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<Reason> {
         let lab = self.observer.snapshot.lab;
         let (leader, _) = latest_leader(lab, topic, *partition)?;

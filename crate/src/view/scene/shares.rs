@@ -18,8 +18,8 @@ pub struct ShareView {
     /// The group's limit of deliveries, which is unknown while all nodes are down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) delivery_count_limit: Option<i16>,
-    /// The ranges are ascending, and independent of the columns. They omit the offsets before the group's first, and a
-    /// long run's oldest.
+    /// The ranges are ascending, and independent of the columns. They omit the offsets before the group's first start
+    /// offset, and in a long run also the oldest finished ones.
     pub ranges: Vec<ShareRange>,
 }
 

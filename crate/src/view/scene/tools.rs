@@ -55,7 +55,7 @@ impl DrawnTool<'_> {
         Some(ClientView {
             status: if is_running { Status::Running } else { Status::Closed },
             acks: tool.acks.map(acks_text),
-            // With `--partition`, the tool has a group's name and never joins it.
+            // With `--partition`, the tool has a group id but never joins that group, so the card omits it.
             group: if member_id.is_some() || group.is_some() { tool.group.clone() } else { None },
             is_member: member.is_some(),
             read_committed: tool.is_read_committed,

@@ -1,4 +1,7 @@
 //! The data of a scene. The page's TypeScript types are generated from these.
+//!
+//! A client is drawn as a *card* with lists of records, whose items are *chips*. A log is drawn in *columns*, each of
+//! which is a *cell* with one record or a *gap* that stands for several.
 
 use serde::{Deserialize, Serialize};
 
@@ -256,7 +259,7 @@ pub struct PartitionView {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) positions: Vec<PositionView>,
-    /// The last batch that its sequence number kept out of the log, if the lesson shows those.
+    /// The last batch that the leader rejected for its sequence number, if the lesson shows sequence numbers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) rejection: Option<Rejection>,
     /// A storyboard's layouts with fewer columns. For each smaller number from 4 on, it lists the indices of the

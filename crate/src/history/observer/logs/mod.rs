@@ -1,4 +1,8 @@
 //! The logs as they are on the replicas' disks, and the outcome of each send.
+//!
+//! The replicas of a partition can differ, so one of them is the *reference log*: usually the leader's. A record counts
+//! as present, lost or duplicated by what that log has. Of a summarized history (a long live run), only the end of each
+//! log is read.
 
 mod replica;
 
@@ -25,7 +29,7 @@ pub(crate) struct Logs<'a> {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Presence {
-    /// The record is not acknowledged, or is still in flight.
+    /// The record is not in the log, but is not lost either, because it is unacknowledged or still in the network.
     Absent,
     /// The offset of its first copy.
     InLog(i64),
@@ -49,7 +53,7 @@ pub(crate) struct PartitionLog {
     pub metadata: Metadata,
     /// The replicas' logs, in the order of the assignment.
     pub replicas: Vec<ReplicaLog>,
-    /// The replica that records are looked for in; see [`PartitionLog::read`].
+    /// The index of the reference log in `replicas`.
     reference: usize,
     /// The last leader has lost data and has no successor yet, so any replica may still be elected.
     is_undecided: bool,
@@ -84,10 +88,12 @@ impl Metadata {
         let newest = images.max_by_key(|(image, _)| image.end_offset);
         let registration = newest.and_then(|(image, _)| image.topic(&name.topic)?.partitions.get(&name.partition));
 
-        // While every node is down or still replaying the metadata log, earlier events are more recent.
+        // The newest image may lack the partition only because every node is down or still replaying the metadata log.
+        // The partition is deleted only if that image is newer than the metadata in which the history has seen it.
         let known = history.partitions.get(name);
-        let is_current = |known: &PartitionHistory| newest.is_some_and(|(image, _)| image.end_offset > known.listed_at);
-        if registration.is_none() && known.is_some_and(is_current) {
+        let is_image_newer =
+            |known: &PartitionHistory| newest.is_some_and(|(image, _)| image.end_offset > known.listed_at);
+        if registration.is_none() && known.is_some_and(is_image_newer) {
             return None;
         }
 
@@ -146,13 +152,14 @@ impl PartitionLog {
         let tail = if is_summarized { history.end - TAIL_OFFSETS } else { 0 };
         let shown_from = opened.map_or(tail, |opened| opened.min(tail)).max(0);
 
-        // One offset more, so that a gap is never a single offset.
+        // One more offset is read than is shown, so that a gap never hides just a single offset.
         let read = |node: i32| ReplicaLog::read(lab, history, name, node, shown_from - 1);
         let leader = reference_leader(&metadata.leadership, history);
         let leaders_log = leader
             .filter(|leader| metadata.replicas.contains(leader))
             .and_then(read);
 
+        // A follower whose log is a prefix of the leader's shares the leader's batches, and is not read from its disk.
         let mut replicas = Vec::new();
         for &node in metadata.replicas.iter().filter(|node| Some(**node) != leader) {
             let prefix = leaders_log
@@ -211,6 +218,7 @@ impl PartitionLog {
         let Append { leader_epoch, offset, .. } = *append;
         let log = self.reference();
         match self.entry_at(offset) {
+            // The log has a record at this offset, which is this copy only if the same leader wrote it.
             Some(entry) if entry.mark != Some(RecordMark::Compacted) => {
                 if entry.leader_epoch == leader_epoch {
                     Presence::InLog(offset)
@@ -219,7 +227,9 @@ impl PartitionLog {
                 }
             }
             _ if !log.has_had(leader_epoch, offset) => Presence::Absent,
+            // The copy is in the part of the log that was not read.
             None if offset >= log.start => Presence::InLog(offset),
+            // Retention or compaction has removed the copy.
             _ => Presence::Deleted,
         }
     }
@@ -249,8 +259,11 @@ impl PartitionLog {
                     .is_some_and(|epoch| epoch.acknowledged.contains(offset))
             };
             entry.mark = match self.entry(leader_epoch, offset) {
+                // The reference log has the same record.
                 Some(same) if same.mark != Some(RecordMark::Compacted) => same.mark,
+                // This replica may still be elected, or the reference log has had the record.
                 _ if self.is_undecided || self.reference().has_had(leader_epoch, offset) => entry.mark,
+                // The reference log lacks a record that was acknowledged.
                 _ if entry.send.is_some_and(|send| logs.is_lost(send)) || was_acknowledged() => Some(RecordMark::Lost),
                 _ => Some(RecordMark::Diverged),
             };
@@ -285,9 +298,11 @@ impl<'a> Logs<'a> {
         self.partitions.get(send.partition.as_ref()?)
     }
 
+    /// Looks for any copy of a send's record in its partition's log.
     fn find(&self, send: &Send) -> Presence {
-        let is_lost = send.state == SendState::Acknowledged && !send.in_network;
-        let missing = if is_lost { Presence::Lost } else { Presence::Absent };
+        let is_expected_in_log = send.state == SendState::Acknowledged && !send.in_network;
+        let missing = if is_expected_in_log { Presence::Lost } else { Presence::Absent };
+
         let Some(log) = self.log_of(send) else {
             if !send.appends.is_empty() {
                 return Presence::Deleted;
@@ -318,7 +333,8 @@ impl<'a> Logs<'a> {
         missing
     }
 
-    /// A record is a duplicate if its topic has an earlier copy, not counting open and aborted transactions.
+    /// Marks and counts the duplicates. A record is one if its topic has an earlier copy, not counting the copies in
+    /// open and aborted transactions.
     fn mark_duplicates(&mut self) {
         let sends = &self.history.sends;
         let has_copies = sends
@@ -337,6 +353,7 @@ impl<'a> Logs<'a> {
             let original =
                 if send.original == send.id { index } else { sends.index_of(send.original).unwrap_or(index) };
             for append in &send.appends {
+                // At this point, only transactions and compaction have marked entries.
                 let has_mark = log.entry_at(append.offset).is_some_and(|entry| entry.mark.is_some());
                 if matches!(log.presence(append), Presence::InLog(_)) && !has_mark {
                     first[original] = earliest(&[first[original], Some(append)]);
@@ -346,7 +363,8 @@ impl<'a> Logs<'a> {
         }
 
         for (original, send, append) in copies {
-            if first[original] >= Some(append) {
+            let is_earliest_copy = first[original] >= Some(append);
+            if is_earliest_copy {
                 continue;
             }
 
@@ -363,6 +381,8 @@ impl<'a> Logs<'a> {
         }
     }
 
+    /// Marks the records that were written although their send failed, and those that follow a record which the same
+    /// client sent later.
     fn mark_reordered_and_written(&mut self) {
         for log in self.partitions.values_mut() {
             // The latest send of each client so far in this log.
@@ -419,7 +439,7 @@ impl<'a> Logs<'a> {
             totals.in_log += count.in_log;
             totals.deleted += count.deleted;
             for (epoch, offsets) in &history.epochs {
-                // A log loses an epoch's records from the end.
+                // A log loses an epoch's records only from the end, so every offset after the last kept one is missing.
                 let kept = log
                     .candidates()
                     .iter()

@@ -1,4 +1,4 @@
-//! One replica's log as it is on its disk. Of a summarized run, only the end is read.
+//! One replica's log as it is on its disk. In a summarized history (a long live run), only the log's end is read.
 
 use std::ops::Range;
 
@@ -62,6 +62,7 @@ pub(crate) fn decode(batch: &Batch<Bytes>) -> Vec<Decoded> {
 
 /// The offsets of a batch's records, if compaction has removed any.
 fn remaining_offsets(batch: &Batch<Bytes>) -> Option<Vec<i64>> {
+    // A complete batch has `last_offset_delta + 1` records.
     let is_compacted = batch.record_count() <= batch.last_offset_delta();
     is_compacted.then(|| decode(batch).into_iter().map(|(offset, ..)| offset).collect())
 }
@@ -97,12 +98,17 @@ impl ReplicaLog {
         let (_, server) = servers(lab).find(|(id, _)| *id == node)?;
         let history = history.replicas.get(&node).cloned().unwrap_or_default();
         let segments = segments(server, &name.topic, name.partition);
-        let first = segments.first().map_or(0, |segment| segment.base_offset);
-        let last = segments.last().map_or(0, |segment| segment.base_offset);
+        let first_segment_base = segments.first().map_or(0, |segment| segment.base_offset);
+        let last_segment_base = segments.last().map_or(0, |segment| segment.base_offset);
         let mut batches: Vec<_> = batches_from(&segments, offset).collect();
-        let end = batches.last().map_or(last, Batch::next_offset).max(last);
+        // The last segment may be empty.
+        let end = batches
+            .last()
+            .map_or(last_segment_base, Batch::next_offset)
+            .max(last_segment_base);
 
-        // A crashed server still has its last state. One that has shut down or is starting has none.
+        // A crashed server still has its last state. One that has shut down or is starting has no open log, so the
+        // offsets that it last reported are used.
         let open = server
             .partition_ends(&name.topic, name.partition)
             .filter(|ends| ends.active_segment.is_some());
@@ -111,7 +117,7 @@ impl ReplicaLog {
             None => (history.start, history.high_watermark),
         };
 
-        let start = start.clamp(first, end);
+        let start = start.clamp(first_segment_base, end);
         let wanted = offset.clamp(start, end);
         batches.retain(|batch| batch.next_offset() > wanted);
         let read_from = batches
@@ -149,7 +155,8 @@ impl ReplicaLog {
         Some(())
     }
 
-    /// The log of a running follower, if it is this log up to some offset.
+    /// The log of the running follower `node`, made from this leader's log without reading the follower's disk. Returns
+    /// `None` unless the follower's log is a prefix of this one.
     pub(super) fn prefix_on(
         &self,
         lab: &Lab,
@@ -246,7 +253,10 @@ impl ReplicaLog {
         entries
     }
 
-    /// How many records it has before `read_from`, without transaction markers. Only a compacted log is read for this.
+    /// How many records the log has before `read_from`, without transaction markers.
+    ///
+    /// Usually that follows from the offsets. Only the closed segments of a compacted log have gaps, so their records
+    /// are counted batch by batch.
     pub(super) fn unread_records(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> usize {
         let mut from = self.start;
         let mut records = 0;
