@@ -1,4 +1,7 @@
-//! The configurations of an experiment's nodes and clients, and their errors.
+//! Builds the Kafka configuration of each node and client of an experiment, and defines the errors of invalid ones.
+//!
+//! In this file, `Client` is the state machine of a running client, and `super::Client` is a client as the experiment
+//! file declares it.
 
 use std::fmt;
 
@@ -21,10 +24,11 @@ const BROKER_PORT: u16 = 9092;
 const CONTROLLER_PORT: u16 = 9093;
 
 pub(crate) const INITIAL_REBALANCE_DELAY_KEY: &str = "group.initial.rebalance.delay.ms";
-/// Kafka's default. Experiments run without it.
+/// Kafka's default for [`INITIAL_REBALANCE_DELAY_KEY`]. An experiment uses a delay of 0, unless its file sets the key.
 pub(crate) const KAFKA_INITIAL_REBALANCE_DELAY: Duration = Duration::from_ms(3000);
 
-/// Keys that default to the number of brokers, each with its highest default.
+/// The settings of internal topics. In an experiment, each defaults to the number of brokers, up to the limit that is
+/// listed with its key.
 pub(crate) const INTERNAL_TOPIC_KEYS: [(&str, usize); 5] = [
     ("offsets.topic.replication.factor", 3),
     ("transaction.state.log.replication.factor", 3),
@@ -48,7 +52,7 @@ pub enum ClientConfig {
     ShareConsumer(ShareConsumerSettings),
 }
 
-/// A configuration that Kafka would reject.
+/// A configuration that Kafka would reject. This is the public form of the error, with English texts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BadConfig {
     /// The client's name, or `node 1`.
@@ -70,7 +74,7 @@ impl From<InvalidConfig> for BadConfig {
     }
 }
 
-/// A [`BadConfig`] that can be shown in any language.
+/// The internal form of [`BadConfig`], whose messages can be shown in any language.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct InvalidConfig {
     pub of: Message,
@@ -78,7 +82,7 @@ pub(crate) struct InvalidConfig {
 }
 
 impl InvalidConfig {
-    /// `of` is a name, which is not translated.
+    /// Creates an error about the thing that is named `of`. The name is not translated.
     pub fn new(of: &str, why: Message) -> InvalidConfig {
         InvalidConfig { of: of.to_message(), why }
     }
@@ -123,7 +127,7 @@ impl ServerNode {
         experiment: &Experiment,
         address: impl Fn(&ServerNode, Role) -> Address,
     ) -> BTreeMap<String, String> {
-        let at = |node: &ServerNode, role| {
+        let host_and_port = |node: &ServerNode, role| {
             let Address { host, port } = address(node, role);
             format!("{host}:{port}")
         };
@@ -138,13 +142,13 @@ impl ServerNode {
                 Role::Controller => ("controller", "CONTROLLER"),
             };
             roles.push(name);
-            listeners.push(format!("{listener}://{}", at(self, *role)));
+            listeners.push(format!("{listener}://{}", host_and_port(self, *role)));
         }
 
         let mut voters = Vec::new();
         for node in &experiment.cluster.nodes {
             if node.roles.contains(&Role::Controller) {
-                voters.push(format!("{}@{}", node.id, at(node, Role::Controller)));
+                voters.push(format!("{}@{}", node.id, host_and_port(node, Role::Controller)));
             }
         }
 
@@ -158,8 +162,8 @@ impl ServerNode {
             properties.insert(key.to_string(), value);
         }
 
-        for (key, most) in INTERNAL_TOPIC_KEYS {
-            properties.insert(key.to_string(), experiment.brokers().count().clamp(1, most).to_string());
+        for (key, limit) in INTERNAL_TOPIC_KEYS {
+            properties.insert(key.to_string(), experiment.brokers().count().clamp(1, limit).to_string());
         }
 
         properties.extend(self.config.clone());
@@ -256,7 +260,10 @@ impl ClientKind {
 }
 
 impl super::Client {
-    /// The client before the run starts. If a Java program creates it, with its own settings, this is a placeholder.
+    /// The client as it is configured before the run starts.
+    ///
+    /// A Java program creates its clients later, with its own settings. Such a client is a raw client without settings
+    /// until then.
     pub(crate) fn before_run(&self, is_created_by_program: bool) -> super::Client {
         if is_created_by_program {
             super::Client { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() }
@@ -266,7 +273,8 @@ impl super::Client {
     }
 }
 
-/// A key of a share consumer that is a setting of its group, and a message that says where to set it.
+/// Finds a key in a share consumer's `config` that belongs to its group, such as `auto.offset.reset`. Returns the key,
+/// and a message with the statement that sets it on the group.
 pub(super) fn misplaced_group_key(client: &super::Client) -> Option<(&str, Message)> {
     if client.kind != ClientKind::ShareConsumer {
         return None;
@@ -282,6 +290,10 @@ pub(super) fn misplaced_group_key(client: &super::Client) -> Option<(&str, Messa
 }
 
 impl ClientConfig {
+    /// Parses the settings of a declared client, which connects to `bootstrap`.
+    ///
+    /// A producer or a consumer is first parsed into the basic config type. If that type cannot hold the settings, they
+    /// are parsed again into the extended type. Only an error of that second parse is reported.
     pub fn read(experiment: &Experiment, client: &super::Client, bootstrap: &str) -> Result<ClientConfig, ConfigError> {
         let mut given = client.config.clone();
         given.insert("bootstrap.servers".to_string(), bootstrap.to_string());
@@ -314,6 +326,7 @@ impl ClientConfig {
         })
     }
 
+    /// Creates the client. The `_with` constructors take the basic config types, and `_from` the extended ones.
     pub fn make(&self, name: &str, seed: u64) -> Client {
         match self {
             ClientConfig::Producer(config, plugins) => {

@@ -1,6 +1,6 @@
 //! Direct control: what a reader can do to a running cluster and its clients, as data.
 //!
-//! [`crate::lab::Lab::check_control`] says whether a control applies, and [`crate::lab::Action::Control`] takes it.
+//! [`crate::lab::Lab::check_control`] says whether a control applies, and [`crate::lab::Action::Control`] executes it.
 
 use serde::{Deserialize, Serialize};
 
@@ -124,6 +124,7 @@ pub enum Control {
     /// Starts another process of a Java program, with the same settings.
     AddInstance {
         name: String,
+        /// The name of the program that is copied.
         of: String,
     },
     /// Injects a fault into a Java program.
@@ -131,7 +132,8 @@ pub enum Control {
         name: String,
         fault: JavaFault,
     },
-    /// A line from a link of a release in which `docker kill` and `docker start` took no time.
+    /// Like `Console`, but `docker kill` and `docker start` take no time. It replays the share links of older releases,
+    /// in which they took none.
     #[doc(hidden)]
     ConsoleWithoutDelays {
         terminal: usize,
@@ -205,12 +207,14 @@ words! {
         /// SIGSTOP: its threads and its clients are paused.
         Pause = "pause",
         Resume = "resume",
-        /// Its next `handle`, or write or commit of `db`, throws. So do repetitions of that call, for a while.
+/// The program's next call of `handle`, or its next write or commit of `db`, throws an exception. Retries of
+/// that call also throw, for a while.
         Throw = "throw",
         ThrowOnce = "throw-once",
         /// From now on, also after a restart, its threads wait for random times between lines, as on a busy machine.
         Jitter = "jitter",
-        /// From now on, also after a restart, a consumer's automatic commit is due after each poll that returns records.
+        /// From now on, also after a restart, a consumer's automatic commit is due after each poll that returns
+        /// records.
         AutoCommit = "auto-commit",
     }
 }
@@ -253,7 +257,7 @@ words! {
         Accept = "accept",
         Release = "release",
         Reject = "reject",
-        /// Its next poll accepts them all.
+/// The consumer acknowledges nothing itself. Its next poll accepts all records of the previous one.
         Implicit = "implicit",
     }
 }
@@ -279,7 +283,7 @@ pub struct ControlError {
     text: Message,
 }
 
-/// An error that was made from a string equals one with the same English text.
+/// Only the English text is compared, so that an error made from a plain string equals a translated one.
 impl PartialEq for ControlError {
     fn eq(&self, other: &ControlError) -> bool {
         self.message == other.message

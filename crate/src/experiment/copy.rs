@@ -1,13 +1,15 @@
-//! Copies a built-in experiment to a file that needs no other.
+//! Copies a built-in experiment to a self-contained file, for an author to edit.
 //!
-//! It edits lines, so that comments and layout are kept. That relies on the style of the built-in files, with one key or
-//! header at the start of a line. `tests/native/new_command.rs` compares each copy with its original.
+//! A twin is another experiment that a knob value switches to. The copy includes the twins of the experiment.
+//!
+//! It edits lines, so that comments and layout are kept. That relies on the style of the built-in files, with one key
+//! or header at the start of a line. `tests/native/new_command.rs` compares each copy with its original.
 
 use super::reader::{Catalog, read_lesson};
 use crate::message::{Argument, Language, Message, message};
 
-/// The keys that tie a file to our recordings of Kafka, each after its table's header. They would be wrong once the
-/// copy is edited.
+/// The keys that a copy leaves out, as pairs of a table's header and a key. They tie a file to our recordings of Kafka,
+/// and would be wrong once the copy is edited.
 const OMITTED: [(&str, &str); 3] = [("[lesson]", "full_size"), ("[[fact]]", "source"), ("[[fact]]", "book")];
 
 /// The file of `name`, followed by each of its twins as `[twin.NAME]`. `language` is for the comments that it adds.
@@ -29,10 +31,12 @@ pub(crate) fn standalone_copy(name: &str, catalog: Catalog<'_>, language: Langua
     Ok(copy)
 }
 
-/// Leaves out the [`OMITTED`] keys, and puts `prefix` before the name in each header.
+/// Copies a file without the [`OMITTED`] keys, and puts `prefix` before the name in each table header. With the prefix
+/// `twin.a.`, `[[fact]]` becomes `[[twin.a.fact]]`.
 fn copy_lines(text: &str, prefix: &str) -> String {
     let mut copy = String::new();
     let mut header = "";
+    // Inside a multi-line string, a line is text, even if it looks like a header or a key.
     let mut in_string = false;
 
     for line in text.lines() {
@@ -51,6 +55,6 @@ fn copy_lines(text: &str, prefix: &str) -> String {
         }
     }
 
-    // `full_size` is often the only key of its table.
+    // Leaving out `full_size` often empties the `[lesson]` table. Its header is then removed too.
     copy.replace("\n[lesson]\n\n[", "\n[")
 }

@@ -1,13 +1,15 @@
-//! An exercise: a Java program that the reader rewrites, the faults that it must survive, and what must hold afterwards.
+//! An exercise: a Java program that the reader rewrites, the faults that it must survive, and what must hold
+//! afterwards.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Experiment, KnobValue, Lesson, Text, Variant};
 use crate::node::Duration;
 
-/// Longer than a program's own wait of a minute, and shorter than a producer's default `delivery.timeout.ms`.
+/// How long a long fault lasts. It outlasts a program that waits for a minute, but ends before a producer's default
+/// `delivery.timeout.ms` expires.
 pub(crate) const LONG_FAULT: Duration = Duration::from_ms(65_000);
-/// How often a repeated call or request fails. It is more than the attempts after which programs give up.
+/// The most times that a fault makes the same call or request fail. A program with a retry limit gives up earlier.
 pub(crate) const FAILURES_MAX: u32 = 120;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,7 +108,7 @@ impl ExerciseFault {
         ("expiry", ExerciseFault::Expiry),
     ];
 
-    /// Whether it changes the cluster or the group so much that a run has at most one.
+    /// Whether a run has this fault at most once, because it changes the cluster or the group so much.
     pub fn is_once_in_a_run(self) -> bool {
         matches!(self, Self::Outage | Self::Failover | Self::Rebalance | Self::Shutdown | Self::Pause | Self::Expiry)
     }
@@ -148,14 +150,18 @@ pub(crate) struct Requirement {
     pub unless_error: bool,
 }
 
+/// The placeholder in a requirement's text for the item or number that violates it.
 pub(crate) const ITEM: &str = "{item}";
 
+/// What a requirement checks after a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Condition {
+    /// Each of `items` is also in `within`.
     AllIn {
         items: Items,
         within: Items,
     },
+    /// None of `items` is in `within`.
     NoneIn {
         items: Items,
         within: Items,
@@ -171,11 +177,11 @@ pub(crate) enum Condition {
         group: String,
         topic: String,
     },
-    /// The longest time from the return of a poll to the next call.
+    /// At most this time passes between the return of a poll and the next call.
     PollsWithin(Duration),
-    /// The most records that a process has polled and not handled.
+    /// A process never has more than this many records that it has polled and not yet handled.
     UnhandledAtMost(usize),
-    /// At some time a process handles this many records at once.
+    /// At some time, a process handles at least this many records at once.
     ParallelAtLeast(usize),
     /// The table has one row with this key, and it has this value.
     Row {
@@ -190,16 +196,17 @@ pub(crate) enum Condition {
     },
 }
 
-/// Strings from any of these sources, one after the other.
+/// A list of strings that a requirement checks. It is the concatenation of the strings from each source below.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Items {
+    /// Literal strings.
     pub values: Vec<String>,
-    /// The values that a `read_committed` consumer gets.
+    /// The record values that a `read_committed` consumer gets from these topics.
     pub topics: Vec<String>,
-    /// The keys of the committed rows.
+    /// The keys of the committed rows of these tables.
     pub tables: Vec<String>,
-    /// The values of the records that `handle` has finished.
+    /// Whether to include the values of the records that `handle` has finished.
     pub handled: bool,
-    /// The values of the program's sends that succeeded.
+    /// Whether to include the values of the program's sends that succeeded.
     pub acknowledged: bool,
 }

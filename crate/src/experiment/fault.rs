@@ -52,7 +52,8 @@ pub enum StopMode {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NodeSelector {
     Node(i32),
-    /// An expression that gives the node's id. It is evaluated when the fault starts.
+    /// An expression that gives the node's id. It is evaluated when the fault starts. The variant keeps its released
+    /// name, which means that the expression tells which node is meant.
     Told(Expr),
 }
 
@@ -73,7 +74,7 @@ pub struct FrameFault {
     pub listener: Role,
     pub api_key: i16,
     pub direction: Direction,
-    /// Counts matching frames from 1.
+    /// Which of the matching frames is affected. The first is 1.
     pub nth: u64,
 }
 
@@ -104,7 +105,8 @@ pub enum Until {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Restart {
     pub when: Until,
-    /// The time until it listens. `--bootstrap` ignores it, because Kafka has its own start-up time.
+    /// The time until the new process accepts connections. `--bootstrap` ignores it, because Kafka has its own start-up
+    /// time.
     pub boot: Duration,
 }
 
@@ -164,7 +166,9 @@ impl FaultKind {
         matches!(self, FaultKind::Frame(_))
     }
 
-    /// Whether its target is known before it starts. A frame fault counts frames from its start.
+    /// Whether the fault's target is known before the fault starts.
+    ///
+    /// It is not known for a node that an expression selects, or for a frame, since frames are counted from the start.
     pub fn is_known_before(&self) -> bool {
         !self.is_on_frames() && !matches!(self.node(), Some(NodeSelector::Told(_)))
     }
@@ -199,7 +203,8 @@ impl FaultKind {
 
     /// The simulator's faults that start and end this one.
     ///
-    /// Returns `None` for a fault on a frame or a client, and if a target has no process.
+    /// `node` and `party` look up the process of a target. Returns `None` for a fault on a frame or a client, and if a
+    /// target has no process.
     pub(crate) fn start_and_end(
         &self,
         node: impl Fn(&NodeSelector) -> Option<ProcessId>,
@@ -208,10 +213,10 @@ impl FaultKind {
         Some(match self {
             FaultKind::Down { node: selector, how, restart } => {
                 let process = node(selector)?;
-                let start = restart
+                let end = restart
                     .as_ref()
                     .map(|restart| sim::Fault::Start { process, boot: restart.boot });
-                (how.fault(process), start)
+                (how.fault(process), end)
             }
             FaultKind::Pause { node: selector, .. } => {
                 let process = node(selector)?;

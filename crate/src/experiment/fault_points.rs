@@ -17,8 +17,9 @@ impl ExerciseFault {
     }
 }
 
-/// Chooses at most `limit` numbers below `count`: the first, the last, and then the middle of each gap. In that order,
-/// every prefix is a useful sample.
+/// Chooses at most `limit` indexes below `count`: the first, the last, and then the middle of each remaining gap.
+///
+/// For example, `spread(9, 5)` is `[0, 8, 4, 2, 6]`. A caller that stops early has still sampled the whole range.
 pub(crate) fn spread(count: usize, limit: usize) -> Vec<usize> {
     let last = count.saturating_sub(1);
     let mut order = vec![0, last];

@@ -1,4 +1,5 @@
-//! A lesson: an experiment with knobs, compiled once for every combination of knob values, and how each is presented.
+//! A lesson: an experiment with knobs, which are choices that the reader can change. It is compiled into one variant
+//! for each combination of knob values, and each variant says how the page presents it.
 //!
 //! `docs/reference/lessons.md` describes the file. The page fetches [`Lesson::to_bytes`].
 
@@ -97,7 +98,7 @@ impl Default for Details {
     }
 }
 
-/// What the page shows of a run. None of it affects a run without actions.
+/// What the page shows of a run. None of it changes the run, as long as the reader takes no action.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Presentation {
@@ -213,6 +214,7 @@ pub enum CellText {
 #[non_exhaustive]
 pub struct Counter {
     pub label: Text,
+    /// The expression that gives the value. The field is named after its key in the file.
     pub is: Expr,
     /// Whether a value above zero is highlighted as a problem.
     pub alarm: bool,
@@ -223,6 +225,7 @@ pub struct Counter {
 #[non_exhaustive]
 pub struct Bar {
     pub label: Text,
+    /// The expression that gives the bar's value.
     pub is: Expr,
     pub unit: String,
 }
@@ -250,7 +253,7 @@ pub struct NarrationStep {
 pub(crate) struct FrameFocus {
     pub api_key: i16,
     pub direction: Direction,
-    /// Parties of which each must be the frame's sender or its receiver.
+    /// The endpoints that the frame must have. Each must be its sender or its receiver.
     pub ends: Vec<Party>,
     /// The names or dotted paths of the fields whose values are shown.
     pub fields: Vec<String>,
@@ -390,6 +393,7 @@ impl Lesson {
             return Ok(lesson);
         }
 
+        // The remaining bytes must be exactly one Chinese text for each warning.
         match postcard::take_from_bytes::<Vec<String>>(rest) {
             Ok((texts, [])) if !texts.is_empty() && texts.len() == lesson.warnings.len() => {
                 Ok(Lesson { chinese_warnings: texts, ..lesson })
@@ -455,7 +459,8 @@ impl Presentation {
     }
 }
 
-/// Whether this is an admin client, or a consumer that reads only with `drain`.
+/// Whether the client only takes measurements, and so is not drawn by default. That is an admin client, or a consumer
+/// that reads only with `drain`.
 fn only_measures(experiment: &Experiment, client: &Client) -> bool {
     let steps = experiment
         .program_of(&client.name)

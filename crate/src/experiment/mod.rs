@@ -32,6 +32,7 @@ pub(crate) use self::config::{
 };
 pub(crate) use self::control::CONTROL_TOKEN;
 pub(crate) use self::lesson::{Detail, FrameFocus};
+// The names that these types had in earlier releases.
 #[doc(hidden)]
 pub use self::{
     FaultKind as Harm, FaultTransition as Turn, NodeSelector as Whom, QueryKind as Asks, QueryResult as Answer,
@@ -59,7 +60,7 @@ pub use self::{
     schema::*,
 };
 
-// The public paths of the private modules around an experiment.
+// These types are defined in private modules. This is their public path.
 #[doc(hidden)]
 pub use crate::console::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
 #[doc(hidden)]

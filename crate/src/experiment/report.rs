@@ -11,10 +11,12 @@ use crate::script::program::{Program, StatementKind};
 pub struct Report {
     pub experiment: String,
     pub seed: u64,
+    /// The run mode. The field keeps its released name.
     pub place: RunMode,
     /// No program failed, and every structural fact that was checked holds.
     pub ok: bool,
-    /// The same in the `page` and `run` modes for one seed. It is 0 if no trace is kept.
+    /// The hash of the run's trace, or 0 if no trace is kept. One seed gives the same hash in the `page` and `run`
+    /// modes.
     pub trace_hash: u64,
     pub elapsed: Duration,
     /// The facts, in the experiment's order.
@@ -31,6 +33,7 @@ pub struct Judged {
     pub expected: Expected,
     /// `None` for timing facts, and in a run that was stopped before its end.
     pub holds: Option<bool>,
+    /// The figure that the book gives for this fact, if any.
     pub book: Option<Value>,
 }
 
@@ -38,6 +41,7 @@ pub struct Judged {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Ran {
     pub seed: u64,
+    /// The run mode.
     pub place: RunMode,
     pub trace_hash: u64,
     pub elapsed: Duration,
@@ -48,6 +52,8 @@ pub struct Ran {
 impl Report {
     pub fn of(experiment: &Experiment, measures: &Measures, ran: Ran) -> Report {
         let judge = |fact: &Fact| {
+            // If all sends were in an endless loop, none is listed. The fact then has no value, instead of an empty
+            // list.
             let is_unmeasured = measures.sends.is_empty() && fact.omits_sends(experiment);
             let value = if is_unmeasured { None } else { fact.is.value(measures) };
             let judged = ran.judged && fact.kind == FactKind::Structural;
@@ -77,7 +83,8 @@ impl Report {
 }
 
 impl Fact {
-    /// Whether it checks a list of sends, while a program has sends that are in no list: those of `repeat forever`.
+    /// Whether the fact checks a list of sends that is incomplete. The sends inside `repeat forever` are not recorded
+    /// in any list.
     pub(crate) fn omits_sends(&self, experiment: &Experiment) -> bool {
         self.kind == FactKind::Structural
             && self.is.uses(&Ids::ALL.map(|(_, ids)| ids))

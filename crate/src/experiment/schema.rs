@@ -50,7 +50,7 @@ pub struct Experiment {
     pub programs: Vec<Program>,
     pub faults: Vec<Fault>,
     pub facts: Vec<Fact>,
-    /// The modes in which the experiment runs.
+    /// The run modes in which the experiment runs. `places` is their key in the file.
     pub places: Vec<RunMode>,
     /// The other modes, each with its reason.
     pub left_out: Vec<LeftOut>,
@@ -75,7 +75,8 @@ impl Experiment {
     }
 }
 
-/// Whether a command line or Java may use a codec. There, an option or a constant can stand for the codec's name.
+/// Whether a command line or Java code may use a codec. Such a text can select one through an option or a constant,
+/// without its name, so the word `compression` counts too.
 pub(crate) fn may_name_codec(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     text.contains("compression") || Codec::ALL.iter().any(|codec| text.contains(codec.name()))
@@ -99,6 +100,7 @@ pub struct Opening {
     pub asks: Vec<Ask>,
 }
 
+/// A value that the opening question asks the reader to predict.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ask {
     pub label: Text,
@@ -154,11 +156,13 @@ pub struct Links {
 /// The name of the client that creates the topics during the warm-up.
 pub const ADMIN: &str = "admin";
 
+/// A claim about a run: an expression, and the value that it must have at the end.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fact {
     pub name: String,
     /// The fact's description for readers.
     pub text: Text,
+    /// The expression that gives the fact's value. The field is named after its key in the file.
     pub is: Expr,
     pub kind: FactKind,
     pub expected: Expected,
@@ -196,6 +200,7 @@ pub struct Source {
     pub pointer: String,
 }
 
+/// A figure that the book publishes, and where it was recorded.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Book {
     pub value: Value,
@@ -229,6 +234,7 @@ impl RunMode {
     }
 }
 
+/// A run mode in which an experiment does not run, and why.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeftOut {
     pub place: RunMode,

@@ -74,7 +74,7 @@ impl ClientKind {
     }
 }
 
-/// An end of a link.
+/// One end of a network link: a node by its id, or a client by its name.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Party {
     Node(i32),

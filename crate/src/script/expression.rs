@@ -52,6 +52,7 @@ pub enum Value {
 /// A type-checked expression.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Expr {
+    /// A constant.
     Value(Value),
     Ids(Ids),
     Texts(Texts),
@@ -62,23 +63,27 @@ pub enum Expr {
     /// A field of each response that a raw client has stored under this name.
     Answers(String, AnswerField),
     Counter(String),
-    /// A field of the result that is stored under this name.
+    /// A field of the result that a program has stored under this name.
     Kept(String, Field),
-    /// A field of a query that `wait until` repeats.
+    /// A field of the latest result of a query that `wait until` repeats.
     Asked(Question, Field),
     /// The number of rows in a table.
     Rows(String),
-    /// Whether a client's n-th send has reached this state.
+    /// Whether a client's n-th send, from 0, has reached this state. The variant is named after the send's fate.
     Fate(SendState, String, u64),
+    /// Whether a program has executed `reach` with this label.
     Reached(String),
+    /// When a program first executed `reach` with this label.
     ReachedAt(String),
+    /// When this node's process first stopped.
     DeadAt(Box<Expr>),
+    /// When this node first served again after it stopped.
     ServingAt(Box<Expr>),
     /// When the fault with this index in the file began.
     FaultAt(usize),
     /// When a client's program ended.
     Ended(String),
-    /// The sends of a list whose exception matches a pattern.
+    /// The function `said`: the sends of a list that failed with an exception whose text matches a pattern.
     Said(Box<Expr>, String),
     /// The sends of a list that a client made.
     By(Box<Expr>, String),
@@ -91,25 +96,33 @@ pub enum Expr {
     Observed(Observation, Vec<Argument>),
     /// A field of the current record of `for each record`.
     Record(RecordField),
-    /// What a record's key, value or header can be compared with.
+    /// The literal `null`, which a record's key, value or header can be compared with.
     Null,
     /// A string with placeholders, as its texts and the fields of the current record. A null field is empty.
     Joined(Vec<Expr>),
 }
 
-/// Lists of send ids.
+/// A measured list of send ids. A send has "landed" if `drain` has read its record from the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ids {
     Sent,
+    /// The sends that were acknowledged.
     Ok,
     Failed,
+    /// The sends for which `send()` itself threw.
     Thrown,
+    /// The sends that were acknowledged with the offset -1, as with acks=0.
     OffsetMinusOne,
+    /// The sends in the log, each once.
     Landed,
+    /// The send of each record in the log, including duplicates.
     Log,
+    /// The sends that were acknowledged, but are not in the log.
     Lost,
     FailedButLanded,
+    /// One entry for each duplicate in the log.
     LandedTwice,
+    /// The sends whose records a `poll` returned.
     Polled,
 }
 
@@ -138,6 +151,7 @@ pub enum BatchField {
     Digest,
 }
 
+/// A field of the response to a raw client's Produce request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AnswerField {
     ErrorCode,
@@ -292,7 +306,8 @@ impl Expr {
         }
     }
 
-    /// Whether having no value means null, which can be compared.
+    /// Whether the expression can be null. If it has no value, it is then compared as null, instead of making the whole
+    /// comparison have no value.
     pub(crate) fn is_nullable(&self) -> bool {
         matches!(self, Expr::Null | Expr::Record(RecordField::Key | RecordField::Value | RecordField::Header(_)))
     }
@@ -477,13 +492,14 @@ fn binary(operator: Operator, a: Value, b: Value) -> Option<Value> {
 /// Whether `text` matches `pattern`, in which `{n}` is any number.
 fn matches_pattern(text: &str, pattern: &str) -> bool {
     let mut rest = text;
-    for (n, literal) in pattern.split("{n}").enumerate() {
-        if n > 0 {
-            let after = rest.trim_start_matches(|c: char| c.is_ascii_digit());
-            if after.len() == rest.len() {
+    for (index, literal) in pattern.split("{n}").enumerate() {
+        // A `{n}` precedes every literal part but the first. It needs at least one digit.
+        if index > 0 {
+            let after_digits = rest.trim_start_matches(|c: char| c.is_ascii_digit());
+            if after_digits.len() == rest.len() {
                 return false;
             }
-            rest = after;
+            rest = after_digits;
         }
         match rest.strip_prefix(literal) {
             Some(after) => rest = after,
@@ -505,11 +521,13 @@ impl Value {
             Value::List(list) => list,
         };
 
+        // Ranges are used only for a strictly ascending list without negative numbers.
         let has_ranges = list.len() > WRITTEN_OUT_MAX && list.is_sorted_by(|a, b| 0 <= *a && a < b);
         let item = |run: &[i64]| match run {
             [first, .., last] => format!("{first}-{last}"),
             _ => run[0].to_string(),
         };
+        // Consecutive numbers form one run. Without ranges, each number is a run by itself.
         Some(list.chunk_by(|a, b| has_ranges && a + 1 == *b).map(item).collect())
     }
 }

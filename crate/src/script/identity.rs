@@ -1,7 +1,8 @@
-//! Finds the send behind each record that was read, using only what a Kafka client can see.
+//! Matches each record that was read with the send that wrote it, using only what a Kafka client can see.
 //!
-//! The runner looks a record up by topic and value. If several sends share those, the partition, offset and timestamp
-//! of their acknowledgements decide. Where these do not suffice, the result is [`Ambiguous`] and not a guess.
+//! The runner looks a record up by its content: its topic and value. Several sends can have the same content. They
+//! form a group, and the records with that content are the group's copies. The partition, offset and timestamp of the
+//! sends' acknowledgements then decide which send wrote which copy. If they do not, the result is [`Ambiguous`].
 
 use super::{Drained, Measures, Sent};
 use crate::ordered::BTreeMap;
@@ -67,7 +68,8 @@ fn send(sends: &[Sent], id: i64) -> Option<&Sent> {
     sends.get(usize::try_from(id).ok()?)
 }
 
-/// The sends whose records `poll` returned. Their offsets are not recorded, so only their values identify them.
+/// The sends whose records `poll` returned. The offsets of polled records are not recorded, so a record whose content
+/// was sent more than once is ambiguous.
 pub(super) fn polled(measures: &Measures) -> Result<Vec<i64>, Ambiguous> {
     let groups = repeated(&measures.sends);
     let mut sends = measures.polled.iter().filter_map(|id| send(&measures.sends, *id));
@@ -81,7 +83,8 @@ pub(super) fn polled(measures: &Measures) -> Result<Vec<i64>, Ambiguous> {
 pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, Ambiguous> {
     let mut ids = DrainedIds { sends: drained.ids.clone(), originals: drained.ids.clone() };
     let groups = repeated(sends);
-    // Without batches, the caller has built the measures and has chosen the ids.
+    // If no content is repeated, the ids are already exact. Measures without batches were built by a caller, who has
+    // chosen the ids.
     if groups.is_empty() || drained.batches.is_empty() {
         return Ok(ids);
     }
@@ -96,10 +99,11 @@ pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, A
         }
     }
 
-    let mut copies = copies(drained, &groups);
+    let mut copies_by_group = copies(drained, &groups);
     for (content, group) in &groups {
         let (Some(indexes), Some(&first_send)) = (indexes.get(content), group.first()) else { continue };
-        let copies = copies
+        // The copies in the batches must correspond one to one to the drained records with this content.
+        let copies = copies_by_group
             .remove(&first_send)
             .filter(|copies| copies.len() == indexes.len());
         let copies = copies.ok_or(Ambiguous { first_send })?;
@@ -119,7 +123,7 @@ pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, A
     Ok(ids)
 }
 
-/// The drained records of each group, by its first send.
+/// The copies of each group in the drained batches. A group is identified by the id of its first send.
 fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTreeMap<usize, Vec<Found>> {
     let mut copies: BTreeMap<usize, Vec<Found>> = BTreeMap::new();
     for fetched in &drained.batches {
@@ -146,6 +150,7 @@ fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTre
 
 /// The send of `group` that wrote each copy. `None` if the acknowledgements do not decide that.
 fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usize>> {
+    // The acknowledged sends by partition, offset and timestamp.
     let mut at_offset = BTreeMap::new();
     // The sends by partition and timestamp. With acks=0, an acknowledgement has those but no offset.
     let mut at_time: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
@@ -161,13 +166,14 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usiz
                     .or_default()
                     .push(id);
             }
+            // If `send()` itself threw, it wrote nothing.
             None if sent.threw => {}
             None => unacknowledged.push(id),
         }
     }
 
     let mut writers = vec![0; copies.len()];
-    // The copies at offsets that no acknowledgement named.
+    // A copy at an acknowledged offset belongs to that send. These are the other copies, by partition and timestamp.
     let mut others: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
     for (index, copy) in copies.iter().enumerate() {
         match at_offset.get(&(copy.partition, copy.offset, copy.timestamp)) {
@@ -181,8 +187,10 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usiz
 
     for (time, indexes) in others {
         let candidates = match (at_time.get(&time), unacknowledged.as_slice()) {
-            // A partition keeps the order of sends, and a retry writes all of them again.
+            // The copies belong to the sends with this timestamp, in turn: a partition keeps the order of sends, and
+            // a retry writes all of them again. So the sends a and b explain the copies a, b, a, b.
             (Some(ids), []) if indexes.len().is_multiple_of(ids.len()) => ids,
+            // No acknowledged send has this timestamp, so the only unacknowledged send wrote all these copies.
             (None, [_]) => &unacknowledged,
             _ => return None,
         };

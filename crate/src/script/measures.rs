@@ -45,9 +45,10 @@ pub struct Measures {
     pub failures: Vec<Failure>,
 }
 
+/// One call of `send()`, and its outcome.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sent {
-    // Shared, because a keyframe copies every one of them.
+    // The strings are shared, because each keyframe of a run copies every `Sent`.
     pub client: Arc<str>,
     pub topic: Arc<str>,
     pub value: Arc<str>,
@@ -68,7 +69,7 @@ impl Sent {
         self.outcome.as_ref()?.result.as_ref().err()
     }
 
-    /// Whether the send is in a list. Only the lists that depend on nothing but its outcome are answered.
+    /// Whether the send is in one of the lists that depend only on its outcome. It is false for every other list.
     pub(crate) fn is_in(&self, ids: Ids) -> bool {
         match ids {
             Ids::Sent => true,
@@ -80,8 +81,8 @@ impl Sent {
         }
     }
 
-    pub(crate) fn has(&self, fate: SendState) -> bool {
-        self.is_in(match fate {
+    pub(crate) fn has(&self, state: SendState) -> bool {
+        self.is_in(match state {
             SendState::Sent => Ids::Sent,
             SendState::Acked => Ids::Ok,
             SendState::Failed => Ids::Failed,
@@ -123,12 +124,13 @@ pub struct Thrown {
     pub message: String,
 }
 
+/// What `drain` has read from the log.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Drained {
-    /// For each record that was read, the id of the first send with its topic and value. The lists of expressions, such
-    /// as `log`, also tell sends with equal values apart.
+    /// For each record that was read, the id of the first send with its topic and value. The `identity` module refines
+    /// these ids where several sends have the same value.
     pub ids: Vec<i64>,
-    /// Records that no program sent.
+    /// The number of records that no program sent.
     pub strangers: u64,
     /// The batches as fetched: the bytes of the log.
     pub batches: Vec<FetchedBatch>,
@@ -159,6 +161,7 @@ impl Measures {
             Ids::LandedTwice => {
                 let mut seen = BTreeSet::new();
                 let mut repeated = self.drained_ids()?.originals;
+                // Keeps every occurrence of an id but the first.
                 repeated.retain(|id| !seen.insert(*id));
                 repeated
             }
@@ -201,7 +204,7 @@ impl Measures {
         None
     }
 
-    /// The length of a list that is stored as it is.
+    /// The length of a list that is stored in the measures, and so need not be built. `None` for any other list.
     pub(crate) fn known_length(&self, list: &Expr) -> Option<usize> {
         match list {
             Expr::Ids(Ids::Sent) => Some(self.sends.len()),

@@ -51,6 +51,7 @@ impl<'a> Names<'a> {
             return Ok(partition);
         }
 
+        // For the suggestion, each topic is represented by its first partition.
         let all: Vec<String> = self.topics.iter().map(|(topic, _)| format!("{topic}-0")).collect();
         Err(unknown(cursor, place, Kind::Partition, name, all.iter().map(String::as_str)))
     }

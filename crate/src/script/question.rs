@@ -32,7 +32,7 @@ pub enum QueryKind {
 }
 
 impl QueryKind {
-    /// The keyword of each query in a program.
+    /// The queries that `wait until` can repeat, each with its keyword. The other queries have their own table.
     pub const ALL: [(&'static str, QueryKind); 4] = [
         ("describe", QueryKind::Describe),
         ("offsets", QueryKind::Offsets),
@@ -55,9 +55,10 @@ impl QueryKind {
     }
 }
 
-/// A query that an admin client can repeat in `wait until`.
+/// A query that an admin client can repeat in `wait until`, with its argument.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Question {
+    /// The kind of query.
     pub asks: QueryKind,
     /// The partition, without the run's suffix. `None` for a query about the quorum.
     pub of: Option<TopicPartition>,
@@ -139,7 +140,8 @@ impl Field {
     ];
 }
 
-/// Fields that are read only from a stored result. Those of [`Field::ALL`] are also functions in `wait until`.
+/// The fields that can be read only from a stored result, as in `g.state`. The fields of [`Field::ALL`] can also be
+/// called as functions in `wait until`, as in `leader(t-0)`.
 const STORED_FIELDS: &[(&str, Field, QueryKind, Type)] = &[
     ("count", Field::Count, QueryKind::Records, Type::Number),
     ("offsets", Field::Offsets, QueryKind::Records, Type::List),

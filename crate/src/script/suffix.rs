@@ -10,7 +10,8 @@ pub(crate) const INTERNAL_TOPICS: [&str; 3] = ["__consumer_offsets", TRANSACTION
 /// The client settings whose values get the suffix.
 pub(crate) const ID_KEYS: [&str; 2] = ["group.id", "transactional.id"];
 
-/// An id keeps its coordinator partition for every partition count that divides this number.
+/// The partition count for which a suffixed id is made to keep its coordinator partition. It then also keeps it for
+/// every count that divides this one, such as Kafka's default of 50.
 const PARTITION_COUNTS: i32 = 600;
 
 /// The suffix of one run; empty if the run has its own cluster.
@@ -31,7 +32,8 @@ impl Suffix {
         if self.0.is_empty() { pattern.to_string() } else { format!("({pattern}){}", self.0.replace('.', "\\.")) }
     }
 
-    /// A group id or transactional id. A number is appended so that it hashes to the same coordinator partition.
+    /// A group id or transactional id with the suffix. A number follows the suffix, chosen so that the new id hashes to
+    /// the same coordinator partition as the plain one.
     pub fn id(&self, id: &str) -> String {
         if self.0.is_empty() {
             return id.to_string();

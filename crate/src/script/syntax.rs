@@ -44,8 +44,10 @@ pub fn duration(text: &str) -> Option<Duration> {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Quoted<'a> {
     pub text: &'a str,
-    /// Backquotes have escapes, and single quotes do not. Double quotes have them only if the text has a `\"`, which
-    /// release 0.1.0 did not accept: its files keep their literal backslashes.
+    /// Whether a backslash in the text starts an escape. It always does in backquotes, and never in single quotes.
+    ///
+    /// In double quotes, it does only if the text contains a `\"`. Release 0.1.0 had no escapes, so this keeps the
+    /// literal backslashes in its files.
     pub has_escapes: bool,
 }
 
@@ -98,12 +100,15 @@ enum Backslash {
 
 /// The string that `text` starts with and the text after it. `None` if there is no opening or no closing quote.
 ///
-/// Release 0.1.0 had no escapes and accepted `"C:\dir\"`. So `\"` ends a string if the line cannot be read otherwise.
+/// A `\"` is normally an escaped quote. But release 0.1.0 had no escapes, and accepted `"C:\dir\"`. So if the rest of
+/// the line makes no sense with the escape, the quote after the backslash ends the string.
 pub(crate) fn split_string(text: &str) -> Option<(Quoted<'_>, &str)> {
     let (literal, after_literal) = split_at_closing_quote(text, Backslash::Literal)?;
 
     if let Some((escaped, after)) = split_at_closing_quote(text, Backslash::Escapes) {
         let ends_at_same_quote = after.len() == after_literal.len();
+        // The reading with escapes is plausible if no word directly follows the string, and no later string is
+        // unclosed.
         if ends_at_same_quote || (!after.starts_with(is_identifier) && closes_its_strings(after)) {
             return Some((escaped, after));
         }
@@ -126,7 +131,7 @@ fn split_at_closing_quote(text: &str, backslash: Backslash) -> Option<(Quoted<'_
     let opening = text.chars().next().filter(|c| is_quote(*c))?;
     let inside = &text[opening.len_utf8()..];
     let skips_escapes = backslash == Backslash::Escapes && half_width(opening) != '\'';
-    // Full-width quotes are ordinary characters between ASCII quotes.
+    // A string that opens with an ASCII quote ends only at the same quote, so it can contain full-width ones.
     let closes = |c: char| if opening.is_ascii() { c == opening } else { half_width(c) == half_width(opening) };
 
     let mut characters = inside.char_indices();
@@ -226,10 +231,11 @@ impl<'a> Cursor<'a> {
         let Some((quoted, after)) = split_string(self.rest()) else {
             return Err(self.parse_error_at(self.at, message!("syntax-unclosed-string")));
         };
-        // As in `"{"id": 1}"`, where the first quote of the JSON has ended the string.
+        // Detects unescaped JSON. In `"{"id": 1}"`, the string is only `{`, and the word `id` follows it directly.
         if quoted.text.ends_with(['{', '[']) && after.starts_with(is_identifier) {
             let message = message!("syntax-quoted-json");
-            return Err(self.parse_error_at(self.text.len() - after.len() - 1, message));
+            let closing_quote = self.text.len() - after.len() - 1;
+            return Err(self.parse_error_at(closing_quote, message));
         }
 
         self.at = self.text.len() - after.len();
@@ -278,7 +284,7 @@ impl<'a> Cursor<'a> {
         let unit = ahead.run(is_word);
         let (_, unit) = UNITS.iter().find(|(name, _)| *name == unit)?;
 
-        // The number is scaled to an integer, so that no fraction is rounded.
+        // The arithmetic uses integers, so that nothing is rounded: `6.5` becomes 65, with a scale of 10.
         let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
         let scale = 10_u128.checked_pow(u32::try_from(fraction.len()).ok()?)?;
         let whole: u128 = whole.parse().ok()?;
@@ -305,7 +311,8 @@ impl<'a> Cursor<'a> {
         self.rest().is_empty()
     }
 
-    /// An error at the next token. It names punctuation that looks like ASCII but is not.
+    /// An error at the next token. If that token is punctuation outside ASCII, which may look like ASCII, the message
+    /// names its code point.
     pub(crate) fn parse_error(&mut self, mut message: Message) -> ParseError {
         self.skip_spaces();
         if let Some(c) = self.rest().chars().next()
@@ -340,13 +347,17 @@ pub fn is_name(c: char) -> bool {
     is_word(c) || c == '.' || c == '-'
 }
 
-/// Characters of labels, counters and tables: those of a word, and anything outside ASCII but spaces and punctuation.
+/// Whether a character can be part of a label, a counter or a table's name. Those are the characters of a word, and all
+/// characters outside ASCII except spaces and punctuation.
 pub(crate) fn is_identifier(c: char) -> bool {
+    // The ranges are Latin-1, general, CJK and full-width punctuation.
     let is_punctuation = matches!(c, '\u{80}'..='\u{bf}' | '\u{2000}'..='\u{206f}' | '\u{3000}'..='\u{3003}'
         | '\u{3008}'..='\u{301f}' | '\u{feff}'..='\u{ff65}');
     is_word(c) || !(c.is_ascii() || is_punctuation)
 }
 
+/// Whether a result can have this name: an ASCII word that does not start with a digit. `batch` is reserved for
+/// expressions such as `batch.size`.
 pub(crate) fn is_result_name(name: &str) -> bool {
     name.starts_with(|c: char| !c.is_ascii_digit()) && name != "batch" && name.chars().all(is_word)
 }

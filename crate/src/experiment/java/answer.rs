@@ -1,4 +1,7 @@
-//! Fits an answer from an IDE into an exercise, which has its own `handle`, `db`, settings and set-up.
+//! Fits an answer that was written in an IDE into an exercise.
+//!
+//! To run on a JVM, the answer's file contains stand-ins: its own `handle`, `db`, settings and set-up. In the exercise,
+//! the run supplies all of those, so the stand-ins are removed.
 
 use super::customary::{DATABASE, HANDLE, NAMES, jvm_stand_ins};
 use super::library::with_library;
@@ -6,17 +9,18 @@ use crate::experiment::Experiment;
 use crate::java::{Outline, Source, erase_members, redirect_references};
 
 impl Experiment {
-    /// Removes from a file for a JVM the unchanged copies of `handle`, `db`, the settings and the set-up of a client, so
-    /// that a run can supply its own.
+    /// Returns `text` without the stand-ins that the reader has left unchanged.
     pub(crate) fn without_jvm_stand_ins(&self, client: &str, text: &str) -> String {
         let Some(program) = self.java_program(client) else { return text.to_owned() };
         let stand_ins = jvm_stand_ins(&program.with_fixed(&self.java_config(client)), self.own_topics());
         erase_members(&erase_members(text, &stand_ins), &program.files[0].setup)
     }
 
-    /// Adds the other files of an answer, right after its program, which is `text` without its stand-ins.
+    /// Makes an answer of several files the client's program. `text` is the main file, without its stand-ins, and
+    /// `others` are the remaining files. Does nothing for an answer of one file.
     ///
-    /// The program becomes a fragment, whose class has the exercise's members. The other files import those.
+    /// The main file becomes a fragment, so that the exercise's members, such as `handle`, are added to its generated
+    /// class. The other files then import those members from that class.
     pub(crate) fn add_answer_files(&mut self, client: &str, text: &str, others: &[Source]) {
         if others.is_empty() {
             return;
@@ -25,9 +29,10 @@ impl Experiment {
 
         let files = &mut program.files;
         let outline = Outline::of_text(text);
+        // The main file is `files[0]`, and the other files follow it directly.
         files.splice(1..1, others.iter().cloned());
         text.clone_into(&mut files[0].text);
-        // Any member outside a class makes it a fragment.
+        // A file with any member outside a class is a fragment. An empty initializer is such a member.
         files[0].supplied.push("static {}".to_owned());
 
         let declares = |name: &str| {
@@ -51,6 +56,7 @@ impl Experiment {
             .map(|name| format!("{name}."))
             .unwrap_or_default();
 
+        // The other files may refer to stand-ins that are now erased. Those references go to the generated class.
         let setup = files[0].setup.clone();
         let setup = Outline::of_text(&setup);
         let is_erased = |name: &str| !declares(name) && (NAMES.contains(&name) || setup.declares(name));

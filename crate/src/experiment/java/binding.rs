@@ -10,14 +10,16 @@ use crate::node::Duration;
 use crate::script::QueryKind;
 use crate::script::program::{HANDLED, JavaProgram, Program};
 
-/// A poll loop does not end by itself. This is longer than a group takes to remove a crashed member, by default.
+/// How long a consumer runs if nothing else stops it, since a poll loop does not end by itself. It is longer than a
+/// group takes by default to remove a crashed member.
 const CONSUMER_RUN: Duration = Duration::from_ms(60_000);
 
+/// A Java listing that is to be the program of the client with this name.
 #[derive(Debug, Serialize, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(crate) struct ClientListing {
     pub client: String,
-    /// The files, as a check without errors has returned them.
+    /// The program, followed by the files with classes that it uses. They have been checked, and have no errors.
     pub files: Vec<Source>,
 }
 
@@ -31,10 +33,12 @@ impl ClientListing {
 }
 
 impl Lesson {
+    /// Makes each listing the program of its client, in every variant.
     pub(crate) fn with_listings(mut self, listings: &[ClientListing]) -> Result<Lesson, Message> {
         for variant in &mut self.variants {
             for listing in listings {
-                // A file may be given for its classes, although it has a `main`.
+                // A file that has a `main` may still be given only because another listing uses its classes.
+                // It then needs no client of its own.
                 let names_no_client = variant.experiment.client(&listing.client).is_none();
                 if names_no_client && listing.is_used_by_any(listings) {
                     continue;
@@ -63,6 +67,7 @@ impl Experiment {
             .unwrap_or_else(|| JavaProgram::new(Vec::new()));
         let mut files = files.clone();
         let config = self.java_config(name);
+        // A listing without arguments for `main` inherits those of the program that it replaces.
         if let (Some(new), Some(old)) = (files.first_mut(), java.files.first())
             && new.arguments.is_empty()
         {
@@ -75,7 +80,8 @@ impl Experiment {
             return Err(message!("file-java-kind", kind = client.kind.name(), found = code.kind.name()));
         }
 
-        // Only fixed keys reach a program without the supplied `props`. As in a fragment, its own values win.
+        // A program that does not use the supplied `props` gets only the fixed settings. So the client's settings
+        // become fixed, except for the keys that the program sets itself, which are dropped.
         if !code.customs.takes_config {
             java.fixed
                 .extend(config.into_iter().filter(|(key, _)| !code.own_keys.contains(key)));
@@ -92,6 +98,7 @@ impl Experiment {
                 .get_or_insert(Duration(java.start_at.0.saturating_add(CONSUMER_RUN.0)));
         }
 
+        // The results that `handle` adds records to keep their names. If there are none, the default name is used.
         let mut kept = self.results_of(name).to_vec();
         kept.retain(|(_, kind)| *kind == QueryKind::Records);
         if kept.is_empty() {

@@ -1,4 +1,6 @@
-//! A listing's calls of kafka-clients and its settings, from which a chapter's plan derives what the cluster needs.
+//! Lists a listing's calls to kafka-clients, and the calls that set its properties, with their constant arguments.
+//!
+//! The plan of a chapter derives from these what the cluster needs.
 
 use serde::Serialize;
 

@@ -34,7 +34,9 @@ thread_local! {
     static CACHE: RefCell<VecDeque<(Arc<Input>, Compiled)>> = const { RefCell::new(VecDeque::new()) };
 }
 
-/// Listings without errors. Their code is generated when it is first needed: most variants of a lesson never run.
+/// The result of compiling listings that have no errors. The first listing is the program.
+///
+/// The bytecode is generated only when it is first needed, because most variants of a lesson never run.
 #[derive(Debug)]
 pub(crate) struct Compilation {
     /// The first listing has a `main` or statements.
@@ -46,6 +48,7 @@ pub(crate) struct Compilation {
     pub has_tests: bool,
     /// The program reads the arguments of `main`.
     pub takes_arguments: bool,
+    /// The client settings to show, if the listing only prepares a client.
     pub settings: Vec<ListedSetting>,
     /// Why a client would refuse those settings.
     pub mistakes: Vec<Message>,
@@ -55,14 +58,16 @@ pub(crate) struct Compilation {
     pub may_send_for_ever: bool,
     /// The constants that the program puts into any map. They include the keys of its own settings.
     pub own_keys: Vec<String>,
-    /// The lines of the first listing whose `poll` runs a given number of times, whatever it returns.
+    /// The lines of the first listing with a `poll` that runs a fixed number of times, whether or not records arrive.
     pub counted_polls: Vec<u32>,
     /// Examples that use the listing's classes. Empty if the listing can run by itself.
     pub demos: Vec<Demo>,
     pub(super) calls: Vec<ResolvedCall>,
     pub(super) named_topics: BTreeSet<String>,
+    /// The code that is supplied for customary names, such as `producer`.
     pub(super) customs: Customs,
     input: Arc<Input>,
+    /// The bytecode, once it has been generated.
     pub(super) code: OnceLock<Result<Arc<Bytecode>, Vec<CompileError>>>,
 }
 
@@ -162,7 +167,10 @@ fn map_constants(references: &[Reference]) -> Vec<String> {
         .collect()
 }
 
-/// The lines of the first listing with a `poll` that is neither in an open loop, nor in a method that one calls.
+/// The lines of the first listing with a `poll` that runs a fixed number of times.
+///
+/// Such a `poll` is not in an open loop, which is a loop without a fixed count. Nor is it in a method that is called
+/// from an open loop.
 fn counted_polls(outline: &Outline<'_>, references: &[Reference]) -> Vec<u32> {
     let mut lines = Vec::new();
     for poll in references {
@@ -222,7 +230,7 @@ pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
     compiled
 }
 
-/// Each listing as a file that javac accepts, if they compile. Empty if one cannot be parsed.
+/// Completes each listing to a file that javac can compile. The result is empty if a listing cannot be parsed.
 ///
 /// A supplied consumer reads `topics`, and those that the listings name.
 pub(crate) fn jvm_files(files: &[Source], config: &Config, mut topics: BTreeSet<String>) -> Vec<Source> {
@@ -236,7 +244,10 @@ pub(crate) fn jvm_files(files: &[Source], config: &Config, mut topics: BTreeSet<
     files.ok().and_then(Result::ok).unwrap_or_default()
 }
 
-/// Compiles a program that is to run. If it does not use `props`, every key of `config` must be in `fixed`.
+/// Compiles a program, and checks that it can run with the settings in `config`.
+///
+/// A program that does not use the supplied `props` gets only the settings in `fixed`. Any other key of `config` would
+/// be ignored, and so is an error.
 pub(crate) fn executable(files: &[Source], config: &Config, fixed: &Config) -> Compiled {
     let compiled = compile(files, config)?;
 
@@ -271,7 +282,9 @@ pub(crate) fn library_classes() -> Result<BTreeMap<String, BTreeSet<String>>, Me
     })
 }
 
-/// A program that consumes and produces may be declared as either.
+/// Whether a program of the kind `found` may belong to a client of the kind `declared`.
+///
+/// A program that both consumes and produces is found to be a consumer, but may be declared as either.
 pub(crate) fn can_be_drawn_as(found: ClientKind, declared: ClientKind) -> bool {
     found == declared || (found.is_consumer() && declared == ClientKind::Producer)
 }

@@ -1,4 +1,4 @@
-//! Statements that try out a listing which has nothing to run.
+//! Demos: generated statements that let the reader try out a listing which only declares classes or methods.
 
 use serde::Serialize;
 
@@ -7,7 +7,8 @@ use crate::message::{Message, message};
 
 const DEMOS_MAX: usize = 4;
 const STATEMENTS: &str = include_str!("Demo.java");
-/// Each interface, the variable of [`STATEMENTS`] that configures it, and its key.
+/// Each kind of plugin: its interface, the variable in [`STATEMENTS`] with the settings of its client, and the key that
+/// installs it.
 const PLUGINS: [(&str, &str, &str); 3] = [
     ("org.apache.kafka.clients.producer.Partitioner", "senderSettings", "partitioner.class"),
     ("org.apache.kafka.clients.producer.ProducerInterceptor", "senderSettings", "interceptor.classes"),

@@ -14,7 +14,9 @@ thread_local! {
     static PREPARATION: RefCell<Option<Preparation>> = const { RefCell::new(None) };
 }
 
-/// Parses one file, or resolves the declarations of all. Returns whether the library is ready.
+/// Does one step of preparing the library, and returns whether it is ready.
+///
+/// Each step parses one file. After the last file, a final step resolves the declarations of all files.
 pub(crate) fn prepare_library() -> Result<bool, Message> {
     if LIBRARY.with(|cell| cell.get().is_some()) {
         return Ok(true);

@@ -1,4 +1,4 @@
-//! Tells a listing that steplog cannot run from one that is wrong.
+//! Classifies compile errors, to tell a listing that is wrong from one that is incomplete or that steplog cannot run.
 
 use serde::Serialize;
 
@@ -17,9 +17,10 @@ const UNSUPPORTED: &[Id] = ids![
     "java-too-complex",
     "java-unsupported",
 ];
-/// The errors about what a text has left out.
+/// The errors that mean that the author has left code out of the listing.
 const OMITTED: &[Id] = ids!["java-ellipsis", "java-unknown-class",];
-/// These are mistakes in a whole file. An excerpt has them because it lacks the rest of its class.
+/// The errors that mean omitted code only in an excerpt, which lacks the rest of its class. In a whole file, they are
+/// mistakes.
 const OMITTED_FROM_EXCERPT: &[Id] = ids![
     "fragment-declare",
     "fragment-declare-there",
@@ -34,18 +35,21 @@ const OMITTED_FROM_EXCERPT: &[Id] = ids![
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum ErrorCause {
+    /// The interpreter lacks something that the listing uses.
     Unsupported,
+    /// The author has left code out.
     Omitted,
-    /// It may be a mistake, or no Java at all.
+    /// The listing cannot be parsed. It may have a mistake, or not be Java at all.
     Syntax,
-    /// A `return` that is missing or has no method.
+    /// A `return` is missing, or returns a value where none is expected.
     Result,
-    /// It was written for an older Kafka.
+    /// The listing uses an API that Kafka has since removed.
     Removed,
     Mistake,
 }
 
 pub(super) fn cause_of(CompileError { message, .. }: &CompileError, is_parsed: bool, is_excerpt: bool) -> ErrorCause {
+    // The order matters: an unknown name that resembles a known one is a typo, whatever else its error says.
     if message.has_any(ids!["did-you-mean"]) {
         ErrorCause::Mistake
     } else if message.has_any(UNSUPPORTED) {

@@ -1,4 +1,7 @@
-//! Prepares one listing among others to run, for the page and for `steplog run`.
+//! Checks a Java listing for the page and for `steplog run`, and prepares it to run.
+//!
+//! The listing may be one of several in a text, such as a chapter. It can use the classes of the others, and names
+//! that it lacks are supplied.
 
 use std::sync::Arc;
 
@@ -53,17 +56,20 @@ impl JavaCheck {
         JavaCheck::in_text(sources, Some(0))
     }
 
-    /// Checks a listing of a text. The first source is the program, and the next `earlier` ones precede it in the text,
-    /// the nearest first.
+    /// Checks a listing of a text. The first source is the program. `earlier` is the number of sources after it that
+    /// precede it in the text, with the nearest first.
     ///
-    /// Without `earlier`, the program gets only the customary names, as an experiment's program does.
+    /// If `earlier` is `None`, the program gets only the customary names, as an experiment's program does. With any
+    /// number, even 0, other names that it lacks are supplied too.
     pub(crate) fn in_text(mut all: Vec<Source>, earlier: Option<usize>) -> JavaCheck {
+        // Code that an earlier check supplied is removed, and supplied anew. Classes in that code become sources.
         let previous = Vec::from_iter(all.iter_mut().flat_map(|source| std::mem::take(&mut source.supplied)));
         let adopted = previous.iter().filter(|code| is_only_classes(code));
         all.extend(adopted.map(|code| Source::new("Listing.java".into(), code, "")));
 
         let mut check = JavaCheck { sources: needed(&mut all), ..JavaCheck::default() };
         let mut compiled = compile(&check.sources, &Config::new());
+        // If the program does not compile as it is, try to declare the names that it lacks.
         if compiled.is_err()
             && let Some(earlier) = earlier
             && let [program, others @ ..] = &all[..]
@@ -78,6 +84,7 @@ impl JavaCheck {
 
         match compiled {
             Ok(compilation) => {
+                // The reader may expect `props` to be those of an earlier listing. A note says that they are not.
                 let mut earlier_listings = all.iter().skip(1).take(earlier.unwrap_or(0));
                 let uses_props = compilation.customs.names.contains(&"props") && compilation.kind != ClientKind::Admin;
                 let hides_props = uses_props && earlier_listings.any(declares_props);
@@ -140,7 +147,8 @@ fn declares_props(source: &Source) -> bool {
 
 /// The first source, followed by those of the others that it depends on.
 pub(crate) fn needed(all: &mut [Source]) -> Vec<Source> {
-    // A page's set-up blocks are among the sources too, so their classes can be found there.
+    // A set-up that has only classes is not needed: a page's set-up blocks are also among the sources, where those
+    // classes are found.
     for source in all.iter_mut() {
         if is_only_classes(&source.setup) {
             source.setup.clear();

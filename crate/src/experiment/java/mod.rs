@@ -57,7 +57,8 @@ impl Experiment {
         self.program_of(client)?.source().java()
     }
 
-    /// The results that a client's program keeps. For a Java program, `handle` counts into one of them in each run.
+    /// The named results that a client's program keeps for facts. A Java program's `handle` adds its records to one of
+    /// them in each run of the program.
     pub(crate) fn results_of(&self, client: &str) -> &[(String, QueryKind)] {
         self.program_of(client).map_or(&[], |program| &program.kept)
     }
@@ -109,7 +110,7 @@ impl Experiment {
         }
     }
 
-    /// The Java program that creates a declared client.
+    /// The Java program that creates a declared client: the client's own program, or one that has it as its producer.
     pub(crate) fn java_creating_mut(&mut self, client: &str) -> Option<&mut JavaProgram> {
         self.programs.iter_mut().find_map(|program| {
             let is_own = program.client == client;
@@ -137,6 +138,7 @@ impl Experiment {
         };
 
         text.clone_into(&mut java.files[0].text);
+        // If the new text does not use the supplied `props`, the declared settings no longer reach its clients.
         if !compile(&java.files, &config)?.customs.takes_config {
             for declared in &mut self.clients {
                 if declared.name == client || Some(&declared.name) == java.producer.as_ref() {

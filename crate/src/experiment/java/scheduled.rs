@@ -1,6 +1,7 @@
-//! The programs that are about to run and have no code yet. Generating it at their start would block a page.
+//! Generates bytecode in short steps for programs that are about to run. Generating all of it when a program starts
+//! would block the page.
 //!
-//! The sessions of a thread share their compilations, and so this queue.
+//! The sessions of a thread share their compilations, so they share this queue too.
 
 use std::cell::RefCell;
 use std::sync::{Arc, Weak};
@@ -15,6 +16,7 @@ thread_local! {
     static SCHEDULED: RefCell<Vec<(Weak<Compilation>, Option<Generation>)>> = const { RefCell::new(Vec::new()) };
 }
 
+/// The program, if it still exists and still needs its bytecode.
 fn without_code(program: &Weak<Compilation>) -> Option<Arc<Compilation>> {
     program.upgrade().filter(|program| program.code.get().is_none())
 }
@@ -32,13 +34,18 @@ pub(crate) fn generate_scheduled() -> bool {
     let Some((scheduled, begun)) = SCHEDULED.with_borrow_mut(Vec::pop) else { return false };
     let Some(program) = without_code(&scheduled) else { return true };
 
+    // Before a program begins, the library generates its common code, one step in each call.
     if begun.is_none() && with_library(Library::generate_common) == Ok(true) {
         SCHEDULED.with_borrow_mut(|all| all.push((scheduled, None)));
         return true;
     }
 
-    let mut generation = begun.map_or_else(|| program.generate(), Ok);
-    if generation.as_mut().is_ok_and(Generation::advance) {
+    let mut generation = match begun {
+        Some(generation) => Ok(generation),
+        None => program.generate(),
+    };
+    let has_more_steps = generation.as_mut().is_ok_and(Generation::advance);
+    if has_more_steps {
         SCHEDULED.with_borrow_mut(|all| all.push((scheduled, generation.ok())));
     } else {
         program.code.get_or_init(|| finish(generation?));

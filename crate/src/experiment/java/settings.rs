@@ -1,4 +1,5 @@
-//! The client settings in a listing, beside Kafka's defaults.
+//! Extracts the client settings from a listing that only configures a client, so that they can be shown with Kafka's
+//! defaults.
 
 use serde::Serialize;
 
@@ -53,10 +54,13 @@ impl ClientKeys {
     }
 
     fn nearest(&self, key: &str) -> Option<&str> {
-        nearest_within(key, self.all().map(|known| known.name), 2)
+        let distance_max = 2;
+        nearest_within(key, self.all().map(|known| known.name), distance_max)
     }
 
-    /// What the client that has these keys would throw.
+    /// A message with the exception that a client would throw for these settings, if it would throw one.
+    ///
+    /// The client is the first kind that knows all the keys. Unknown keys, and keys that name classes, are ignored.
     fn rejection(&self, mut config: Config) -> Option<Message> {
         config.retain(|key, _| self.is_known(key) && !key.ends_with("serializer") && !key.contains(".class"));
         let kind = self
@@ -65,6 +69,7 @@ impl ClientKeys {
             .map(|(kind, _)| *kind)
             .find(|kind| config.keys().all(|key| self.find(*kind, key).is_some()))?;
 
+        // A listing may leave out the required keys, which is not a mistake.
         config.insert("bootstrap.servers".into(), "localhost:9092".into());
         if kind.is_consumer() {
             config.insert("group.id".into(), "my-group".into());
@@ -127,7 +132,8 @@ pub(super) fn listed_settings(
         return Vec::new();
     }
 
-    // A map without any client's key may be a topic's configuration, or data.
+    // Only `props`, and maps with at least one client key, count. Another map may hold a topic's configuration, or
+    // data.
     let keys = ClientKeys::new();
     let client_maps = Vec::from_iter(
         puts.iter()

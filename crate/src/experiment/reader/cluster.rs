@@ -1,4 +1,4 @@
-//! `[cluster]` and `[[topic]]`.
+//! Reads the `[cluster]` and `[[topic]]` tables of an experiment file.
 
 use super::limits::{NODES_MAX, PARTITIONS_MAX};
 use super::scenario::Reader;
@@ -19,6 +19,7 @@ impl<'a> Reader<'a> {
     /// Reads `[cluster]`. Without any `[[cluster.node]]`, the cluster has one node that is broker and controller.
     pub(super) fn cluster(&self, root: &mut Section<'a>, settings: &mut Settings) -> Cluster {
         let mut cluster = Cluster { nodes: Vec::new(), features: BTreeMap::new(), rules_off: Vec::new() };
+        // The settings of `[cluster]`, which all nodes share.
         let mut shared = At { value: Config::new(), byte: 0 };
         if let Some(mut section) = root.given("cluster", |root, key| root.section(key, "[cluster]")) {
             shared = At { value: section.config("config"), byte: section.byte };
@@ -72,6 +73,7 @@ impl<'a> Reader<'a> {
         }
 
         let mut roles = section.given("roles", |section, key| section.words(key, &ROLES));
+        // An empty list is an error. Reading then continues with the default roles.
         if roles.take_if(|roles| roles.is_empty()).is_some() {
             self.source
                 .report_at(section.byte_of("roles"), message!("file-no-roles"));
@@ -134,6 +136,7 @@ impl<'a> Reader<'a> {
             if total > PARTITIONS_MAX {
                 let message = message!("file-too-many-partitions", total, max = PARTITIONS_MAX);
                 self.source.report_at(section.byte_of("partitions"), message);
+                // Counting starts again, so that the error is not repeated for every later topic.
                 total = 0;
             }
 
@@ -192,7 +195,8 @@ impl<'a> Reader<'a> {
 
 /// Checks a topic's name, and adds it to `taken`.
 ///
-/// `taken` has the earlier names with `.` for `_`, because Kafka rejects names that differ only in those.
+/// Kafka rejects a name that differs from an existing one only in `.` and `_`. So `taken` has the earlier names with
+/// each `_` replaced by `.`.
 pub(crate) fn check_new_topic_name(name: &str, taken: &mut BTreeSet<String>) -> Result<(), Message> {
     check_topic_name(name).map_err(Message::verbatim)?;
     if name == METADATA_TOPIC {

@@ -24,7 +24,7 @@ pub(super) fn read(mut section: Section<'_>) -> Read<ConsoleSetup> {
     }
 
     let mut setup = ConsoleSetup { commands, ..ConsoleSetup::default() };
-    // As with settings, `client.properties = …` needs no quotes.
+    // The table is read like Kafka settings, so that a path with dots, such as `client.properties`, needs no quotes.
     for (path, text) in section.config("files") {
         let problem = if !path.chars().all(|c| is_bare(c) || c == '/') || path.is_empty() {
             message!("file-invalid-console-path", path = excerpt(&path))

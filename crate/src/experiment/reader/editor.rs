@@ -41,6 +41,7 @@ pub struct Vocabulary {
 
 const ITEM_SOURCES: &str = "values topic table handled acknowledged";
 
+/// Each table's dotted path, and its keys, separated by spaces.
 const TABLES: [(&str, &str); 28] = [
     (
         "",
@@ -109,9 +110,15 @@ pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnost
     let offset = |byte: usize| text[..byte].encode_utf16().count() as u32;
     let diagnostic = |error: ReadError| {
         // An error in another file has no range here, so its message names the position.
-        let (range, text) =
+        let (range, message) =
             if error.file == FILE { (span(text, &error), error.message) } else { (0..0, error.to_message()) };
-        Diagnostic { from: offset(range.start), to: offset(range.end), message: text.to_string(), text, is_warning }
+        Diagnostic {
+            from: offset(range.start),
+            to: offset(range.end),
+            message: message.to_string(),
+            text: message,
+            is_warning,
+        }
     };
     errors.into_iter().map(diagnostic).collect()
 }
@@ -129,16 +136,17 @@ pub(crate) fn span(text: &str, error: &ReadError) -> Range<usize> {
         .nth((error.column as usize).saturating_sub(1))
         .map_or(line.len(), |(at, _)| at);
 
-    let token = &line[column..];
-    let after = match split_string(token) {
+    let from_token = &line[column..];
+    let after_token = match split_string(from_token) {
         Some((_, after)) => after,
-        None if token.starts_with(is_bare) => token.trim_start_matches(is_bare),
-        // The header of a table.
-        None if token.starts_with('[') && column == 0 => "",
+        None if from_token.starts_with(is_bare) => from_token.trim_start_matches(is_bare),
+        // The header of a table takes the whole line.
+        None if from_token.starts_with('[') && column == 0 => "",
         // Any other character is a token by itself.
-        None => token.strip_prefix(|_| true).unwrap_or(""),
+        None => from_token.strip_prefix(|_| true).unwrap_or(""),
     };
 
-    let start = text.len() - rest.len() + column;
-    start..start + token.len() - after.len()
+    let line_start = text.len() - rest.len();
+    let start = line_start + column;
+    start..start + from_token.len() - after_token.len()
 }

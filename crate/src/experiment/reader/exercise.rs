@@ -1,6 +1,6 @@
-//! `[exercise]` → [`Exercise`].
+//! Reads the `[exercise]` table of an experiment file into an [`Exercise`].
 
-use super::scenario::both;
+use super::scenario::untranslated;
 use super::section::{Section, translations, trimmed};
 use super::source::{At, Read, Source};
 use crate::experiment::exercise::{Condition, Exercise, ExerciseFault, ITEM, Items, Requirement};
@@ -81,7 +81,7 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[K
         solution: solution.map_or("", |text| text.value).to_owned(),
         explanation: section
             .optional("explanation", Section::localized)?
-            .unwrap_or_else(|| both("")),
+            .unwrap_or_else(|| untranslated("")),
         faults,
         data_sets: section.optional("data_sets", |section, key| declared_knob(source, section.text(key)?, knobs))?,
         requirements: requirements
@@ -113,7 +113,7 @@ fn faults(section: &mut Section<'_>, experiment: &Experiment) -> Read<Vec<Exerci
 fn check_compiles(source: Source<'_>, solution: At<&str>, client: &str, experiment: &Experiment) {
     let Err(errors) = experiment.clone().replace_java(client, solution.value) else { return };
     for CompileError { line, column, message, .. } in errors {
-        source.report(source.inside(solution, &ParseError { line, column, message }));
+        source.report(source.error_in_string(solution, &ParseError { line, column, message }));
     }
 }
 
@@ -134,12 +134,15 @@ fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requir
     let read_condition = section.word("kind", &KINDS)?;
     let condition = read_condition(&mut section, experiment)?;
     let text = section.localized("text")?;
-    let unless_error = section.truth("unless_error", false)?;
-    // `true` stands for all faults.
-    let without_faults = match section.value("without_faults").map(|value| value.get_ref().as_bool()) {
-        None | Some(Some(false)) => Vec::new(),
-        Some(Some(true)) => ExerciseFault::ALL.map(|(_, fault)| fault).to_vec(),
-        Some(None) => section.words("without_faults", &ExerciseFault::ALL)?,
+    let unless_error = section.boolean("unless_error", false)?;
+    // `without_faults` is a list of faults, or a boolean. `true` stands for all faults.
+    let without_faults = match section.value("without_faults") {
+        None => Vec::new(),
+        Some(value) => match value.get_ref().as_bool() {
+            Some(true) => ExerciseFault::ALL.map(|(_, fault)| fault).to_vec(),
+            Some(false) => Vec::new(),
+            None => section.words("without_faults", &ExerciseFault::ALL)?,
+        },
     };
 
     if let Some(found) = unknown_placeholder(&text.en).or_else(|| unknown_placeholder(&text.zh)) {
@@ -151,6 +154,7 @@ fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requir
     Ok(Requirement { condition, text, without_faults, unless_error })
 }
 
+/// Reads a table of item sources, such as `{ topic = "orders" }`. It must name at least one source.
 fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) -> Read<Items> {
     if section
         .value(key)
@@ -169,8 +173,8 @@ fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
             .unwrap_or_default(),
         topics: names(&mut section, "topic", |name| declared_topic(source, name, experiment))?,
         tables: names(&mut section, "table", |name| declared_table(source, name, experiment))?,
-        handled: section.truth("handled", false)?,
-        acknowledged: section.truth("acknowledged", false)?,
+        handled: section.boolean("handled", false)?,
+        acknowledged: section.boolean("acknowledged", false)?,
     };
 
     if items == Items::default() {

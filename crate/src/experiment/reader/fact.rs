@@ -1,8 +1,8 @@
-//! `[[fact]]` → [`Fact`].
+//! Reads each `[[fact]]` of an experiment file into a [`Fact`]: an expression, and the value that it must have.
 
 use super::knobs::Condition;
 use super::presentation::type_of;
-use super::scenario::{Reader, both};
+use super::scenario::{Reader, untranslated};
 use super::section::{Node, ONLY_KEY, Section, int_of, literal};
 use super::source::{At, Read};
 use crate::experiment::{Book, Expected, Fact, FactKind, Source as Recorded};
@@ -19,8 +19,8 @@ impl<'a> Reader<'a> {
         let mut facts = Vec::<Fact>::new();
         let mut unjudged = Vec::new();
         for mut section in root.sections("fact", "[[fact]]") {
-            // `only` also declares knob values. Otherwise a fact that exists only for other values than the defaults
-            // would never be judged.
+            // A fact is judged only for the default knob values, unless `knobs` names others. The values in `only`
+            // count too. Otherwise a fact that exists only for other values than the defaults would never be judged.
             let mut condition = Condition::new();
             for key in [ONLY_KEY, "knobs"] {
                 let Some(node) = section.value(key) else { continue };
@@ -50,21 +50,23 @@ impl<'a> Reader<'a> {
             .given("name", Section::text)
             .filter(|name| !name.value.trim().is_empty());
         let text = section.given("text", Section::localized);
-        let is = section.checked("is", Section::text);
-        let parse =
-            |is: At<&str>| expression::parse_fact(is.value, names).map_err(|error| self.source.inside(is, &error));
-        let (expr, found) = is.and_then(|is| self.source.recover(parse(is))).unzip();
+        let expr_text = section.checked("is", Section::text);
+        let parse = |is: At<&str>| {
+            expression::parse_fact(is.value, names).map_err(|error| self.source.error_in_string(is, &error))
+        };
+        let (expr, expr_type) = expr_text.and_then(|is| self.source.recover(parse(is))).unzip();
 
         let kind = section
             .given("kind", |section, key| section.word(key, &KINDS))
             .unwrap_or(FactKind::Structural);
-        let expected = match (section.value("expected"), found) {
-            (Some(node), Some(found)) => self.source.recover(self.expected(node, found)),
+        let expected = match (section.value("expected"), expr_type) {
+            (Some(node), Some(expr_type)) => self.source.recover(self.expected(node, expr_type)),
+            // A condition is expected to be true by default.
             (None, Some(Type::Truth)) => Some(Expected::Value(Value::Bool(true))),
             (None, Some(_)) if kind == FactKind::Structural => {
-                // This only reports that the key is missing.
+                // Any other structural fact needs `expected`. This call reports that the key is missing.
                 let what = message!("file-a-value-or-range");
-                section.checked("expected", |section, key| section.needed(key, &what));
+                section.checked("expected", |section, key| section.required(key, &what));
                 None
             }
             _ => None,
@@ -74,10 +76,11 @@ impl<'a> Reader<'a> {
         let book = section.given("book", |section, key| self.book(section.section(key, "`book`")?));
         section.finish();
 
-        let name = name.or(is).map_or("", |name| name.value.trim());
+        // A fact without a name is named by its expression.
+        let name = name.or(expr_text).map_or("", |name| name.value.trim());
         Fact {
             name: name.to_string(),
-            text: text.unwrap_or_else(|| both(name)),
+            text: text.unwrap_or_else(|| untranslated(name)),
             is: expr.unwrap_or(Expr::Value(Value::Bool(false))),
             kind,
             expected: expected.unwrap_or(Expected::Range { min: None, max: None }),
@@ -105,7 +108,9 @@ impl<'a> Reader<'a> {
 
         Ok(Expected::Value(match (literal(self.source, node)?, found) {
             (value, _) if type_of(&value) == found => value,
+            // `[]` is read as a list of numbers, but also serves as an empty list of strings.
             (Value::List(list), Type::Texts) if list.is_empty() => Value::Texts(Vec::new()),
+            // A duration such as `"2 s"` stands for its milliseconds.
             (Value::Text(_), Type::Number) if let Some(ms) = number(node) => Value::Int(ms),
             (Value::Text(_), Type::Number | Type::Truth) => {
                 return Err(mismatch(&Type::Text, Some(message!("file-remove-quotes"))));
@@ -137,7 +142,7 @@ impl<'a> Reader<'a> {
     }
 
     fn book(&self, mut section: Section<'a>) -> Read<Book> {
-        let value = literal(self.source, section.needed("value", &message!("file-book-figure"))?)?;
+        let value = literal(self.source, section.required("value", &message!("file-book-figure"))?)?;
         let source = self.recorded(section.text("source")?)?;
         section.finish();
         Ok(Book { value, source })

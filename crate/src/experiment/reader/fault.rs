@@ -1,4 +1,4 @@
-//! `[[fault]]` → [`Fault`].
+//! Reads each `[[fault]]` of an experiment file into a [`Fault`].
 
 use super::cluster::ROLES;
 use super::scenario::Reader;
@@ -57,7 +57,7 @@ impl<'a> Reader<'a> {
             Kind::Frame => self.frame_fault(&mut section, names, nodes)?,
             Kind::CutLink => {
                 let between = self.link(&mut section, names)?;
-                let one_way = section.truth("one_way", false)?;
+                let one_way = section.boolean("one_way", false)?;
                 let begins = self.when(&mut section, None, names)?;
                 (begins, FaultKind::CutLink { between, one_way, ends: self.ends(&mut section, names)? })
             }
@@ -74,7 +74,8 @@ impl<'a> Reader<'a> {
             Kind::Down(read_stop_mode) => {
                 let node = self.node_selector(&mut section, names)?;
                 let begins = self.when(&mut section, None, names).inspect_err(|_| {
-                    // Also reports an error in the restart's keys.
+                    // The start is invalid. The restart is still read, with placeholder values, so that an error in
+                    // its keys is reported too.
                     let restart = self.restart(&mut section, &When::At(Duration::ZERO), &StopMode::Shutdown, names);
                     self.source.recover(restart);
                 })?;
@@ -115,6 +116,7 @@ impl<'a> Reader<'a> {
                 .error_at(section.byte_of("boot_ms"), message!("file-client-fault-boot")));
         }
 
+        // A restart is timed from the kill, which comes `delay` after the fault's start.
         let killed = if let When::At(at) = begins { &When::At(at + delay) } else { &begins };
         let restart = self
             .restart(section, killed, &StopMode::Shutdown, names)?
@@ -128,7 +130,8 @@ impl<'a> Reader<'a> {
             return self.node(section, names).map(NodeSelector::Node);
         }
         let text = section.text("node")?;
-        let expr = expression::parse_node(text.value, names).map_err(|error| self.source.inside(text, &error))?;
+        let expr =
+            expression::parse_node(text.value, names).map_err(|error| self.source.error_in_string(text, &error))?;
         Ok(NodeSelector::Told(expr))
     }
 
@@ -181,7 +184,7 @@ impl<'a> Reader<'a> {
         Ok(Until::After(section.duration("lasts", None)?.value))
     }
 
-    /// When the node restarts, if it does.
+    /// Reads when the node restarts, if it does. At most one of `start_at`, `start_after` and `start_when` may be set.
     fn restart(
         &self,
         section: &mut Section<'a>,
@@ -192,7 +195,8 @@ impl<'a> Reader<'a> {
         let boot = section.milliseconds("boot_ms")?;
         let dying = if let StopMode::Kill { dying } = how { *dying } else { Duration::ZERO };
 
-        let mut after = |key, from: Duration| {
+        // Reads a time, and returns how long after `from` it is. The node must have stopped by then.
+        let mut read_delay = |key, from: Duration| {
             if section.value(key).is_none() {
                 return Ok(None);
             }
@@ -206,9 +210,10 @@ impl<'a> Reader<'a> {
             Ok(Some(Until::After(after)))
         };
 
-        // `start_at` is converted to a duration, which needs a fixed start.
-        let at = if let When::At(at) = begins { after("start_at", *at)? } else { None };
-        let later = after("start_after", Duration::ZERO)?;
+        // `start_at` is converted to a delay after the fault's start, so it is valid only if that start is a fixed
+        // time.
+        let at = if let When::At(at) = begins { read_delay("start_at", *at)? } else { None };
+        let later = read_delay("start_after", Duration::ZERO)?;
         let once = section
             .optional("start_when", |section, key| self.condition(section, key, names))?
             .map(Until::Once);
@@ -276,14 +281,15 @@ impl<'a> Reader<'a> {
         if section.has("when") {
             return self.condition(section, "when", names).map(When::Once);
         }
-        // Makes the key known, for the suggestion after a misspelling.
+        // Asking for `when` registers it as a valid key, so that it is suggested if the file has misspelt it.
         section.value("when");
         section.duration("at", default).map(|at| When::At(at.value))
     }
 
     fn condition(&self, section: &mut Section<'a>, key: &'static str, names: &Names<'_>) -> Read<Expr> {
         let condition = section.text(key)?;
-        expression::parse_condition(condition.value, names).map_err(|error| self.source.inside(condition, &error))
+        expression::parse_condition(condition.value, names)
+            .map_err(|error| self.source.error_in_string(condition, &error))
     }
 }
 

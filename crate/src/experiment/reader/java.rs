@@ -1,4 +1,4 @@
-//! The keys of a client whose program is Java.
+//! Reads the keys of a `[[client]]` whose program is Java, and compiles that program.
 
 use std::sync::Arc;
 
@@ -52,6 +52,7 @@ impl Listing<'_> {
     /// Reports a compiler's error at its position in the experiment file. `program` is the first of the files.
     fn report(&self, section: &Section<'_>, program: &java::Source, error: CompileError) {
         let CompileError { source: file, line, column, message, .. } = error;
+        // File 0 is the program with its set-up, and the files of `classes` follow it.
         let located = if file > 0 {
             self.classes.get(file - 1).map(|class| (*class, line))
         } else if let (Some(setup), Some(line)) = (self.setup, program.line_in_setup(line)) {
@@ -62,7 +63,7 @@ impl Listing<'_> {
 
         let source = section.source;
         match located {
-            Some((text, line)) => source.report(source.inside(text, &ParseError { line, column, message })),
+            Some((text, line)) => source.report(source.error_in_string(text, &ParseError { line, column, message })),
             None => source.report_at(section.byte_of("java"), message),
         }
     }
@@ -85,7 +86,7 @@ pub(super) fn read<'a>(
     let stop_at = optional_duration(section, "stop_at");
     let min_poll = optional_duration(section, "min_poll").unwrap_or(Duration::ZERO);
     let is_endless = section
-        .given("endless", |section, key| section.truth(key, false))
+        .given("endless", |section, key| section.boolean(key, false))
         .unwrap_or_default();
     let restart_after = section
         .given("restart_after", Section::one_or_more_durations)
@@ -103,7 +104,7 @@ pub(super) fn read<'a>(
     // A knob switches `use` off with the empty name.
     let producer = producer.filter(|name| !name.is_empty());
 
-    // The program of such a client comes from outside the file.
+    // A listed client without a program in the file gets its program later, from a listing outside the file.
     let awaits_listing = !section.has("java")
         && !section.has("program")
         && client.is_some_and(|client| source.listed.contains(&client.name));
@@ -130,6 +131,7 @@ pub(super) fn read<'a>(
         let code = compile(section, &listing, &files, client, &fixed);
         code.is_some_and(|code| code.calls_handle)
     };
+    // `handle` adds its records to the results named in `handle_as`, or else to the default result.
     let records = |name: &str| (name.to_owned(), QueryKind::Records);
     let mut kept: Vec<_> = handle_as.iter().map(|name| records(name.value)).collect();
     if kept.is_empty() && may_call_handle {
@@ -205,14 +207,17 @@ pub(super) fn check_result(source: Source<'_>, At { value: name, byte }: At<&str
     }
 }
 
-/// The part of a listing in which a line ends, and the line's number there.
+/// Converts a line number of the whole program to one of the strings that it was joined from.
+///
+/// Returns the string in which the line ends, and the line's number in that string.
 fn part_with<'a>(parts: &[At<&'a str>], mut line: u32) -> Option<(At<&'a str>, u32)> {
     let (last, earlier) = parts.split_last()?;
     for part in earlier {
-        match line.checked_sub(part.value.matches('\n').count() as u32) {
-            Some(rest @ 1..) => line = rest,
-            _ => return Some((*part, line)),
+        let complete_lines = part.value.matches('\n').count() as u32;
+        if line <= complete_lines {
+            return Some((*part, line));
         }
+        line -= complete_lines;
     }
     Some((*last, line))
 }

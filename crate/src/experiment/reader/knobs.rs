@@ -13,10 +13,11 @@ use crate::script::syntax::is_bare;
 /// The number of knobs that fit beside the views on one screen.
 const KNOBS_MAX: usize = 3;
 
-/// Every combination is compiled, downloaded with the lesson and tested.
+/// The most combinations of knob values. Each is compiled, downloaded with the lesson and tested.
 const COMBINATIONS_MAX: usize = 27;
 
-/// The keys of a switch that are not knob values.
+/// A switch is a value that depends on a knob, such as `{ knob = "acks", all = 3, else = 1 }`. These are its two keys
+/// that are not knob values.
 pub(super) const SWITCH_KEY: &str = "knob";
 pub(super) const ELSE_KEY: &str = "else";
 
@@ -40,14 +41,14 @@ pub(super) struct Knobs {
     twins: Option<Twins>,
 }
 
-/// The `experiments` of a knob.
+/// The `experiments` of a knob. A twin is another experiment, whose scenario runs when the knob has a certain value.
 struct Twins {
     knob: String,
     /// The name of the twin for each value that has one.
     by_value: BTreeMap<String, At<String>>,
 }
 
-/// The accepted values of some knobs.
+/// A condition on knobs: for each knob that it names, the values that satisfy it.
 pub(super) type Condition = BTreeMap<String, Vec<String>>;
 
 impl Knobs {
@@ -208,7 +209,8 @@ impl Knobs {
         Ok(condition)
     }
 
-    /// Whether a fact is judged: the knobs in `condition` have one of its values, and the others their default.
+    /// Whether a fact is judged for these choices. Each knob that `condition` names must have one of the listed values,
+    /// and every other knob must have its default.
     pub fn judges(&self, condition: &Condition, choices: &Choices) -> bool {
         let mut unnamed = self.all.iter().filter(|knob| !condition.contains_key(&knob.name));
         matches(condition, choices) && unnamed.all(|knob| choices.get(&knob.name) == Some(&knob.default))
@@ -217,6 +219,7 @@ impl Knobs {
     /// Refuses a knob that changes nothing. Declaring a knob does not by itself set the Kafka setting of that name.
     pub fn check_effects(&self, source: Source<'_>, variants: &[Variant]) -> Read<()> {
         for (Knob { name, .. }, byte) in self.all.iter().zip(&self.bytes) {
+            // A knob has an effect if two variants differ although all the other knobs have the same values.
             let shows_effect = |a: &Variant, b: &Variant| {
                 let other_knobs_agree = a
                     .choices

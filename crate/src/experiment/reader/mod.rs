@@ -3,6 +3,9 @@
 //!
 //! The file is parsed once. For each combination of knob values, [`switch`] resolves the TOML tree, then [`scenario`]
 //! reads the [`Experiment`] from it and [`presentation`] the rest. An error is recorded in the [`Source`], and reading
+//!
+//! A switch is a value that depends on a knob. A twin is another scenario, which a knob value selects in place of the
+//! file's own. It is a `[twin.NAME]` table or a built-in experiment.
 //! continues with the next key or table.
 
 mod cluster;
@@ -209,7 +212,8 @@ impl<'a> Document<'a> {
         Ok(document)
     }
 
-    /// Rejects whatever would be ignored under `[twin]`.
+    /// Rejects what would be ignored under `[twin]`: a twin that no knob names, and a twin's keys that describe a
+    /// lesson.
     fn check_own_twins(&self) -> Read<()> {
         let Some(twins) = self.table.get("twin") else { return Ok(()) };
         let invalid = |byte| self.source.error_at(byte, message!("file-invalid-twin"));
@@ -279,7 +283,8 @@ impl<'a> Document<'a> {
         variants.into_iter().collect()
     }
 
-    /// Reports each distinct error of the variants. An error that only some variants have names the first of them.
+    /// Reports each distinct error of the variants once. If only some variants have an error, its message names the
+    /// knob values of the first of them.
     fn report_once(&self, combinations: &[Choices], errors_by_variant: &[Vec<ReadError>]) {
         let mut seen = Vec::new();
         for (choices, errors) in combinations.iter().zip(errors_by_variant) {
@@ -320,6 +325,8 @@ impl<'a> Document<'a> {
         Ok(Some(name.value.clone()))
     }
 
+    /// Reads the variant for these knob values. Its presentation always comes from this file, while its scenario may
+    /// come from a twin.
     fn variant(&self, choices: &Choices) -> Read<(Variant, FullSize)> {
         let is_presentation_key = |key: &str| key != "knob" && key != "twin" && LESSON_KEYS.contains(&key);
         let table = switch::resolve(self.source, &self.knobs, choices, &self.table, is_presentation_key)?;
@@ -350,7 +357,9 @@ impl<'a> Document<'a> {
         Ok(Reader { source: self.source, knobs: &self.knobs, choices }.variant(self.name, root, present))
     }
 
-    /// The scenario of `[twin.NAME]`, or else of a built-in experiment. It is given the values of the other knobs.
+    /// Reads the scenario of `[twin.NAME]`, or else of the built-in experiment of that name.
+    ///
+    /// The twin must have each of this file's knobs, except the one that selects twins, and gets their values.
     fn twin(
         &self,
         name: At<&str>,

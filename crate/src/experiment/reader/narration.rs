@@ -19,25 +19,28 @@ pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec
 
     let mut fragments = Vec::new();
     let mut literal = String::new();
-    // Where the open span of each kind of markup begins.
+    // The position at which an unclosed `**bold**` or `` `code` `` span begins.
     let mut bold = None;
     let mut code = None;
 
     while let Some(first) = rest.chars().next() {
         let byte = text.len() - rest.len();
         let toggle = |open: Option<usize>| if open.is_some() { None } else { Some(byte) };
+        // The number of bytes that this iteration copies to `literal`.
         let mut length = first.len_utf8();
         match first {
-            // A doubled brace stands for one.
+            // A doubled brace stands for one literal brace. The first is skipped, and the second is copied below.
             '{' | '}' if rest[1..].starts_with(first) => rest = &rest[1..],
             '}' => return Err(error(byte, message!("file-unopened-brace"))),
             '{' => {
-                let end = closing_brace(&rest[1..]).ok_or_else(|| error(byte, message!("file-unclosed-brace")))?;
-                let inner = &rest[1..=end];
+                let after_brace = &rest[1..];
+                let end = closing_brace(after_brace).ok_or_else(|| error(byte, message!("file-unclosed-brace")))?;
+                let inner = &after_brace[..end];
                 let (expr, _) = expression::parse_narration(inner, names).map_err(|mistake| {
                     if let Some(Knob { name, .. }) = knobs.iter().find(|knob| knob.name == inner.trim()) {
                         return error(byte, message!("file-knob-as-placeholder", name));
                     }
+                    // The error's column counts characters from 1, inside the braces. Convert it to a byte of `text`.
                     let before = inner.chars().take((mistake.column as usize).saturating_sub(1));
                     error(byte + 1 + before.map(char::len_utf8).sum::<usize>(), mistake.message)
                 })?;
@@ -46,9 +49,10 @@ pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec
                     fragments.push(Fragment::Text(std::mem::take(&mut literal)));
                 }
                 fragments.push(Fragment::Value(expr));
-                rest = &rest[end + 2..];
+                rest = &after_brace[end + 1..];
                 continue;
             }
+            // An escaped markup character is copied with its backslash, and opens no span.
             '\\' if rest[1..].starts_with(['*', '`', '\\']) => length = 2,
             '`' => code = toggle(code),
             '*' if code.is_none() && rest.starts_with("**") => {

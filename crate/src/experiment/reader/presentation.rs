@@ -1,8 +1,9 @@
-//! `[lesson]`, `[[counter]]`, `[[bar]]`, `[[step]]`, `[challenge]`, `[exercise]` and `[console]` → [`Presentation`].
+//! Reads the tables that make up a [`Presentation`]: `[lesson]`, `[[counter]]`, `[[bar]]`, `[[step]]`, `[challenge]`,
+//! `[exercise]` and `[console]`.
 
 use std::ops::RangeInclusive;
 
-use super::scenario::both;
+use super::scenario::untranslated;
 use super::section::{Node, Section, literal, must_be, quoted};
 use super::source::{At, Read, Source};
 use super::{console, exercise, fault, narration};
@@ -18,7 +19,7 @@ use crate::script::syntax::Cursor;
 /// The number of counters that fit in one row on a phone.
 const COUNTERS_MAX: usize = 4;
 
-/// Fewer steps explain nothing, and more take longer than a reader stays.
+/// How many steps a narration may have. Fewer explain too little, and more take longer than a reader stays.
 const STEPS: RangeInclusive<usize> = 3..=7;
 
 const TABS: [(&str, Tab); 6] = [
@@ -107,6 +108,7 @@ impl Reader<'_> {
             presentation.view = view;
         }
         if let Some(cells) = section.given("cells", |section, key| section.word(key, &CELLS)) {
+            // Setting `cells` hides the keys that are otherwise drawn above the values.
             presentation.cells = cells;
             presentation.details.0.retain(|detail| *detail != Detail::Keys);
         }
@@ -145,7 +147,7 @@ impl Reader<'_> {
 
     fn expression(&self, text: At<&str>) -> Read<(Expr, Type)> {
         let parse = if self.has_challenge { expression::parse_challenge } else { expression::parse_narration };
-        parse(text.value, self.names).map_err(|error| self.source.inside(text, &error))
+        parse(text.value, self.names).map_err(|error| self.source.error_in_string(text, &error))
     }
 
     /// The expression under `key`, which must have this type.
@@ -186,7 +188,7 @@ impl Reader<'_> {
 
     fn counter(&self, mut section: Section<'_>) -> Read<Counter> {
         let label = section.localized("label")?;
-        let alarm = section.truth("alarm", false)?;
+        let alarm = section.boolean("alarm", false)?;
         let is = if alarm {
             self.typed(&mut section, "is", Type::Number, message!("file-an-alarm-counter"))?
         } else {
@@ -218,10 +220,10 @@ impl Reader<'_> {
             task: section.localized("task")?,
             hint: section
                 .optional("hint", Section::localized)?
-                .unwrap_or_else(|| both("")),
+                .unwrap_or_else(|| untranslated("")),
             explanation: section
                 .optional("explanation", Section::localized)?
-                .unwrap_or_else(|| both("")),
+                .unwrap_or_else(|| untranslated("")),
             goal: self.condition(&mut section, "goal")?,
             failed: section.optional("failed", |section, key| self.condition(section, key))?,
             failures: section
@@ -229,7 +231,7 @@ impl Reader<'_> {
                 .into_iter()
                 .map(failure)
                 .collect::<Read<_>>()?,
-            timed: section.truth("timed", false)?,
+            timed: section.boolean("timed", false)?,
             solution: section
                 .optional("solution", Section::one_or_more_texts)?
                 .unwrap_or_default(),
@@ -240,7 +242,7 @@ impl Reader<'_> {
 
     fn steps(&self, sections: Vec<Section<'_>>) -> Vec<NarrationStep> {
         let count = sections.len();
-        // The error is at the first step too many, or else at the last step.
+        // Too many steps are reported at the first extra step, and too few at the last step. Having none is valid.
         if !STEPS.contains(&count)
             && let Some(section) = sections.get(*STEPS.end()).or(sections.last())
         {
@@ -281,7 +283,7 @@ impl Reader<'_> {
         let files = section.optional("files", |section, key| self.files(section.section(key, "`files`")?))?;
         let frame = section.optional("frame", |section, key| self.frame(section.section(key, "`frame`")?))?;
         let lines = section.optional("lines", Section::ints)?.unwrap_or_default();
-        // A line that does not exist is reported at the step.
+        // Lines count from 1, so a negative or huge number becomes 0, which is a line that does not exist either.
         let lines: Vec<u32> = lines.iter().map(|line| line.value.try_into().unwrap_or(0)).collect();
 
         let implied_view = if files.is_some() {
@@ -317,7 +319,7 @@ impl Reader<'_> {
         let number = |section: &mut Section<'_>, key| Ok(section.int::<i64>(key, None)?.value);
 
         let focus = FilesFocus {
-            partition: partition.map_err(|error| self.source.inside(name, &error))?,
+            partition: partition.map_err(|error| self.source.error_in_string(name, &error))?,
             broker: section.optional("broker", |section, key| Ok(section.int(key, None)?.value))?,
             file: section.optional("file", text)?,
             batch: section.optional("batch", number)?,
@@ -325,7 +327,7 @@ impl Reader<'_> {
             offset: section.optional("offset", number)?,
             timestamp: section.optional("timestamp", number)?,
             steps: section.optional("steps", |section, key| Ok(section.int(key, None)?.value))?,
-            compaction: section.truth("compaction", false)?,
+            compaction: section.boolean("compaction", false)?,
         };
 
         let count = |keys: &[&str]| keys.iter().filter(|key| section.has(key)).count();
@@ -363,7 +365,8 @@ impl Reader<'_> {
 
     fn narration(&self, [en, zh]: [At<&str>; 2]) -> Read<Narration> {
         let fragments = |text: At<&str>| {
-            narration::parse(text.value, self.names, self.knobs).map_err(|error| self.source.inside(text, &error))
+            narration::parse(text.value, self.names, self.knobs)
+                .map_err(|error| self.source.error_in_string(text, &error))
         };
         Ok(Narration { en: fragments(en)?, zh: fragments(zh)? })
     }
@@ -377,6 +380,7 @@ impl Reader<'_> {
         let mut choices: Vec<Choice> = Vec::new();
         for node in nodes {
             let mut choice = self.choice(node)?;
+            // `[]` is read as a list of numbers, but also serves as an empty list of strings.
             if answer_type == Type::Texts && choice.value == Value::List(Vec::new()) {
                 choice.value = Value::Texts(Vec::new());
             }
@@ -404,7 +408,7 @@ impl Reader<'_> {
             return Ok(Choice { value: literal(self.source, node)?, label: None });
         }
         let mut section = Section::element(self.source, message!("file-a-choice"), node)?;
-        let value = literal(self.source, section.needed("value", &message!("file-choice-value"))?)?;
+        let value = literal(self.source, section.required("value", &message!("file-choice-value"))?)?;
         let label = section.optional("label", Section::localized)?;
         section.finish();
         Ok(Choice { value, label })

@@ -22,7 +22,8 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseErro
             }
             StatementKind::Restart { config, .. } => check_restart(experiment, program, config),
             StatementKind::Consumer(ConsumerCall::Acknowledge(_)) => {
-                // A program that handles the exception may be meant to show it.
+                // Acknowledging in the implicit mode throws. A program that handles the exception may be meant to
+                // show that, so it is not checked.
                 let is_caught = program.catch_body(index).is_some()
                     || step.callbacks.iter().any(|callback| callback.on == On::Error);
                 if is_caught { None } else { check_explicit(experiment, program) }
@@ -71,9 +72,9 @@ fn check_explicit(experiment: &Experiment, program: &Program) -> Option<Message>
         .get(KEY)
         .is_none_or(|mode| mode.trim() == "implicit");
     let mut statements = program.steps.iter().map(|step| &step.what);
-    let changes =
+    let changes_mode =
         statements.any(|what| matches!(what, StatementKind::Restart { config, .. } if config.contains_key(KEY)));
-    (is_implicit && !changes).then(|| message!("file-acknowledge-needs-explicit", key = KEY))
+    (is_implicit && !changes_mode).then(|| message!("file-acknowledge-needs-explicit", key = KEY))
 }
 
 /// Checks that some client has `id` as its value of `key`.

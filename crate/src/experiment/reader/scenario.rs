@@ -1,4 +1,6 @@
-//! The scenario of a file whose switches are resolved: cluster, topics, clients, faults and facts → [`Experiment`].
+//! Reads the scenario of a file into an [`Experiment`]: its cluster, topics, clients, faults and facts.
+//!
+//! The values that depend on knobs have already been resolved for one variant.
 
 use super::fault::conditions_of;
 use super::java;
@@ -38,7 +40,8 @@ const RUN_MODES: [(&str, RunMode); 4] = [
 
 pub(crate) const DEFAULT_SEED: u64 = 1;
 
-/// The APIs in focus if the file names none: those that carry records, offsets, group membership and transaction results.
+/// The APIs in focus if the file names none: those that carry records, offsets, group membership and transaction
+/// results.
 pub(crate) const DEFAULT_APIS: [&str; 10] = [
     "Produce",
     "Fetch",
@@ -82,7 +85,7 @@ struct Script<'a> {
 }
 
 /// The same text in both languages.
-pub(super) fn both(text: &str) -> Text {
+pub(super) fn untranslated(text: &str) -> Text {
     Text { en: text.to_string(), zh: text.to_string() }
 }
 
@@ -143,10 +146,11 @@ impl<'a> Reader<'a> {
             java::check_result(self.source, *name, &names);
         }
 
-        // Faults and facts can also name what the programs produce.
-        let scripts = programs.len();
+        // Faults and facts can also name what the programs produce. The scripts' results are in `names` already, so
+        // only those of the Java programs are added.
+        let script_count = programs.len();
         programs.extend(clients.java);
-        for (name, kind) in programs[scripts..].iter().flat_map(|program| &program.kept) {
+        for (name, kind) in programs[script_count..].iter().flat_map(|program| &program.kept) {
             names.kept.push((name, *kind));
         }
         names.answers = programs
@@ -292,20 +296,21 @@ impl<'a> Reader<'a> {
         let mut texts = Vec::new();
         for &Script { client, text } in &clients.scripts {
             let Some((client, kind)) = client else {
-                // Without a valid client, the kind that fits the program best is assumed.
+                // The client's name or kind is invalid. To still report the script's own errors, it is parsed for each
+                // kind of client, and the kind with the fewest errors is assumed.
                 let errors = KINDS.map(|(_, kind)| program::parse_all("", kind, text.value.trim_end(), names).errors);
                 for error in &errors.into_iter().min_by_key(Vec::len).unwrap_or_default() {
-                    self.source.report(self.source.inside(text, error));
+                    self.source.report(self.source.error_in_string(text, error));
                 }
                 continue;
             };
 
             let parsed = program::parse_all(client, kind, text.value.trim_end(), names);
             for warning in &parsed.warnings {
-                self.source.warn(self.source.inside(text, warning));
+                self.source.warn(self.source.error_in_string(text, warning));
             }
             for error in &parsed.errors {
-                self.source.report(self.source.inside(text, error));
+                self.source.report(self.source.error_in_string(text, error));
             }
             programs.push(parsed.program);
             texts.push(text);
@@ -318,17 +323,17 @@ impl<'a> Reader<'a> {
         let programs = || experiment.programs.iter().zip(texts);
         for (program, text) in programs() {
             for error in references::check(experiment, program) {
-                self.source.report(self.source.inside(*text, &error));
+                self.source.report(self.source.error_in_string(*text, &error));
             }
             for step in &program.steps {
-                // `repeat until false` and `if false` are meant as they are.
+                // A constant condition, as in `repeat until false`, is intentional, and gets no warning.
                 let condition = step
                     .what
                     .condition()
                     .filter(|condition| !matches!(condition, Expr::Value(_)));
                 if let Some(warning) = condition.and_then(|condition| condition.never_holds(&experiment.programs)) {
                     self.source
-                        .warn(self.source.inside(*text, &program.error_at(step, warning)));
+                        .warn(self.source.error_in_string(*text, &program.error_at(step, warning)));
                 }
             }
         }
@@ -336,7 +341,7 @@ impl<'a> Reader<'a> {
         let mut bytes = 0;
         for (program, text) in programs() {
             if let Err(error) = limits::add_data(experiment, program, &mut bytes) {
-                self.source.report(self.source.inside(*text, &error));
+                self.source.report(self.source.error_in_string(*text, &error));
                 break;
             }
         }
@@ -364,7 +369,7 @@ impl<'a> Reader<'a> {
     }
 
     fn opening(&self, root: &mut Section<'a>, facts: &[Fact]) -> Opening {
-        let mut opening = Opening { at: Duration::ZERO, question: both(""), asks: Vec::new() };
+        let mut opening = Opening { at: Duration::ZERO, question: untranslated(""), asks: Vec::new() };
         let Some(mut section) = root.given("opening", |root, key| root.section(key, "[opening]")) else {
             return opening;
         };
@@ -398,7 +403,8 @@ impl<'a> Reader<'a> {
         Ok(Ask { label, fact: name.to_string() })
     }
 
-    /// The run modes of the experiment, and the reason for each other one.
+    /// Reads `places` and `[[left_out]]`. Returns the modes in which the experiment runs, and each remaining mode with
+    /// the reason that it is left out.
     fn run_modes(&self, root: &mut Section<'a>, disables_rules: bool) -> (Vec<RunMode>, Vec<LeftOut>) {
         let listed = root.given("places", |root, key| root.words(key, &RUN_MODES));
         let mut left_out: Vec<LeftOut> = Vec::new();
@@ -416,19 +422,21 @@ impl<'a> Reader<'a> {
             section.finish();
         }
 
+        // Only the simulator can disable protocol rules.
         let is_possible = |mode: &RunMode| !disables_rules || matches!(mode, RunMode::Page | RunMode::Run);
         if !listed.iter().flatten().all(is_possible) {
             let message = message!("file-rules-off-on-real-nodes");
             self.source.report_at(root.byte_of("places"), message);
         }
 
-        // A mode that the file neither lists nor leaves out gets a standard reason.
-        let others: Vec<RunMode> = RunMode::ALL
+        // Without `places`, the experiment runs in every possible mode that is not left out. A mode that then neither
+        // runs nor has a reason in the file gets a standard reason.
+        let not_left_out: Vec<RunMode> = RunMode::ALL
             .into_iter()
             .filter(|mode| left_out.iter().all(|left| left.place != *mode))
             .collect();
-        let modes = listed.unwrap_or_else(|| others.iter().copied().filter(is_possible).collect());
-        for place in others.into_iter().filter(|mode| !modes.contains(mode)) {
+        let modes = listed.unwrap_or_else(|| not_left_out.iter().copied().filter(is_possible).collect());
+        for place in not_left_out.into_iter().filter(|mode| !modes.contains(mode)) {
             let reason = if is_possible(&place) {
                 message!("file-run-mode-unlisted")
             } else {
@@ -461,6 +469,9 @@ fn links(root: &mut Section<'_>) -> Links {
 }
 
 pub(super) fn title_and_about(name: &str, root: &mut Section<'_>) -> (Text, Text) {
-    let mut text = |key, default| root.given(key, Section::localized).unwrap_or_else(|| both(default));
+    let mut text = |key, default| {
+        root.given(key, Section::localized)
+            .unwrap_or_else(|| untranslated(default))
+    };
     (text("title", name), text("about", ""))
 }

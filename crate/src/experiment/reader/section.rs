@@ -1,4 +1,8 @@
 //! A TOML table that is read key by key. A key that nothing reads is an error that names the nearest valid key.
+//!
+//! Methods such as [`Section::text`] and [`Section::int`] read one type of value, and return an error. Three methods
+//! wrap them: `optional` allows the key to be absent, `checked` reports the error so that reading continues, and
+//! `given` does both.
 
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -141,7 +145,7 @@ impl<'a> Section<'a> {
     }
 
     /// The value of a required key. `what` describes the value, for the error if the key is missing.
-    pub fn needed(&mut self, key: &'static str, what: &Message) -> Read<&'a Node<'a>> {
+    pub fn required(&mut self, key: &'static str, what: &Message) -> Read<&'a Node<'a>> {
         if let Some(value) = self.value(key) {
             return Ok(value);
         }
@@ -164,16 +168,16 @@ impl<'a> Section<'a> {
     }
 
     /// The error that the value of `key` must be `what`.
-    fn wrong(&self, key: &str, value: &Node<'a>, what: &Message) -> ReadError {
+    fn type_error(&self, key: &str, value: &Node<'a>, what: &Message) -> ReadError {
         self.source.error_at(value.span().start, must_be(&quoted(key), what))
     }
 
     pub fn text(&mut self, key: &'static str) -> Read<At<&'a str>> {
-        let value = self.needed(key, &message!("file-a-string"))?;
+        let value = self.required(key, &message!("file-a-string"))?;
         let text = value
             .get_ref()
             .as_str()
-            .ok_or_else(|| self.wrong(key, value, &message!("file-a-string")))?;
+            .ok_or_else(|| self.type_error(key, value, &message!("file-a-string")))?;
         Ok(At { value: text, byte: value.span().start })
     }
 
@@ -181,42 +185,42 @@ impl<'a> Section<'a> {
         matches!(self.table.get(key).map(Spanned::get_ref), Some(DeValue::String(_)))
     }
 
-    pub fn truth(&mut self, key: &'static str, default: bool) -> Read<bool> {
+    pub fn boolean(&mut self, key: &'static str, default: bool) -> Read<bool> {
         let Some(value) = self.value(key) else { return Ok(default) };
         value
             .get_ref()
             .as_bool()
-            .ok_or_else(|| self.wrong(key, value, &message!("file-a-boolean")))
+            .ok_or_else(|| self.type_error(key, value, &message!("file-a-boolean")))
     }
 
     /// A node by its id or a client by its name.
     pub fn party(&mut self, key: &'static str) -> Read<At<Party>> {
         let what = &message!("file-a-party");
-        let value = self.needed(key, what)?;
-        party_of(value).ok_or_else(|| self.wrong(key, value, what))
+        let value = self.required(key, what)?;
+        party_of(value).ok_or_else(|| self.type_error(key, value, what))
     }
 
     /// A list of node ids and client names, and its position.
     pub fn parties(&mut self, key: &'static str) -> Read<(Vec<At<Party>>, usize)> {
         let what = &message!("file-a-party-list");
-        let value = self.needed(key, what)?;
+        let value = self.required(key, what)?;
         let parties = value
             .get_ref()
             .as_array()
             .and_then(|array| array.iter().map(party_of).collect());
-        let parties = parties.ok_or_else(|| self.wrong(key, value, what))?;
+        let parties = parties.ok_or_else(|| self.type_error(key, value, what))?;
         Ok((parties, value.span().start))
     }
 
     /// A list of lists of node ids, such as `[[1, 2], [2, 3]]`.
     pub fn int_lists(&mut self, key: &'static str) -> Read<At<Vec<Vec<i32>>>> {
         let what = &message!("file-a-list-of-node-lists");
-        let value = self.needed(key, what)?;
+        let value = self.required(key, what)?;
         let lists = value
             .get_ref()
             .as_array()
             .and_then(|array| array.iter().map(int_list_of).collect());
-        let lists = lists.ok_or_else(|| self.wrong(key, value, what))?;
+        let lists = lists.ok_or_else(|| self.type_error(key, value, what))?;
         Ok(At { value: lists, byte: value.span().start })
     }
 
@@ -241,8 +245,8 @@ impl<'a> Section<'a> {
     }
 
     pub fn list(&mut self, key: &'static str, what: &Message) -> Read<At<&'a [Node<'a>]>> {
-        let value = self.needed(key, what)?;
-        let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, what)) };
+        let value = self.required(key, what)?;
+        let DeValue::Array(array) = value.get_ref() else { return Err(self.type_error(key, value, what)) };
         Ok(At { value: array, byte: value.span().start })
     }
 
@@ -251,7 +255,7 @@ impl<'a> Section<'a> {
         let array = self.list(key, what)?.value;
         let text = |item: &'a Node<'a>| match item.get_ref() {
             DeValue::String(text) => Ok(At { value: text.as_ref(), byte: item.span().start }),
-            _ => Err(self.wrong(key, item, what)),
+            _ => Err(self.type_error(key, item, what)),
         };
         array.iter().map(text).collect()
     }
@@ -274,7 +278,7 @@ impl<'a> Section<'a> {
         let array = self.list(key, what)?.value;
         let int = |item| match int_of(item) {
             Some(value) => Ok(At { value, byte: item.span().start }),
-            None => Err(self.wrong(key, item, what)),
+            None => Err(self.type_error(key, item, what)),
         };
         array.iter().map(int).collect()
     }
@@ -286,9 +290,9 @@ impl<'a> Section<'a> {
         }
 
         let what = &message!("file-an-integer");
-        let value = self.needed(key, what)?;
+        let value = self.required(key, what)?;
         let number = int_of(value).and_then(|int| T::try_from(int).ok());
-        let number = number.ok_or_else(|| self.wrong(key, value, what))?;
+        let number = number.ok_or_else(|| self.type_error(key, value, what))?;
         Ok(At { value: number, byte: value.span().start })
     }
 
@@ -299,8 +303,8 @@ impl<'a> Section<'a> {
         }
 
         let what = message!("file-a-string-with", content = message!("duration-example"));
-        let value = self.needed(key, &what)?;
-        let duration = duration_of(value).ok_or_else(|| self.wrong(key, value, &what))?;
+        let value = self.required(key, &what)?;
+        let duration = duration_of(value).ok_or_else(|| self.type_error(key, value, &what))?;
         Ok(At { value: duration, byte: value.span().start })
     }
 
@@ -313,7 +317,7 @@ impl<'a> Section<'a> {
         let what = message!("file-a-string-with", content = message!("duration-example"));
         let nodes = self.list(key, &what)?.value.iter();
         nodes
-            .map(|node| duration_of(node).ok_or_else(|| self.wrong(key, node, &what)))
+            .map(|node| duration_of(node).ok_or_else(|| self.type_error(key, node, &what)))
             .collect()
     }
 
@@ -327,16 +331,16 @@ impl<'a> Section<'a> {
     }
 
     pub fn section(&mut self, key: &'static str, name: &str) -> Read<Section<'a>> {
-        let byte = self.needed(key, &message!("file-a-table"))?.span().start;
+        let byte = self.required(key, &message!("file-a-table"))?.span().start;
         Ok(Section::new(self.source, name.to_message(), self.table(key)?, byte))
     }
 
     pub fn table(&mut self, key: &'static str) -> Read<&'a DeTable<'a>> {
-        let value = self.needed(key, &message!("file-a-table"))?;
+        let value = self.required(key, &message!("file-a-table"))?;
         value
             .get_ref()
             .as_table()
-            .ok_or_else(|| self.wrong(key, value, &message!("file-a-table")))
+            .ok_or_else(|| self.type_error(key, value, &message!("file-a-table")))
     }
 
     /// Every `[[key]]`; there may be none.
@@ -344,7 +348,7 @@ impl<'a> Section<'a> {
         let Some(value) = self.value(key) else { return Vec::new() };
         let DeValue::Array(array) = value.get_ref() else {
             self.source
-                .report(self.wrong(key, value, &message!("file-a-table-list", name)));
+                .report(self.type_error(key, value, &message!("file-a-table-list", name)));
             // A single table is still read, so that its names are declared.
             return Section::element(self.source, name.to_message(), value)
                 .into_iter()
@@ -366,7 +370,7 @@ impl<'a> Section<'a> {
     }
 
     pub fn translations(&mut self, key: &'static str) -> Read<[At<&'a str>; 2]> {
-        translations(self.source, quoted(key), self.needed(key, &message!("file-a-localized-string"))?)
+        translations(self.source, quoted(key), self.required(key, &message!("file-a-localized-string"))?)
     }
 
     /// Kafka settings. `linger.ms = 0`, which TOML reads as nested tables, is the same as `"linger.ms" = 0`.
@@ -382,14 +386,16 @@ impl<'a> Section<'a> {
     fn add_settings(&self, prefix: &str, table: &DeTable<'a>, config: &mut Config) {
         for (part, value) in table {
             let name = format!("{prefix}{}", part.get_ref());
-            // Keys that share their first part share its position, so only the last part's position is their own.
-            // The whole key begins earlier if the prefix is written right before that part.
+            // An error should point at the start of the key. But in the parsed tree, `linger.ms` and `linger.x` share
+            // one position for `linger`, and only the last part has a position of its own. So start from the last
+            // part, and step back over the prefix if it is written right before it.
             let part_byte = part.span().start;
             let byte = match part_byte.checked_sub(prefix.len()) {
                 Some(start) if self.source.text.get(start..part_byte) == Some(prefix) => start,
                 _ => part_byte,
             };
 
+            // A nested table continues the key. A list becomes its items with commas between, as Kafka reads it.
             let text = match value.get_ref() {
                 DeValue::Table(inner) if !inner.is_empty() => {
                     self.add_settings(&format!("{name}."), inner, config);
@@ -411,7 +417,7 @@ impl<'a> Section<'a> {
                 }
                 None => self
                     .source
-                    .report(self.wrong(&name, value, &message!("file-a-setting-value"))),
+                    .report(self.type_error(&name, value, &message!("file-a-setting-value"))),
             }
         }
     }

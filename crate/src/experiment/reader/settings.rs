@@ -10,7 +10,8 @@ use crate::message::{Argument, Localized, Message, message};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::{client, config};
 
-/// The settings of each node, topic and client, and where its table is. Parallel to their lists in the experiment.
+/// The settings of each node, topic and client, with their positions in the file. Each list has the same order as the
+/// corresponding list of the experiment.
 #[derive(Default)]
 pub(super) struct Settings {
     pub nodes: Vec<At<Config>>,
@@ -65,7 +66,8 @@ struct Checker<'a> {
 }
 
 impl Checker<'_> {
-    /// Reports each error of `check` at its key, and checks again without that key.
+    /// Runs `check` on the settings. After an error, it reports the error at its key, removes that key, and runs
+    /// `check` again, to find further errors. Returns the first successful result, if there is one.
     fn check<T>(
         &mut self,
         config: &At<Config>,
@@ -148,7 +150,8 @@ fn client_keys(error: client::ConfigError) -> Vec<String> {
     }
 }
 
-/// The words of an untranslated text. Kafka's exceptions name their keys nowhere else.
+/// Splits an error's English text into words, any of which may be the key that caused it. Kafka's exceptions name the
+/// key only in their text.
 fn possible_keys(text: &str) -> Vec<String> {
     let words = text.split(|c: char| c.is_whitespace() || "`'\",:;()=".contains(c));
     words.map(|word| word.trim_end_matches('.').to_string()).collect()

@@ -69,29 +69,33 @@ impl Source<'_> {
         result.map_err(|error| self.report(error)).ok()
     }
 
-    /// An error inside a TOML string, at its position in the file.
-    pub fn inside(&self, string: At<&str>, error: &ParseError) -> ReadError {
+    /// Converts an error inside a TOML string, such as a program, to an error at the same position in the file.
+    pub fn error_in_string(&self, string: At<&str>, error: &ParseError) -> ReadError {
         let lines_before = string
             .value
             .split_inclusive('\n')
             .take((error.line as usize).saturating_sub(1));
-        let before =
+        let characters_before =
             lines_before.map(|line| line.chars().count()).sum::<usize>() + (error.column as usize).saturating_sub(1);
-        let offset = offset_in_string(self.text.get(string.byte..).unwrap_or(""), before);
+        let offset = offset_in_string(self.text.get(string.byte..).unwrap_or(""), characters_before);
         self.error_at(string.byte + offset.unwrap_or(0), error.message.clone())
     }
 }
 
-/// The byte offset in `written`, which starts with a TOML string, after the first `characters` of the string's value.
+/// Finds where a character of a TOML string's value is written. `written` is the file from the string's opening quote
+/// on, and the result is the byte offset in it after the first `characters` of the value.
+///
+/// The two differ by quotes and escapes: in `"a\nb"`, the `b` follows 2 characters, and is at the offset 4.
 fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
     let quotes = ["\"\"\"", "'''", "\"", "'"]
         .into_iter()
         .find(|quotes| written.starts_with(quotes))?;
     let has_escapes = quotes.starts_with('"');
     let mut rest = &written[quotes.len()..];
+    // TOML drops a newline right after the opening quotes.
     rest = rest.strip_prefix('\n').unwrap_or(rest);
 
-    let mut missing = characters;
+    let mut characters_left = characters;
     loop {
         let escape = if has_escapes { rest.strip_prefix('\\') } else { None };
         let length = match escape.and_then(|escape| escape.chars().next()) {
@@ -100,7 +104,7 @@ fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
                 rest = rest[1..].trim_start();
                 continue;
             }
-            _ if missing == 0 => return Some(written.len() - rest.len()),
+            _ if characters_left == 0 => return Some(written.len() - rest.len()),
             // The lengths of `\UXXXXXXXX`, `\uXXXX`, `\xXX` and the other escapes.
             Some('U') => 10,
             Some('u') => 6,
@@ -109,7 +113,7 @@ fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
             None => rest.chars().next()?.len_utf8(),
         };
         rest = rest.get(length..)?;
-        missing -= 1;
+        characters_left -= 1;
     }
 }
 

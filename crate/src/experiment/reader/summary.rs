@@ -55,7 +55,7 @@ fn summary(Document { name, source, table, knobs, .. }: &Document<'_>) -> Read<S
 fn add_texts(value: &DeValue<'_>, texts: &mut Vec<String>) {
     match value {
         DeValue::String(string) => {
-            // Every second piece is a placeholder.
+            // Splitting `a {x} b` at its braces gives texts and placeholders in turn. Only the texts are kept.
             for text in string.split(['{', '}']).step_by(2) {
                 if !texts.iter().any(|known| known == text) {
                     texts.push(text.to_owned());

@@ -1,5 +1,8 @@
-//! Resolves a TOML tree for one combination of knob values: replaces each switch by its case, and drops the list
-//! elements whose `only` does not match. Values keep their positions in the file.
+//! Resolves a TOML tree for one combination of knob values.
+//!
+//! A switch, such as `{ knob = "acks", all = 3, else = 1 }`, is replaced by the case for the knob's value. A list
+//! element with a condition such as `only = { acks = "all" }` is dropped unless the condition holds. Values keep their
+//! positions in the file.
 
 use toml::Spanned;
 use toml::de::{DeArray, DeTable, DeValue};
@@ -9,7 +12,7 @@ use super::section::{Node, ONLY_KEY};
 use super::source::{Read, Source};
 use crate::message::message;
 
-/// Far more than a file needs, and far less than the stack holds. The TOML parser allows thousands of levels.
+/// The deepest nesting that is resolved. The TOML parser allows thousands of levels, which would overflow the stack.
 const DEPTH_MAX: u32 = 32;
 
 /// The resolved top-level entries whose keys are `wanted`.
@@ -102,6 +105,7 @@ impl<'a> Resolver<'a> {
         }
 
         let Some(case) = table.get(chosen.as_str()).or_else(|| table.get(ELSE_KEY)) else {
+            // The message shows the case to add, in quotes if TOML needs them around that key.
             let key = if chosen.contains('.') || !chosen.is_ascii() { format!("\"{chosen}\"") } else { chosen.clone() };
             let message = message!("file-missing-case", name, key);
             return Err(self.source.error_at(node.span().start, message));

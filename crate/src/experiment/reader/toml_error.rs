@@ -87,7 +87,8 @@ fn translate(text: &str) -> Message {
     }
 }
 
-/// The two texts that the crate assembles from parts.
+/// Translates the two errors that the `toml` crate assembles from parts: "…, expected …" and "cannot extend value of
+/// type … with a dotted key".
 fn translate_parts(text: &str) -> Option<Message> {
     if let Some((problem, expected)) = text.split_once(", expected ") {
         return Some(message!("toml-expected", problem = translate(problem), expected = translate(expected)));

@@ -1,10 +1,11 @@
-//! Writes expressions and the tokens of programs as their parsers read them.
+//! Writes expressions, names, strings and durations as text that the script parsers can read back.
 
 use crate::node::Duration;
 use crate::script::expression::{AnswerField, BatchField, Expr, FUNCTIONS, Ids, Operator, SendState, Texts, Value};
 use crate::script::syntax::is_name;
 
-/// A string in quotes, without placeholders.
+/// Writes a string literal. A text with special characters goes in backticks, with escapes, so that a `{` in it does
+/// not begin a placeholder.
 pub(crate) fn quoted(text: &str) -> String {
     if !text.contains(['"', '\\', '{', '\n', '\r']) {
         return format!("\"{text}\"");
@@ -86,8 +87,10 @@ fn operand(expr: &Expr, minimum: u8) -> String {
     if precedence < minimum { format!("({})", expression(expr)) } else { expression(expr) }
 }
 
-/// Writes an expression of a fact or a fault. Neither can read the cluster, the simulator or a record, so such
-/// expressions are not written.
+/// Writes an expression of a fact or a fault.
+///
+/// Facts and faults cannot read the cluster, the simulator or a record. The kinds of expression that do are therefore
+/// not supported, and give an empty string.
 pub(crate) fn expression(expr: &Expr) -> String {
     let of_topic = |topic: &Option<String>| match topic {
         Some(topic) => format!("({})", quoted(topic)),
@@ -110,6 +113,7 @@ pub(crate) fn expression(expr: &Expr) -> String {
         Expr::ReachedAt(label) => format!("reached_at({label})"),
         Expr::DeadAt(node) => format!("dead_at({})", expression(node)),
         Expr::ServingAt(node) => format!("serving_at({})", expression(node)),
+        // The file numbers faults from 1.
         Expr::FaultAt(index) => format!("fault_at({})", index + 1),
         Expr::Ended(client) => format!("ended({})", word(client)),
         Expr::Said(ids, text) => format!("said({}, {})", expression(ids), quoted(text)),
@@ -117,13 +121,14 @@ pub(crate) fn expression(expr: &Expr) -> String {
         Expr::Call(function, arguments) => {
             let name = FUNCTIONS
                 .iter()
-                .find(|signature| signature.1 == *function)
-                .map_or("", |signature| signature.0);
+                .find(|(_, known, ..)| known == function)
+                .map_or("", |(name, ..)| *name);
             format!("{name}({})", arguments.iter().map(expression).collect::<Vec<_>>().join(", "))
         }
         Expr::Not(negated) => format!("not {}", operand(negated, NOT_PRECEDENCE)),
         Expr::Binary(binary, left, right) => {
             let (spelling, precedence) = operator(*binary);
+            // Operators associate to the left, so a right operand of equal precedence needs parentheses: `a - (b - c)`.
             format!("{} {spelling} {}", operand(left, precedence), operand(right, precedence + 1))
         }
         Expr::Asked(..) | Expr::Observed(..) | Expr::Record(_) | Expr::Null | Expr::Joined(_) => String::new(),

@@ -23,6 +23,8 @@ fn escaped(text: &str, is_multiline: bool) -> String {
     for c in text.chars() {
         match c {
             '\n' if is_multiline => escaped.push(c),
+            // A multi-line string may contain a bare quote. A second one in a row is escaped, so that three never end
+            // it.
             '"' if is_multiline && !escaped.ends_with('"') => escaped.push(c),
             '"' | '\\' => escaped.extend(['\\', c]),
             '\n' => escaped += "\\n",
@@ -79,6 +81,7 @@ impl ConsoleSetup {
     }
 }
 
+/// The TOML text that has been written so far.
 #[derive(Default)]
 struct Writer(String);
 
@@ -105,6 +108,7 @@ impl Writer {
             self.table(header);
         }
         for (key, value) in config {
+            // A boolean or an integer needs no quotes, if it is read back as the same text. `007` would not be.
             let is_bare = value.parse::<bool>().is_ok() || value.parse::<i64>().is_ok_and(|n| n.to_string() == *value);
             self.value(&string(key), if is_bare { value.clone() } else { string(value) });
         }
@@ -266,6 +270,7 @@ impl Writer {
             self.value("args", list(main.arguments.iter().map(|argument| string(argument))));
         }
 
+        // The file has no key for supplied declarations, so they become part of the set-up.
         let setup = String::from_iter(main.supplied.iter().flat_map(|code| [code, "\n"])) + &main.setup;
         if !setup.is_empty() {
             self.value("setup", multiline(setup.trim_end()));

@@ -15,28 +15,38 @@ pub enum Function {
     At,
     Min,
     Max,
+    /// The items that are less than a number.
     Before,
     Tail,
     AllButLast,
     Minus,
     Common,
+    /// The number of positions at which two lists are equal.
     Agree,
     Sorted,
+    /// The number of items that are less than the one before.
     Descents,
     Distinct,
+    /// The length of each run of equal items.
     Runs,
     Offsets,
     Partitions,
     Timestamps,
     InPartition,
+    /// The exception class of each failed send.
     Classes,
     Messages,
+    /// How long each `send()` blocked.
     Blocked,
+    /// The time from each `send()` to its callback.
     Waited,
     SentAt,
+    /// When each send completed. The variant is named after `told_at`, which is another name for `completed_at`.
     ToldAt,
     Matching,
+    /// The texts that begin with a prefix, without that prefix.
     StartingWith,
+    /// The positions at which two lists differ.
     Changed,
     Sum,
 }

@@ -180,8 +180,9 @@ pub(super) enum Parameter {
 /// Name, function, parameters and result type.
 pub(super) type Signature = (&'static str, Observation, &'static [Parameter], Type);
 
-/// Every function, including those of [`Field::ALL`]. The signatures of one name are ordered by length, and each
-/// extends the one before it.
+/// The signatures of every narration function, including those made from [`Field::ALL`].
+///
+/// A name can have several signatures. They are ordered by length, and each adds parameters to the one before it.
 pub(super) fn signatures() -> impl Iterator<Item = Signature> {
     // A digest of the log means nothing to a reader.
     let fields = Field::ALL

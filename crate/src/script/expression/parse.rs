@@ -1,4 +1,6 @@
-//! Reads an expression and checks its types.
+//! Parses an expression by recursive descent, and checks its types on the way.
+//!
+//! A `place` is a byte offset in the text, which is saved for a later error to point at.
 
 use super::function::FUNCTIONS;
 use super::observation::signatures;
@@ -22,20 +24,21 @@ type Typed = (Expr, Type);
 /// What an expression can read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Scope {
+    /// A fact or a fault reads only the measures.
     Measures,
     /// The measures, in a program. There, a string that seems to have placeholders gets a warning.
     Program,
     /// The measures, and the current record of `for each record`.
-    Record {
-        has_delivery_count: bool,
-    },
+    Record { has_delivery_count: bool },
     /// The measures and the simulator.
     Narration,
-    /// The measures and the simulator, in a challenge. The reader acts here, so counts of sends are [`TOTALS`].
+    /// The measures and the simulator, in a challenge. The reader can send records here, so a count of sends is
+    /// replaced by one of the [`TOTALS`].
     Challenge,
 }
 
-/// The total that replaces the count of each list. It includes the reader's sends and those of `repeat forever`.
+/// In a challenge, `count(sent)`, `count(ok)` and `count(failed)` are replaced by these totals. Unlike the lists, the
+/// totals include the reader's sends and those of `repeat forever`.
 const TOTALS: [(Ids, TotalObservation); 3] = [
     (Ids::Sent, TotalObservation::Sent),
     (Ids::Ok, TotalObservation::Acknowledged),
@@ -45,7 +48,7 @@ const TOTALS: [(Ids, TotalObservation); 3] = [
 /// How deep brackets, `not` and calls may nest: far more than any fact needs, far less than a stack holds.
 const NESTING_MAX: u32 = 64;
 
-/// Each operator makes the tree deeper, and evaluating it is recursive.
+/// The most operators in an expression. Each makes the tree deeper, and evaluating the tree is recursive.
 const OPERATORS_MAX: u32 = 256;
 
 /// The functions that are not in [`FUNCTIONS`], because an argument is a name.
@@ -70,6 +73,9 @@ const LEVELS: [&[(&str, Operator)]; 5] = [
 
 /// The one field of a batch that is a string.
 const CODEC: &str = "codec";
+
+/// The level of `or` in [`LEVELS`]. Parsing at this level reads a whole expression.
+const LOOSEST: usize = 0;
 
 /// The level of `==` and `<` in [`LEVELS`].
 const COMPARISON: usize = 2;
@@ -190,7 +196,7 @@ impl<'t, 'n> Parser<'t, 'n> {
     }
 
     fn until_end(&mut self) -> Result<Typed, ParseError> {
-        let typed = self.level(0)?;
+        let typed = self.level(LOOSEST)?;
         if !self.cursor.is_at_end() {
             let place = self.cursor.place();
             let rest = excerpt(self.cursor.rest());
@@ -219,6 +225,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         }
 
         let (mut left, mut left_type) = self.level(level + 1)?;
+        // Whether `left` already has an operator of this level, as in `1 < x < 3`.
         let mut is_chained = false;
         while let Some((spelt, operator)) = self.operator(operators) {
             let place = self.cursor.place();
@@ -230,7 +237,7 @@ impl<'t, 'n> Parser<'t, 'n> {
             }
 
             let (wanted, result) = operator_types(operator, left_type);
-            // Two causes of a type mismatch have clearer errors of their own.
+            // Two causes of a type mismatch get a clearer error: a misplaced `null`, and a chained comparison.
             if left_type != wanted || right_type != wanted {
                 if left == Expr::Null || right == Expr::Null {
                     return Err(self.cursor.parse_error_at(start, message!("expression-not-nullable")));
@@ -319,6 +326,7 @@ impl<'t, 'n> Parser<'t, 'n> {
             let place = parser.cursor.place();
             let (operand, found) = parser.unary()?;
             parser.expect(place, found, Type::Number, Subject::After("-"))?;
+            // `-x` is stored as `0 - x`.
             let zero = Box::new(Expr::Value(Value::Int(0)));
             Ok((Expr::Binary(Operator::Subtract, zero, Box::new(operand)), Type::Number))
         })
@@ -327,7 +335,7 @@ impl<'t, 'n> Parser<'t, 'n> {
     fn atom(&mut self) -> Result<Typed, ParseError> {
         let place = self.cursor.place();
         if self.cursor.take("(") {
-            let inner = self.level(0)?;
+            let inner = self.level(LOOSEST)?;
             self.require(")")?;
             return Ok(inner);
         }
@@ -457,10 +465,11 @@ impl<'t, 'n> Parser<'t, 'n> {
 
         // The type of the first argument selects the overload.
         let place = self.cursor.place();
-        let (argument, found) = self.level(0)?;
+        let (argument, found) = self.level(LOOSEST)?;
         let &(_, function, parameters, result) =
             match overloads.clone().find(|(_, _, parameters, _)| parameters[0] == found) {
                 Some(overload) => overload,
+                // A function without overloads gets the ordinary type error below.
                 None if overloads.count() == 1 => first,
                 None => {
                     return Err(self
@@ -474,7 +483,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         for wanted in &parameters[1..] {
             self.require(",")?;
             let subject = Subject::Argument { number: arguments.len() + 1, function: name };
-            arguments.push(self.operand(0, *wanted, subject)?);
+            arguments.push(self.operand(LOOSEST, *wanted, subject)?);
         }
         Ok((self.call(function, arguments), result))
     }
@@ -526,7 +535,7 @@ impl<'t, 'n> Parser<'t, 'n> {
 
     /// A list argument and the comma after it.
     fn ids_of(&mut self, function: &str) -> Result<Expr, ParseError> {
-        let ids = self.operand(0, Type::List, Subject::Argument { number: 1, function })?;
+        let ids = self.operand(LOOSEST, Type::List, Subject::Argument { number: 1, function })?;
         self.require(",")?;
         Ok(ids)
     }
@@ -555,7 +564,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         if self.cursor.rest().starts_with(|c: char| c.is_ascii_digit()) {
             return Ok(Expr::Value(Value::Int(self.names.parse_node(&mut self.cursor)?.into())));
         }
-        self.operand(0, Type::Number, Subject::Node)
+        self.operand(LOOSEST, Type::Number, Subject::Node)
     }
 
     /// A field that `wait until` queries from the cluster.

@@ -9,7 +9,9 @@ use crate::spelling::excerpt;
 /// The placeholders of an exception.
 pub const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
 
-/// If `text` starts like a placeholder, returns its name, and the text after its `}` if it has one.
+/// Recognizes a placeholder at the start of `text`. Returns its name, and the text after its `}`.
+///
+/// `{key}-x` gives `("key", Some("-x"))`. An unclosed `{key` at the end of the text gives `("key", None)`.
 ///
 /// Any other brace, as in `{"id": 1}` or `{}`, is literal.
 pub fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
@@ -33,7 +35,7 @@ pub fn braced(text: &str) -> Option<(&str, &str)> {
     Some((word, rest.strip_prefix('}')?))
 }
 
-/// The `retry` of `header(retry)` and `header("retry")`.
+/// The header's name in a placeholder: `retry` for both `header(retry)` and `header("retry")`.
 pub fn header_name(word: &str) -> Option<&str> {
     let name = word
         .strip_prefix("header(")?
@@ -51,7 +53,7 @@ pub fn record_field(word: &str) -> Option<RecordField> {
     Some(field)
 }
 
-/// Whether a statement's value can have this placeholder, in a suitable block.
+/// Whether this placeholder exists in some block: a record's field, a field of an exception, or the loop index.
 pub fn is_known(word: &str) -> bool {
     let is_loop_index = word.split('%').next().map(str::trim_end) == Some("i");
     record_field(word).is_some() || EXCEPTION.contains(&word) || is_loop_index
@@ -61,7 +63,9 @@ pub fn is_known(word: &str) -> bool {
 const ANY_NUMBER: &str = "n";
 
 impl Cursor<'_> {
-    /// Takes a string if a quote comes next: its texts, and the field that `resolve` gives for each placeholder.
+    /// Takes a string if a quote comes next, and splits it into literal texts and record fields.
+    ///
+    /// `resolve` gives the field for a placeholder. If it gives none, the placeholder stays literal, with a warning.
     pub(super) fn string_parts(
         &mut self,
         resolve: &dyn Fn(&str) -> Option<RecordField>,

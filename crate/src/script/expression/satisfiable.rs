@@ -1,5 +1,7 @@
-//! Finds conditions that no run can make true. It compares ranges of values, so it finds only some of them, but it
-//! never reports one that can hold.
+//! Finds conditions that no run can make true, such as `count(ok) < 0`, so that the author gets a warning.
+//!
+//! It compares the ranges of values that the operands can have. It therefore misses some impossible conditions, but
+//! never reports a possible one.
 
 use std::ops::RangeInclusive;
 
@@ -58,7 +60,7 @@ struct Analysis {
 }
 
 impl Analysis {
-    /// Why `condition` cannot be `wanted`.
+    /// The reason why `condition` can never evaluate to `wanted`, or `None` if it may.
     fn excludes(self, condition: &Expr, wanted: bool) -> Option<Message> {
         match condition {
             Expr::Value(Value::Bool(constant)) => (*constant != wanted).then(|| message!("never-constant")),
@@ -67,7 +69,8 @@ impl Analysis {
             Expr::Binary(operator @ (Operator::And | Operator::Or), a, b) => {
                 let a = self.excludes(a, wanted);
                 let b = self.excludes(b, wanted);
-                // One impossible operand rules out a true `and`, and a false `or`.
+                // A true `and`, or a false `or`, needs both operands to be `wanted`, so one impossible operand rules it
+                // out. In the other two cases, both operands must be impossible.
                 let needs_both = (*operator == Operator::And) == wanted;
                 if needs_both { a.or(b) } else { b.and(a) }
             }
@@ -90,6 +93,7 @@ impl Analysis {
         let b = self.range(b);
         let is_possible = match operator {
             Operator::Equal => a.start() <= b.end() && b.start() <= a.end(),
+            // Two operands are always equal only if both have the same single value.
             Operator::NotEqual => a != b || a.start() != a.end(),
             Operator::Less => a.start() < b.end(),
             Operator::LessOrEqual => a.start() <= b.end(),
@@ -147,7 +151,8 @@ pub(crate) fn opposite(comparison: Operator) -> Operator {
     }
 }
 
-/// Why `state` never equals `text`.
+/// If a state function is compared with a text that is not one of its states, as in `status(1) == "runing"`, returns
+/// the reason why they are never equal.
 fn unknown_text(state: &Expr, text: &Expr) -> Option<Message> {
     let (Expr::Observed(observation, _), Expr::Value(Value::Text(text))) = (state, text) else { return None };
     let (function, known) = match observation {

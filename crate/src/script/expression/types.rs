@@ -8,9 +8,13 @@ use crate::message::{Argument, Message, message};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Type {
     Number,
+    /// A boolean.
     Truth,
+    /// A list of numbers.
     List,
+    /// A string.
     Text,
+    /// A list of strings.
     Texts,
 }
 

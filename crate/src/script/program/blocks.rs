@@ -1,9 +1,13 @@
 //! The block structure of a program's flat step list, and the jump targets that follow from it.
+//!
+//! A block is stored as a head step, the steps of its body, and an `End` step. The head and the `End` hold each other's
+//! index. An `else` or a `catch` is a block of its own, right after the `End` of the block before it.
 
 use super::{ConsumerCall, PollGoal, Program, StatementKind};
 use crate::script::expression::{Expr, Value};
 
-/// The condition of `repeat forever`. It is not a boolean, so no written condition equals it, and it never holds.
+/// The condition of `repeat forever`, which is stored as a `repeat until`. It is a number, so it is never true, and
+/// differs from any condition that a script can have.
 pub(super) const NEVER: Expr = Expr::Value(Value::Int(0));
 
 impl StatementKind {
@@ -102,7 +106,8 @@ impl Program {
         Some(head.block_end()? + 2)
     }
 
-    /// The next `restart` in the block of `step` or in an enclosing one.
+    /// The next `restart` in the block of `step` or in an enclosing one. A `restart` inside a block that begins later
+    /// does not count.
     pub(crate) fn restart_after(&self, step: usize) -> Option<usize> {
         let later = self.steps.iter().enumerate().skip(step);
         let mut restarts = later

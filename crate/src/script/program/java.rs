@@ -1,7 +1,8 @@
 //! A client's program as Java on kafka-clients 4.3.0.
 //!
-//! [`Writer`] translates each statement into lines that are shown or hidden. The listing is the shown lines; the complete
-//! program is all lines, with the imports and the helpers of `support.txt` that they use.
+//! [`Writer`] translates each statement into lines of Java that are either shown or hidden. The listing, which a reader
+//! sees, has only the shown lines. The complete program has all lines, with the imports and the helpers of
+//! `support.txt` that they use.
 
 pub(crate) use self::source::string as string_literal;
 use super::Program;
@@ -45,7 +46,8 @@ pub struct JavaListing {
 }
 
 impl Program {
-    /// The listing of `Experiment::java`, as far as it is known without the other clients. A raw client gets a comment.
+    /// The program's listing, translated without knowledge of the experiment's other clients. `Experiment::java` has
+    /// that knowledge. For a raw client, the listing is only a comment.
     pub fn as_java(&self, client: &Client) -> Vec<JavaLine> {
         if client.kind == ClientKind::Raw {
             return vec![JavaLine { text: "// kafka-clients cannot send raw requests.".to_string(), of: None }];
@@ -114,7 +116,9 @@ impl Surroundings<'_> {
     }
 }
 
-/// The Java line that does the work of a program line. A line without one gets the next line that is shown.
+/// The index of the Java line to highlight for a line of the script.
+///
+/// If the script's line has no Java in the listing, the next line that has some is used, or else the listing's last.
 fn highlighted(listing: &[Line], line: u32) -> usize {
     let next = listing
         .iter()
@@ -124,6 +128,7 @@ fn highlighted(listing: &[Line], line: u32) -> usize {
 
     let Some(next) = next else { return listing.len().saturating_sub(1) };
     let candidates = listing.iter().enumerate().filter(|(_, java)| java.of == Some(next));
+    // `false` sorts first, so this is the first line that is not a preamble, if there is one.
     candidates
         .min_by_key(|(_, java)| java.is_preamble)
         .map_or(0, |(index, _)| index)

@@ -177,6 +177,7 @@ pub enum StatementKind {
     },
     ProduceRaw(RawSend),
     Row(Row),
+    /// Runs a query that `wait until` could also repeat, such as `describe`, and stores its result.
     Ask {
         question: Question,
         /// Index into [`Program::kept`].
@@ -218,6 +219,7 @@ pub enum StatementKind {
         all: bool,
         kept: u32,
     },
+    /// Runs any other query, and stores its result at the index `kept`. With `until`, it repeats until that holds.
     Query {
         query: Query,
         kept: u32,
@@ -295,9 +297,9 @@ pub enum Action {
     /// Increments the counter with this index in [`Program::counters`].
     Count(u32),
     Print(Template),
-    /// Commits the consumer's positions. Only a rebalance listener can.
+    /// Commits the consumer's positions. It is allowed only in a rebalance listener.
     CommitSync,
-    /// Seeks to the offsets saved in this table of [`Program::tables`]. Only `on assigned` can.
+    /// Seeks to the offsets saved in this table of [`Program::tables`]. It is allowed only in `on assigned`.
     SeekToSaved(u32),
 }
 
@@ -314,8 +316,10 @@ pub struct RawSend {
     pub answer: Option<u32>,
 }
 
+/// The value of a raw request's field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Number {
+    /// A constant.
     Is(i64),
     /// The loop's iteration, written as `{i}`.
     Turn,
@@ -342,8 +346,10 @@ pub enum Insert {
     Upsert,
 }
 
-/// A string with placeholders: `{i}` is the iteration of the innermost loop, from 0, `{i % 10}` its remainder, and other
-/// words are fields of the current record or callback. A literal `{` is stored as `{{}`.
+/// A string with placeholders.
+///
+/// `{i}` is the iteration of the innermost loop, from 0, and `{i % 10}` is its remainder. Any other word is a field of
+/// the current record or callback. A literal `{` is stored as the placeholder `{{}`, whose word is `{`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Template(pub String);
 
@@ -354,7 +360,7 @@ const BRACE: &str = "{";
 const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];
 
 impl Template {
-    /// Replaces the placeholders. Their values are not expanded again.
+    /// Replaces the placeholders. `words` has the value of each named one. The values are not expanded again.
     pub fn fill(&self, iteration: u64, words: &[(&str, String)]) -> String {
         self.fill_with(iteration, words, None)
     }
@@ -378,6 +384,7 @@ impl Template {
                 {
                     filled.extend(field.of(record, delivery_count).map(|value| value.to_string()));
                 }
+                // The remaining placeholders are `{i}` and `{i % N}`.
                 None => {
                     let number = modulus(word).map_or(iteration, |modulus| iteration % modulus);
                     filled += &number.to_string();
@@ -388,7 +395,7 @@ impl Template {
         filled + rest
     }
 
-    /// The 10 of its first `{i % 10}`.
+    /// The modulus `N` of the template's first `{i % N}`.
     pub(crate) fn modulus(&self) -> Option<u64> {
         self.placeholders().find_map(modulus)
     }
@@ -403,7 +410,7 @@ impl Template {
     }
 }
 
-/// The 10 of `i % 10`.
+/// The modulus of a placeholder's word: 10 for `i % 10`.
 fn modulus(word: &str) -> Option<u64> {
     word.strip_prefix("i % ")?.parse().ok().filter(|modulus| *modulus > 0)
 }

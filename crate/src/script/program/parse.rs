@@ -1,4 +1,7 @@
 //! Parses a program, line by line. An error in one line does not hide the errors in the others.
+//!
+//! Indentation forms the blocks. A block's head step is created with `end: 0`, and gets the real index of its `End`
+//! step when the block closes. A `place` is a byte offset in the line, which is saved for a later error to point at.
 
 use super::{ConsumerCall, On, Program, SendRecord, StatementKind, Step};
 use crate::message::{Message, message};
@@ -90,7 +93,7 @@ const ERRORS_MAX: usize = 20;
 const DEPTH_MAX: usize = 32;
 
 pub(crate) struct Parsed {
-    /// With errors, the program must not be run, but it still declares its names.
+    /// The parsed program. If there are errors, it must not be run, but it still declares its names.
     pub program: Program,
     pub errors: Vec<ParseError>,
     pub warnings: Vec<ParseError>,
@@ -145,10 +148,10 @@ struct LastStatement {
 struct Parser<'a> {
     names: &'a Names<'a>,
     kind: ClientKind,
-    /// The block of a partitioner or interceptor that the line before belongs to.
+    /// The kind of plugin whose block the previous line belongs to, if any.
     plugin: Option<Plugin>,
     program: Program,
-    /// The steps of the blocks that are open, outermost first; a line's depth is how many there are.
+    /// The head step of each open block, outermost first. A statement's depth is the number of these.
     open: Vec<u32>,
     last: Option<LastStatement>,
     /// The leading whitespace of each level of indentation, up to that of the previous line.
@@ -175,7 +178,8 @@ impl Parser<'_> {
         if self.plugin(cursor, index, depth)? {
             return expect_end(cursor);
         }
-        let is_callback = cursor.clone().take_word("on") && cursor.rest()[2..].starts_with(char::is_whitespace);
+        let is_callback =
+            cursor.clone().take_word("on") && cursor.rest()["on".len()..].starts_with(char::is_whitespace);
         if is_callback {
             let is_skipped = self.invalid_at.is_some_and(|statement| depth > statement);
             return if is_skipped { Ok(()) } else { self.callback(cursor, index, depth) };
@@ -244,7 +248,8 @@ impl Parser<'_> {
             let Some(head) = self.open.pop() else { break };
             let end = self.program.steps.len() as u32;
             let Some(Step { line, what, .. }) = self.program.steps.get_mut(head as usize) else { continue };
-            if head + 1 == end && self.invalid_at.is_none() {
+            let is_empty = head + 1 == end;
+            if is_empty && self.invalid_at.is_none() {
                 let message = message!("program-empty-block");
                 self.errors.push(ParseError { line: *line + 1, column: 1, message });
             }
@@ -398,6 +403,7 @@ impl Parser<'_> {
     fn callback_target(&mut self, on: On, depth: usize) -> Option<&mut Step> {
         let last = self.last?;
         let step = self.program.steps.get_mut(last.step as usize)?;
+        // Only `subscribe` has a rebalance listener, and only a send has `on throw`.
         let fits = match step.what {
             StatementKind::Consumer(ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_)) => on != On::Throw,
             _ if On::REBALANCE.contains(&on) => false,
@@ -442,7 +448,10 @@ fn unknown_statement(word: &str) -> Message {
     }
 }
 
-/// What takes the place of an invalid line, so that the lines after it are checked in the right context.
+/// A statement that takes the place of an invalid line, so that the lines after it are checked in the right context.
+///
+/// A line that looks like the head of a block still opens one. Any other line becomes an `await`, which also counts as
+/// a send for a later `await`.
 fn placeholder_for(code: &str) -> StatementKind {
     match Cursor::new(1, code).run(is_word) {
         "for" => StatementKind::ForEachRecord { end: 0 },

@@ -107,9 +107,13 @@ pub enum When {
 /// What a hook does.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Does {
+    /// Prints a line.
     Print(Template),
+    /// Puts this text before the record's value.
     Prefix(String),
+    /// Adds a header with this name and value to the record.
     Header(String, String),
+    /// Throws a `RuntimeException` with this message.
     Throw(String),
 }
 
@@ -125,6 +129,7 @@ impl Interceptor {
     fn run(&self, when: When, words: &[(&str, String)], console: &mut Console) -> Result<(), Exception> {
         for does in self.hooks(when) {
             match does {
+                // A hook is in no loop, so its iteration is always 0.
                 Does::Print(text) => console.print(text.fill(0, words)),
                 Does::Throw(message) => return Err(Exception::new("RuntimeException", message.clone())),
                 Does::Prefix(_) | Does::Header(..) => {}
@@ -154,7 +159,7 @@ impl Interceptor {
     }
 }
 
-/// The combined prefix that the interceptors add to every value.
+/// The combined prefix that the interceptors add to every value. Each puts its prefix before those of the earlier ones.
 pub fn prefix_of(interceptors: &[Interceptor]) -> String {
     interceptors.iter().rev().map(Interceptor::prefix).collect()
 }

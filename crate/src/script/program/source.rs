@@ -1,8 +1,8 @@
-//! A client's program is a script or Java.
+//! A client's program is either a script or Java. This file tells them apart, and defines [`JavaProgram`].
 //!
-//! Released code constructs [`Program`] and `Experiment` field by field, so neither can gain a field, and
-//! `steplog list --json` prints the steps. Java is therefore stored as a single step. Only this file reads or writes
-//! that step.
+//! A Java program is stored as the only step of its [`Program`], and only this file reads or writes that step. It is
+//! not a field for compatibility: users' code constructs [`Program`] and `Experiment` field by field, so neither can
+//! gain one.
 
 use serde::{Deserialize, Serialize};
 
@@ -41,11 +41,11 @@ pub struct JavaProgram {
     /// For each exit with an error, in order, the delay until the program starts again. If there are any, such an exit
     /// does not fail the run.
     pub(crate) restart_after: Vec<Duration>,
-    /// How long the supplied `handle` takes. The times repeat by offset.
+    /// How long the supplied `handle` takes for a record. The record's offset selects one of these times, in a cycle.
     pub(crate) processing: Vec<Duration>,
     /// A poll that finds no record waits at least this long.
     pub(crate) min_poll: Duration,
-    /// A declared producer without a program, which stands for the first producer that this program creates.
+    /// The name of a declared producer that has no program. It represents the first producer that this program creates.
     pub(crate) producer: Option<String>,
     /// The database's tables that are known from the start.
     pub(crate) tables: Vec<String>,

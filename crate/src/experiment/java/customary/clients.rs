@@ -1,6 +1,12 @@
 //! Creates, configures and closes the clients that a fragment does not create itself.
 //!
-//! They are `producer`, `consumer`, and any client that the set-up declares as a field and nothing assigns.
+//! These supplied clients are `producer`, `consumer`, and any client that the set-up declares as a field and that
+//! nothing assigns. A fragment is a listing that is not a whole file. Its outline divides it into parts: its top-level
+//! statements and declarations.
+//!
+//! Each client gets a generated factory method. If the fragment prepares settings before it first uses the client,
+//! `main` creates the client at that point, from those settings. Otherwise the client is a static field with the
+//! default settings.
 
 use super::topics::{ALL_TOPICS, ReadableTopics, TOPICS_METHOD, topics_method};
 use super::{Customs, put};
@@ -33,7 +39,7 @@ fn kind_named(class: &str) -> Option<ClientKind> {
     }
 }
 
-/// How the names of Kafka's serializer and deserializer for a type begin.
+/// The prefix of Kafka's serializer and deserializer for a type: `ByteArray` for `byte[]`, as in `ByteArraySerializer`.
 pub fn serializer_of(type_name: &str) -> Option<&str> {
     match type_name {
         "byte[]" => Some("ByteArray"),
@@ -42,10 +48,12 @@ pub fn serializer_of(type_name: &str) -> Option<&str> {
     }
 }
 
+/// The declared type of a customary client. `name` is `producer` or `consumer`.
 pub fn customary_type(name: &str) -> &'static str {
     if name == "producer" { "KafkaProducer<String, String>" } else { "KafkaConsumer<String, String>" }
 }
 
+/// A listing to which clients are supplied.
 pub struct Fragment<'a> {
     pub outline: &'a Outline<'a>,
     pub references: &'a [&'a Reference],
@@ -62,6 +70,7 @@ struct Client<'a> {
     kind: ClientKind,
     /// A Java expression that creates the client from `config`.
     creation: String,
+    /// The fragment's references to the client, in the order of the text.
     uses: Vec<&'a Reference>,
     /// The part of the set-up that declares the client. `None` for `producer` and `consumer`.
     part: Option<usize>,
@@ -83,16 +92,17 @@ impl<'a> Client<'a> {
             return None;
         }
 
+        // `KafkaProducer<String, byte[]>` has the class `KafkaProducer`, and the serializers `String` and `ByteArray`.
         let (class, arguments) = type_name
             .trim_end_matches('>')
             .split_once('<')
             .unwrap_or((type_name, ""));
-        let arguments = arguments
+        let serializers = arguments
             .split_once(',')
             .and_then(|(key, value)| serializer_of(key).zip(serializer_of(value.trim())));
         let plugin = if class == "KafkaProducer" { "Serializer" } else { "Deserializer" };
 
-        let creation = match (class, arguments) {
+        let creation = match (class, serializers) {
             ("AdminClient", _) => "AdminClient.create(config)".to_owned(),
             ("KafkaProducer" | "KafkaConsumer", Some(("String", "String"))) => format!("new {class}<>(config)"),
             ("KafkaProducer" | "KafkaConsumer", Some((key, value))) => {
@@ -122,10 +132,12 @@ impl<'a> Client<'a> {
 }
 
 impl<'a> Fragment<'a> {
+    /// Adds to `context` the code that creates and closes each supplied client, and records the clients in `customs`.
     pub fn add_clients(&self, context: &mut Context, customs: &mut Customs) {
         let clients = self.clients();
         let mut takes_topics = false;
         for client in &clients {
+            // The set-up's declaration of the client, if it has one, is replaced by the one that is generated below.
             context.replaced.extend(client.part);
             // A fragment that begins by assigning the client needs only the field.
             if client.uses[0].kind == ReferenceKind::Write {
@@ -142,6 +154,8 @@ impl<'a> Fragment<'a> {
                 customs.notes.extend(self.late_setting(client, variable, opening));
             }
 
+            // A factory normally applies the given settings on top of the defaults. That would restore a key that
+            // the fragment has removed from `props`.
             let removes_keys =
                 opening.is_some_and(|opening| opening.variable == "props") && self.removes_supplied_keys();
             context.members.push(self.factory(client, &clients, removes_keys));
@@ -158,7 +172,9 @@ impl<'a> Fragment<'a> {
         }
     }
 
-    /// The client is created right before its first use, if the fragment has declared or used `variable` by then.
+    /// Where `main` creates the client from the settings in `variable`: right before the client's first use.
+    ///
+    /// Returns `None` if the fragment has neither declared nor used `variable` by then.
     fn opening(&self, client: &Client<'_>, variable: &'a str) -> Option<Opening<'a>> {
         let part = self.first_use(client)?;
         self.is_prepared(variable, part).then_some(Opening { variable, part })
@@ -170,7 +186,9 @@ impl<'a> Fragment<'a> {
         self.declaring_part("props").is_none() && self.references.iter().any(is_removal)
     }
 
-    /// A note on the first of the client's keys that is set after the client is created.
+    /// A note for the reader if the fragment sets one of the client's keys too late, after the client is created.
+    ///
+    /// Without an `opening`, the client is created before any statement runs, so every setting is too late.
     fn late_setting(&self, client: &Client<'_>, variable: &str, opening: Option<Opening<'_>>) -> Option<Message> {
         // The reader does not see a client that only the set-up uses.
         let is_in_setup = |reference: &&Reference| self.outline.parts[self.outline.part_at(reference.at)].is_setup;
@@ -220,7 +238,7 @@ impl<'a> Fragment<'a> {
             .collect()
     }
 
-    /// Declares a client that is created with its class, from the default settings.
+    /// Declares the client as a static field, which is initialized with the default settings before `main` runs.
     fn declare_as_field(&self, client: &Client<'_>, context: &mut Context) {
         let Client { name, type_name, .. } = client;
         let modifiers = if client.is_assigned() { "static" } else { "static final" };
@@ -266,7 +284,10 @@ impl<'a> Fragment<'a> {
         client.kind == ClientKind::Producer && (self.leaves_threads() || !self.has_main)
     }
 
-    /// Whether a local variable of `main`, declared before the part `first`, serves all uses of the client.
+    /// Whether the client can be a local variable of `main`, declared before the part with the index `first`.
+    ///
+    /// It cannot if the fragment assigns or declares that name, uses it as a member (`this.producer`), or uses it
+    /// anywhere but in the top-level statements from `first` on.
     fn can_be_local(&self, client: &Client<'_>, first: usize) -> bool {
         !client.is_assigned()
             && !self.outline.declares(client.name)
@@ -283,9 +304,10 @@ impl<'a> Fragment<'a> {
         index >= first && self.outline.parts[index].is_statement()
     }
 
-    /// The index of the first statement that uses the client, also through methods and classes.
+    /// The index of the first statement that uses the client, directly or through methods and classes. If no statement
+    /// does, the index is past the last part.
     ///
-    /// Returns `None` if there is no `main`, or if a field's value needs the client.
+    /// Returns `None` if there is no `main`, or if a field's initializer needs the client before `main` runs.
     fn first_use(&self, client: &Client<'_>) -> Option<usize> {
         if !self.has_main {
             return None;
@@ -349,6 +371,8 @@ impl<'a> Fragment<'a> {
     }
 
     /// The variable with the settings for a supplied client: `props`, or else a map that has no other purpose.
+    ///
+    /// Returns `None` if the fragment creates a client of this kind itself.
     fn settings_variable(&self, kind: ClientKind) -> Option<&'a str> {
         let constructors = self.references.iter().filter(|call| call.is_constructor());
         let created = Vec::from_iter(constructors.filter_map(|call| client_kind(&call.owner)));
@@ -373,7 +397,10 @@ impl<'a> Fragment<'a> {
             .find(|name| self.holds_only_settings(name, kind, &keys))
     }
 
-    /// Whether the variable gets keys of this kind of client and of no other, and is only ever the receiver of calls.
+    /// Whether the variable is a map that holds only settings for this kind of client.
+    ///
+    /// At least one client key must be put into it, and each such key must be valid for `kind`. The variable must also
+    /// appear only as the receiver of calls, as in `config.put(…)`, and so is not passed to anything else.
     fn holds_only_settings(&self, variable: &str, kind: ClientKind, keys: &ClientKeys) -> bool {
         let calls = self.references_where(&|call| call.receiver.as_deref() == Some(variable));
         let mentions = self
@@ -388,7 +415,10 @@ impl<'a> Fragment<'a> {
             .filter_map(|call| set_key(call))
             .filter(|key| keys.is_known(key))
             .peekable();
-        client_keys.peek().is_some() && client_keys.all(|key| keys.find(kind, key).is_some()) && calls.len() == mentions
+        let has_only_keys_of_kind =
+            client_keys.peek().is_some() && client_keys.all(|key| keys.find(kind, key).is_some());
+        let is_only_receiver = calls.len() == mentions;
+        has_only_keys_of_kind && is_only_receiver
     }
 
     /// Whether threads that the fragment starts may still run after its last statement.
@@ -423,7 +453,8 @@ impl<'a> Fragment<'a> {
         client.kind == ClientKind::Consumer && !self.calls(client, all, "subscribe assign")
     }
 
-    /// Whether a statement needs a partition to be assigned, and no earlier one has polled.
+    /// Whether a top-level statement calls `seek` or a similar method, which needs an assigned partition, before the
+    /// fragment has polled.
     fn seeks_before_poll(&self) -> bool {
         let first_part = |methods| {
             let calls = self
@@ -438,6 +469,9 @@ impl<'a> Fragment<'a> {
     }
 
     /// The Java method that creates the client, with the settings and the first call that the fragment relies on.
+    ///
+    /// For example, a producer that begins transactions gets a `transactional.id` and a call of `initTransactions`.
+    /// With `removes_keys`, the method does not start from the default settings.
     fn factory(&self, client: &Client<'_>, all: &[Client<'_>], removes_keys: bool) -> String {
         let Client { name, type_name, kind, creation, .. } = client;
         let calls = |methods| self.calls(client, all, methods);
@@ -461,6 +495,7 @@ impl<'a> Fragment<'a> {
             }
         }
 
+        // The experiment's own settings take precedence over those above.
         settings.retain(|(key, _)| !self.config.contains_key(*key));
         let settings: String = settings
             .iter()

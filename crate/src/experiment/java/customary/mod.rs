@@ -1,7 +1,9 @@
-//! What a fragment of a Kafka application customarily uses without declaring it.
+//! Supplies the customary names: those that a fragment of a Kafka application commonly uses without declaring them,
+//! such as `props`, `producer` and `log`. A fragment is a listing that is not a whole Java file.
 //!
-//! A fragment is first checked with a plain declaration of each such name that it mentions. Its resolved references
-//! then tell which names it needs, and how they must behave.
+//! [`Analysis::of`] first type-checks each listing with a plain declaration, which has only the right type, for each
+//! such name that it mentions. The resolved references show which names are really used, and how.
+//! [`Analysis::customs`] then generates the real declarations. The code that is added to a listing is its [`Context`].
 
 mod clients;
 mod topics;
@@ -33,7 +35,8 @@ pub(super) const NAMES: [&str; 11] = [
     "args",
     TOPICS_METHOD,
 ];
-/// A whole file cannot declare these itself, so it gets them even if it has its imports.
+/// The names that connect a program to the experiment. Even a whole file with its imports gets these, because it
+/// cannot implement them itself.
 const EFFECTS: [&str; 4] = ["handle", "db", PROPERTIES_METHOD, TOPICS_METHOD];
 
 const PROPERTIES_METHOD: &str = "customaryProperties";
@@ -49,7 +52,7 @@ const PROPERTIES: &str = r#"static Properties customaryProperties() {
     props.put("auto.offset.reset", "earliest");
 "#;
 
-/// Where a program runs. The interpreter records its effects, and on a JVM they are only printed.
+/// Where a program runs. In the interpreter, calls of `handle` and `db` are recorded. On a JVM, they are only printed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Runtime {
     Interpreter,
@@ -68,7 +71,8 @@ const HANDLER_CLASS: &str = "steplog.app.Handler";
 pub(super) const DATABASE: &str = "static final steplog.app.Database db = new steplog.app.Database();";
 const JVM_DATABASE: &str = include_str!("Database.java");
 
-/// Ctrl-C ends the loop, and leaves `main` time to close its clients.
+/// Java that runs on Ctrl-C. `STOP` is replaced by a statement that ends the program's loop. The hook then waits for
+/// `main` to close its clients.
 const SHUTDOWN_HOOK: &str = r#"static {
     Thread main = Thread.currentThread();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -106,6 +110,7 @@ impl Needs {
         }
     }
 
+    /// A context that adds `members` to a fragment, and says which class an ambiguous name such as `Consumer` means.
     fn context(&self, members: Vec<String>) -> Context {
         let timeout = if self.has_timed_get {
             "java.util.concurrent.TimeoutException"
@@ -117,6 +122,7 @@ impl Needs {
         Context { is_fragment: self.is_fragment, members, preferred, ..Context::default() }
     }
 
+    /// The context for type checking, in which each name only needs its type.
     fn plain_context(&self, outline: &Outline<'_>) -> Context {
         let declare = |name: &&str| match *name {
             "props" => "static Properties props;".to_owned(),
@@ -140,9 +146,10 @@ pub(super) struct Analysis {
     pub tests: Option<String>,
 }
 
-/// The contexts in which listings run.
+/// The code that is supplied to listings for the customary names, and what that code does.
 #[derive(Debug, Default)]
 pub(super) struct Customs {
+    /// The context of each listing, in the order of the listings.
     pub contexts: Vec<Context>,
     /// The customary names that the listings use.
     pub names: Vec<&'static str>,
@@ -200,6 +207,7 @@ impl Analysis {
         let mut needs = self.needs[source].clone();
         let is_program = source == 0;
 
+        // A program without imports may lack any customary name. Any other listing may lack only the `EFFECTS`.
         let offered = if is_program && outline.lacks_imports() { &NAMES[..] } else { &EFFECTS };
         let errors = self.errors.iter().filter(|error| error.source == source);
         let lacks_offered_name = errors
@@ -213,6 +221,7 @@ impl Analysis {
             if reference.calls("get") && reference.arguments.len() == 2 && reference.owner.contains("Future") {
                 needs.has_timed_get = true;
             }
+            // The listing declares a variable of this name itself, so the customary one is not what it means.
             if reference.is_to_context() && outline.means_own_variable(&reference.name, reference.at) {
                 needs.names.retain(|name| *name != reference.name);
             }
@@ -265,7 +274,7 @@ impl Analysis {
 
             context.has_arguments = uses("args") || (outline.main_class().is_some() && self.usage.reads_arguments);
             if needs.is_fragment {
-                // The names before `log` have been declared above.
+                // `NAMES` begins with `props`, the clients and `PROPERTIES_METHOD`, which are declared above.
                 for name in NAMES.into_iter().skip_while(|name| *name != "log") {
                     if uses(name) || (name == "args" && context.has_arguments) {
                         context.members.push(declare(name));
@@ -275,9 +284,11 @@ impl Analysis {
             if source == 0
                 && let Some(tests) = &self.tests
             {
+                // The tests run after all of the listing's own parts.
+                let after_last_part = usize::MAX;
                 context
                     .inserted
-                    .push((usize::MAX, Inserted::Statements(tests.clone())));
+                    .push((after_last_part, Inserted::Statements(tests.clone())));
             }
 
             let shown = NAMES
@@ -299,10 +310,15 @@ fn member(name: &str, outline: &Outline<'_>, config: &Config, topics: &ReadableT
         "producer" | "consumer" => format!("static {} {name};", clients::customary_type(name)),
         PROPERTIES_METHOD => properties(config),
         TOPICS_METHOD => topics_method(topics),
-        "running" => running_flag(name, outline.has(&[name, "."]), true),
+        "running" => {
+            // A flag on which a method is called, as in `running.get()`, is an `AtomicBoolean`.
+            let is_atomic = outline.has(&[name, "."]);
+            running_flag(name, is_atomic, true)
+        }
         "handle" => if is_jvm { JVM_HANDLE } else { HANDLE }.to_owned(),
         "db" => if is_jvm { JVM_DATABASE.trim_end() } else { DATABASE }.to_owned(),
         "args" => "static String[] args;".to_owned(),
+        // The remaining names are `log` and `logger`.
         _ => format!("static final Logger {name} = LoggerFactory.getLogger(\"app\");"),
     }
 }
@@ -323,7 +339,8 @@ fn properties(config: &Config) -> String {
     format!("{PROPERTIES}{settings}    return props;\n}}")
 }
 
-/// The members of a file for a JVM that stand in for what an experiment supplies.
+/// The members that a file for a JVM has in place of what an experiment supplies. The methods for the settings and the
+/// topics are each included twice: with this experiment's values, and without any.
 pub(super) fn jvm_stand_ins(config: &Config, topics: BTreeSet<String>) -> String {
     let topics = [topics, BTreeSet::new()]
         .map(|topics| topics_method(&ReadableTopics::Only(topics)))

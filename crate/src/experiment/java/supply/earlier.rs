@@ -3,7 +3,7 @@
 use super::{Candidate, Origin};
 use crate::java::{Item, ItemKind, Outline, Role, Unresolved};
 
-/// How the names of the methods begin that configure their receiver.
+/// The prefixes of methods that configure their receiver, as in `props.put(…)` and `props.setProperty(…)`.
 const SETTERS: [&str; 4] = ["put", "set", "add", "remove"];
 /// The [`Item::depth`] of a statement outside any block.
 const TOP_LEVEL_DEPTH: usize = 1;
@@ -17,12 +17,14 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
         let position = listing.items.iter().rposition(|item| declares(item, name))?;
         Some((index, position))
     })?;
+    // `later` are the items that follow the declaration in its listing.
     let (item, later) = listings[index].items[position..].split_first()?;
 
     let origin = Origin::Earlier { index, is_variable: !name.is_method };
     let candidate = |code| Some(Candidate { code, origin, is_certain: true });
     let type_name = match item.kind {
         ItemKind::Method => return candidate(format!("static {}", item.code)),
+        // The program assigns the variable, so the copy has no value.
         ItemKind::Variable { of, .. } if name.role == Role::Assigned => {
             return candidate(format!("static {of} {};", item.name));
         }
@@ -36,7 +38,8 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
         statements += &configuring_statements(item.name, &listing.items, TOP_LEVEL_DEPTH)?;
     }
 
-    // Only a field is in scope in methods and classes, but it needs a type.
+    // The copy is a static field, so that it is also in scope in methods and classes. A field needs a type, so a
+    // variable that is declared with `var` stays local.
     let code = if type_name == "var" {
         format!("var {};{}", item.code, statements.replace("\n    ", "\n"))
     } else if statements.is_empty() {
@@ -70,7 +73,8 @@ fn configuring_statements(variable: &str, items: &[Item<'_>], depth: usize) -> O
     Some(statements)
 }
 
-/// The copy among the `previous` declarations, for an editor that does not have the earlier listings.
+/// Finds the copy that an earlier check made, among its `previous` declarations. This serves an editor that does not
+/// have the earlier listings. A previous declaration that equals one of the `samples` is not a copy.
 pub(super) fn kept(previous: &[String], samples: &[Candidate], name: &Unresolved) -> Option<Candidate> {
     let code = previous
         .iter()

@@ -1,4 +1,6 @@
-//! Declares a boolean that a listing lacks. Its value follows from the loops that test it, and never from its name.
+//! Declares a boolean flag that a listing lacks. Its value follows from the loops that test it, never from its name.
+//!
+//! For `while (!stopped)`, the flag starts as `false`, and Ctrl-C sets it to `true`.
 
 use super::{Candidate, Origin};
 use crate::experiment::java::customary::running_flag;
@@ -8,7 +10,9 @@ use crate::java::{Item, ItemKind, Outline, Role, Unresolved};
 pub(super) fn flag(outline: &Outline<'_>, Unresolved { name, role, is_method, .. }: &Unresolved) -> Option<Candidate> {
     let uses = || outline.items.iter().filter(|item| item.name == name && !is_method);
     let tests = || uses().filter(|item| matches!(item.kind, ItemKind::Flag { .. }));
+    // Whether some loop continues while the flag has this value.
     let continues_with = |value| tests().any(|test| test.kind == ItemKind::Flag { continues_with: Some(value) });
+    // Whether the same function assigns the flag before the test, and no deeper in blocks than the test.
     let follows_assignment = |test: &Item<'_>| {
         uses().any(|item| {
             let is_earlier_assignment = item.kind == ItemKind::Assignment && item.at < test.at;
@@ -19,7 +23,8 @@ pub(super) fn flag(outline: &Outline<'_>, Unresolved { name, role, is_method, ..
     };
 
     let is_atomic = outline.has(&[name, "."]);
-    let is_set = matches!(role, Role::Receiver { method, arguments } if method == "set" && arguments == &["Boolean"]);
+    let is_set_by_call =
+        matches!(role, Role::Receiver { method, arguments } if method == "set" && arguments == &["Boolean"]);
     let plain = if is_atomic {
         format!("static final AtomicBoolean {name} = new AtomicBoolean(true);")
     } else {
@@ -27,13 +32,14 @@ pub(super) fn flag(outline: &Outline<'_>, Unresolved { name, role, is_method, ..
     };
 
     let (code, origin) = if tests().all(follows_assignment) {
-        // No test reads the initial value. But a call of `set` needs an object.
-        if !is_set {
+        // No test reads the initial value, so no flag needs to be supplied. The exception is `flag.set(…)`, which needs
+        // an object to be called on.
+        if !is_set_by_call {
             return None;
         }
         (plain, Origin::Invented)
     } else if continues_with(true) == continues_with(false) {
-        // The loops do not tell which value keeps the program running.
+        // Loops continue with both values or with neither, so it is unknown which value keeps the program running.
         (plain, Origin::Placeholder)
     } else {
         (running_flag(name, is_atomic, continues_with(true)), Origin::Usual)

@@ -1,8 +1,16 @@
-//! Writes set-up for the names that a listing lacks and that are not customary.
+//! Declares the names that a listing uses without declaring them, other than the customary ones.
 //!
-//! It takes one unresolved name at a time, and tries declarations for it until the compiler accepts one: first that of
-//! an [`earlier`] listing, and then the [`samples`] that suit its use. A value that must not be invented is only
-//! offered to the reader.
+//! For example, a listing may call `consumer.subscribe(topics)`, where `topics` is declared in an earlier listing of
+//! the text, or nowhere.
+//!
+//! [`Supplier`] takes one unresolved name at a time, and tries declarations for it until the compiler accepts one. It
+//! first tries a copy from an [`earlier`] listing, and then the [`samples`] that suit the name's use. A declaration may
+//! itself lack names, which are declared in the same way.
+//!
+//! An invented value must not decide what the program does. Such a declaration is not used: the name stays an error,
+//! and the declaration is offered to the reader as a correction.
+//!
+//! Among the sources of a check, the listing always has the index 0.
 
 mod earlier;
 mod flags;
@@ -20,7 +28,8 @@ use crate::message::message;
 use crate::sorting::SharedSort;
 use crate::spelling::is_typo;
 
-/// The budget of all checks together. Each check costs its tokens, and [`LIBRARY_TOKENS`] for the library.
+/// Limits the work for one listing: the tokens that all checks together may process. Each check counts the tokens of
+/// its sources, plus [`LIBRARY_TOKENS`] for the library.
 const TOKENS_MAX: usize = 120_000;
 const LIBRARY_TOKENS: usize = 2_000;
 /// Methods that a listing may call without their receiver by mistake. No handler is supplied for them.
@@ -54,22 +63,24 @@ pub(super) struct Supplied {
 struct Candidate {
     code: String,
     origin: Origin,
-    /// The name itself calls for this declaration, so an error at its use is the listing's mistake.
+    /// Whether the name alone shows that this is the right declaration. An error where the name is used is then a
+    /// mistake in the listing, and no reason to reject the candidate.
     is_certain: bool,
 }
 
+/// Where a candidate's value comes from, which decides whether it may be used.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Origin {
-    /// A copy from the listing with this index. A variable's value must not use a client, since that would repeat a
-    /// send or a poll.
+    /// A copy from the other listing with this index. A copied variable's initializer must not use a client, since that
+    /// would repeat a send or a poll.
     Earlier { index: usize, is_variable: bool },
     /// Something that behaves as the real thing, such as a client, a handler or polled records.
     Usual,
-    /// A value that must not decide a branch.
+    /// A made-up value. It is used only if it does not decide a branch.
     Invented,
     /// An invented value that contains a topic's name.
     InventedTopic,
-    /// A value that only lets the compiler get further. It is offered to the reader.
+    /// A dummy value that only lets the compiler get further. It is never used, only offered to the reader.
     Placeholder,
 }
 
@@ -93,7 +104,7 @@ struct Supplier<'a> {
     listing: &'a Source,
     outline: &'a Outline<'a>,
     others: &'a OtherListings<'a>,
-    /// What the listing was given before an edit.
+    /// The declarations that were supplied to the listing before the reader edited it.
     previous: &'a [String],
     /// The outlines of `others`.
     outlines: Vec<Outline<'a>>,
@@ -102,7 +113,7 @@ struct Supplier<'a> {
     samples: Samples<'a>,
     /// What has been supplied so far. Each declaration follows those that it uses.
     declarations: Vec<Declaration>,
-    /// The line of the first declaration.
+    /// The line number at which the supplied declarations begin in the listing's source.
     first_line: u32,
     tokens_left: usize,
 }
@@ -150,7 +161,7 @@ pub(crate) fn first_line(code: &str) -> String {
     }
 }
 
-/// The first error that no declaration or correction would remove, and that `before` did not have.
+/// The first error that is not in `before`, and that neither a declaration nor a correction would remove.
 fn new_error<'a>(analysis: &'a Analysis, before: &[CompileError]) -> Option<&'a CompileError> {
     analysis
         .errors
@@ -158,7 +169,9 @@ fn new_error<'a>(analysis: &'a Analysis, before: &[CompileError]) -> Option<&'a 
         .find(|error| error.unresolved.is_none() && error.correction.is_none() && !before.contains(error))
 }
 
-/// Whether other names should be declared before this one. The names in an assigned value decide its type.
+/// Whether other names should be declared before this one, because its type is not yet known.
+///
+/// In `total = price(order)`, the type of `total` is known only after `price` has been declared.
 fn must_wait(name: &Unresolved) -> bool {
     name.role == Role::Unreached || (name.role == Role::Assigned && name.wanted.is_empty())
 }
@@ -236,6 +249,7 @@ impl Supplier<'_> {
                 .iter()
                 .filter_map(|error| Some((error, error.unresolved.as_deref()?)));
             let untried = unresolved.filter(|(error, name)| !tried.contains(&key(error, name)));
+            // `false` sorts first, so the names that must wait come last.
             let Some((error, name)) = untried.min_by_key(|(_, name)| must_wait(name)) else {
                 match self.widen_handle(&analysis) {
                     Some(widened) => analysis = widened,
@@ -245,9 +259,11 @@ impl Supplier<'_> {
             };
 
             tried.push(key(error, name));
-            let next = match error.source {
-                0 => self.declare(error, self.declarations.len(), 0, &analysis.errors),
-                source => self.adopt_classes(source),
+            let is_in_other_listing = error.source > 0;
+            let next = if is_in_other_listing {
+                self.adopt_classes(error.source)
+            } else {
+                self.declare(error, self.declarations.len(), 0, &analysis.errors)
             };
             analysis = next.unwrap_or(analysis);
         }
@@ -286,9 +302,13 @@ impl Supplier<'_> {
         next
     }
 
-    /// Inserts a declaration at `index`, if one fits. The listings from `nearest` on are searched first.
+    /// Declares the name that `error` is about, at `index` among the declarations. Returns the analysis with that
+    /// declaration, or `None` if no candidate fits.
     ///
-    /// A candidate that causes no new error is taken at once. Otherwise the one whose first error is latest wins.
+    /// The other listings are searched from the index `nearest` on first. `before` are the errors that existed already.
+    ///
+    /// A candidate that causes no new error is taken at once. Otherwise the one that gets the compiler furthest wins:
+    /// the one whose first new error is latest in the text.
     fn declare(
         &mut self,
         error: &CompileError,
@@ -298,12 +318,14 @@ impl Supplier<'_> {
     ) -> Option<Analysis> {
         let name = error.unresolved.as_deref()?;
         let is_in_listing = self.declaration_at(error.source, error.line).is_none();
+        // The reader cannot see supplied code, so an error in it is shown at the start of the listing.
         let shown = if is_in_listing { error.clone() } else { CompileError { line: 1, column: 1, ..error.clone() } };
         let saved = self.declarations.clone();
 
         let mut best: Option<Attempt> = None;
         for candidate in self.candidates(error, name, nearest, is_in_listing) {
             let Candidate { origin, is_certain, .. } = candidate;
+            // A placeholder is the last resort.
             if origin == Origin::Placeholder && best.is_some() {
                 break;
             }
@@ -311,9 +333,11 @@ impl Supplier<'_> {
             self.declarations.clone_from(&saved);
             self.declarations
                 .insert(index, Declaration { name: name.name.clone(), candidate, error: Some(shown.clone()) });
-            let nearest = if let Origin::Earlier { index, .. } = origin { index } else { nearest };
+            // The names that a copied declaration uses are searched from the listing that it came from.
+            let nearest = if let Origin::Earlier { index: listing, .. } = origin { listing } else { nearest };
             let Some(analysis) = self.with_needs(index, nearest, before) else { continue };
 
+            // The candidate is useless if the name is still unresolved at the same position.
             let is_same_use =
                 |other: &CompileError| other.source == 0 && other.at() == error.at() && other.unresolved.is_some();
             if is_in_listing && analysis.errors.iter().any(is_same_use) {
@@ -321,6 +345,7 @@ impl Supplier<'_> {
             }
 
             let Some(error_at) = new_error(&analysis, before).map(CompileError::at) else { return Some(analysis) };
+            // A new error on the line of the use, or before it, suggests that a guessed candidate has the wrong type.
             let is_plausible = is_certain || error_at.line > error.line;
             if is_plausible && best.as_ref().is_none_or(|best| error_at > best.error_at) {
                 best = Some(Attempt { error_at, analysis, declarations: self.declarations.clone() });
@@ -333,7 +358,9 @@ impl Supplier<'_> {
         Some(best.analysis)
     }
 
-    /// Declares what the new declaration at `index` lacks in turn, and checks. `None` if that declaration is invalid.
+    /// Declares the names that the new declaration at `index` itself lacks, and returns the analysis after that.
+    ///
+    /// Returns `None` if the new declaration is invalid, or is a copied variable that would use a client.
     fn with_needs(&mut self, mut index: usize, nearest: usize, before: &[CompileError]) -> Option<Analysis> {
         let mut analysis = self.check()?;
         while let Some(error) = analysis
@@ -343,6 +370,7 @@ impl Supplier<'_> {
         {
             let count = self.declarations.len();
             analysis = self.declare(error, index, nearest, before)?;
+            // The added declarations were inserted before this one, which has moved back.
             index += self.declarations.len() - count;
         }
 
@@ -361,27 +389,32 @@ impl Supplier<'_> {
             .iter()
             .any(|reference| reference.source > 0 && client_kind(&reference.owner).is_some());
 
+        // For each declaration, whether it uses a client.
         let mut uses = vec![false; self.declarations.len()];
         // The references are in the order of the text, and a declaration follows those that it uses.
         for reference in references {
             let Some(user) = self.declaration_at(reference.source, reference.at.line) else { continue };
             uses[user] |= match reference.declared_at {
+                // A customary name.
                 Some(_) if reference.is_to_context() => matches!(&*reference.name, "producer" | "consumer"),
+                // A name that another supplied declaration may declare.
                 Some(at) => self.declaration_at(0, at.line).is_some_and(|other| uses[other]),
                 // Which of another listing's methods use its clients is not known.
                 None if !reference.is_to_library => reference.kind == ReferenceKind::Call && has_other_clients,
+                // A member of the library.
                 None => client_kind(&reference.owner).is_some(),
             };
         }
         uses[index]
     }
 
-    /// The known name that an unresolved one probably means: the listing's own, a customary one, or a known call.
+    /// The known name that an unresolved one is probably a typo of: a name in the listing, a customary name, or one of
+    /// the [`KNOWN_CALLS`].
     fn meant<'n>(&self, unresolved: &'n Unresolved) -> Option<&'n str> {
         let name = &*unresolved.name;
 
         if let Some(similar) = unresolved.similar.iter().find(|similar| !self.has_declared(similar)) {
-            // As in `partitions.add(partition)`.
+            // In `partitions.add(partition)`, `partitions` is a collection, and not a typo of `partition`.
             let is_filled_plural = name.strip_suffix('s') == Some(similar) && self.samples.is_filled(name);
             if !is_filled_plural {
                 return Some(similar);
@@ -389,8 +422,10 @@ impl Supplier<'_> {
         }
 
         for customary in NAMES {
+            // `handle` is the only customary method that is suggested for a call.
             let is_same_kind = (customary == "handle") == unresolved.is_method;
-            // `prop` or `LOG` is a name of its own, unless the listing has both.
+            // A name that has a sample, such as `prop` or `LOG`, is a typo only if the listing also uses the customary
+            // spelling.
             let may_be_typo = || self.outline.needs(customary) || !self.samples.knows(name);
             if is_same_kind && may_be_typo() && is_typo(name, customary) {
                 return Some(customary);
@@ -415,7 +450,7 @@ impl Supplier<'_> {
             return Vec::new();
         }
 
-        // A text may show a method after its use, as it may a class.
+        // A method may be declared in any listing, also a later one. A variable must come from an earlier listing.
         let listings = if name.is_method { &self.outlines[..] } else { &self.outlines[..self.earlier] };
         let found = earlier::declaration(listings, nearest, name).or_else(|| earlier::declaration(listings, 0, name));
         let samples = self.samples.suiting(name);
@@ -442,6 +477,7 @@ impl Supplier<'_> {
             self.declaration_at(0, line)
                 .is_some_and(|index| self.declarations[index].candidate.origin == Origin::Usual)
         };
+        // The declarations whose values decide a branch of the program.
         let lines = analysis.usage.flow.deciding_lines(&is_usual);
         let deciding = Vec::from_iter(lines.into_iter().map(|line| self.declaration_at(0, line)));
 
@@ -465,7 +501,8 @@ impl Supplier<'_> {
             }
         }
 
-        // A placeholder of the wrong type causes errors of its own.
+        // A declaration that is only offered may have the wrong type, and so cause errors of its own. If there is one,
+        // only the errors about unresolved names and those with a correction are kept.
         let has_placeholder = !lacking.is_empty();
         let remaining = analysis
             .errors
@@ -484,6 +521,7 @@ impl Supplier<'_> {
     fn with_advice(&self, lacking: Vec<(CompileError, Option<String>)>) -> Vec<CompileError> {
         let mut errors = Vec::new();
         let mut offered = Vec::<(String, String)>::new();
+        // The index in `errors` of the last error whose declaration is offered.
         let mut last = None;
         for (mut error, code) in lacking {
             let Some(name) = error.unresolved.take() else {
@@ -520,6 +558,7 @@ impl Supplier<'_> {
         }
 
         if let Some(last) = last {
+            // The corrected text has the offered declarations between the listing's head and the rest of it.
             let (head, rest) = self.listing.text.split_at(self.outline.head_length());
             let code: String = offered.iter().flat_map(|(_, code)| [&**code, "\n"]).collect();
             let text = format!("{head}{}{code}{rest}", if head.is_empty() { "" } else { "\n" });

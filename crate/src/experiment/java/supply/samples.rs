@@ -1,4 +1,6 @@
-//! Declarations that suit a name and its use. Most are the rows of `samples.txt`.
+//! Guesses declarations for an unresolved name, from the name itself and from how the listing uses it.
+//!
+//! For example, `log.info(…)` suggests a `Logger`. Most guesses are rows of the table in `samples.txt`.
 
 use super::flags::flag;
 use super::{Candidate, Origin};
@@ -9,29 +11,31 @@ use crate::script::program::string_literal;
 use crate::sorting::SharedSort;
 
 const ROWS: &str = include_str!("samples.txt");
+/// The default type arguments of records and clients.
 const STRINGS: &str = "String, String";
-/// Words that may end a name without saying what it is, as in `topicName`. The word before them does.
+/// Words that may end a name without saying what it is. In `topicName`, the word before `name` says that.
 const SUFFIXES: &str =
     "name names id list map set str string config url address port in out a b one two to commit num count";
-/// The last words of objects whose methods are handlers.
+/// The last words of names such as `orderService`. Such an object is supplied with methods that print their calls.
 const SERVICES: &str = "service dao repository repo handler processor mapper store database manager metrics";
 
 /// A row of `samples.txt`, whose first lines explain the columns. Lists are separated by spaces.
 #[derive(Clone, Copy)]
 struct Row {
+    /// `client`, `usual`, `polled`, `invented`, `empty` or `topic`.
     kind: &'static str,
     type_name: &'static str,
     /// The last words of the names that the row suits.
     words: &'static str,
     /// The methods that are called on such a value.
     methods: &'static str,
-    /// The beginnings of the wanted types that the row fits.
+    /// The row fits where the compiler wants a type whose name begins with one of these.
     fits: &'static str,
     value: &'static str,
 }
 
 impl Row {
-    /// Whether the value is a topic, a group or an address, and no data.
+    /// Whether the value names a topic, a group or an address. A string of sample data contains `$N` instead.
     fn is_label(&self) -> bool {
         self.type_name == "String" && !self.value.contains("$N")
     }
@@ -75,14 +79,17 @@ fn words(name: &str) -> Vec<String> {
     spaced.split_whitespace().map(String::from).collect()
 }
 
-/// Whether the whole name or its last word is in the list, or a word that only suffixes follow.
+/// Whether the name is of a kind that the list has a word for.
+///
+/// The whole name counts, and so do its last meaningful word and the [`SUFFIXES`] after that. So `inputTopicName`
+/// matches a list with `topic`, but not a list with only `input`.
 fn is_named(list: &str, name: &str) -> bool {
     let words = words(name);
     let last = words.iter().rposition(|word| !has(SUFFIXES, word)).unwrap_or(0);
     has(list, &words.concat()) || words[last..].iter().any(|word| has(list, word))
 }
 
-/// A method that prints its call.
+/// A Java method that prints its name and arguments. `receiver` is printed before the name, and may be empty.
 pub(super) fn handler(name: &str, receiver: &str) -> String {
     format!(
         "void {name}(Object... values) {{\n    \
@@ -111,7 +118,7 @@ fn placeholder_method(method: &str) -> String {
     }
 }
 
-/// Declares the empty collection that has a method with arguments of these types.
+/// Declares an empty collection on which this call is valid. For `add` with a `String`, it is a `List<String>`.
 fn empty_collection(name: &Unresolved, method: &str, arguments: &[String]) -> Option<String> {
     let (type_name, value) = match (method, arguments) {
         ("contains", [item]) => (format!("Set<{item}>"), "new HashSet<>()"),
@@ -122,13 +129,15 @@ fn empty_collection(name: &Unresolved, method: &str, arguments: &[String]) -> Op
     Some(declaration(name, &type_name, value))
 }
 
-/// The first type arguments of `class` in a listing for which Kafka has serializers, or else strings.
+/// The type arguments with which the listing first uses `class`, such as `String, Long`. Uses with a type for which
+/// Kafka has no serializer are skipped. The default is [`STRINGS`].
 fn type_arguments(outline: &Outline<'_>, class: &str) -> String {
     for (index, pair) in outline.tokens.windows(2).enumerate() {
         if !pair[0].starts_with(class) || pair[1] != "<" {
             continue;
         }
 
+        // The arguments follow the two tokens of the class and `<`.
         let tokens = outline.tokens[index + 2..].iter().copied();
         let arguments = String::from_iter(tokens.take_while(|token| *token != ">"));
         if arguments.split(',').all(|argument| serializer_of(argument).is_some()) {
@@ -160,7 +169,7 @@ impl<'a> Samples<'a> {
         }
     }
 
-    /// The customary clients, where the listing's records have other types than strings.
+    /// The name and declaration of each customary client that needs other type arguments than `String, String`.
     pub fn retyped_clients(&self) -> Vec<(&'static str, String)> {
         let all = [("producer", "KafkaProducer", &self.produced), ("consumer", "KafkaConsumer", &self.consumed)];
         let other = all
@@ -178,6 +187,7 @@ impl<'a> Samples<'a> {
 
     /// A declaration that the reader can add to the listing's own text.
     pub fn offer(&self, name: &Unresolved) -> String {
+        // The offer must be a single declaration: not a statement that polls, and not several lines.
         let is_plain = |row: &Row| row.kind != "polled" && !row.value.contains("\\n");
         let certain = self
             .matching_rows(name)
@@ -193,7 +203,8 @@ impl<'a> Samples<'a> {
 
     /// A declaration with a dummy value, for the reader to edit.
     pub fn placeholder(&self, name: &Unresolved) -> Candidate {
-        // `println` takes almost any type. A name of one letter is a type parameter.
+        // A method such as `println` accepts many types, and a string is then the best choice. A type with a name of
+        // one letter is a type parameter, which accepts a string too.
         let accepts_string = name
             .wanted
             .iter()
@@ -205,6 +216,7 @@ impl<'a> Samples<'a> {
 
         let code = match (&name.role, type_name) {
             (Role::Statement, _) => format!("static void {}(Object... values) {{}}", name.name),
+            // A method that a string does not have needs an object of its own.
             (Role::Receiver { method, .. }, _) if !name.is_method && !has("equals getBytes length", method) => {
                 self.object(&name.name, &placeholder_method)
             }
@@ -251,6 +263,7 @@ impl<'a> Samples<'a> {
         let Row { kind, type_name, value, .. } = row;
         let Unresolved { name, role, is_method, .. } = unresolved;
 
+        // The variable needs no value here: the listing assigns it, or it is a client, which is created elsewhere.
         if *role == Role::Assigned || (kind == "client" && !is_method) {
             return Some((format!("static {type_name} $N;"), Origin::Usual));
         }
@@ -260,8 +273,10 @@ impl<'a> Samples<'a> {
 
         let origin = match kind {
             "client" | "usual" => Origin::Usual,
-            // What a method would compute or look up is not ours to invent.
+            // The result of a method is not invented, unless the method only builds a record.
             _ if *is_method && !type_name.starts_with("ProducerRecord") => return None,
+            // A collection that the listing fills itself starts empty, and must not get sample data. Nor may a listing
+            // with tests get sample data, which could make them pass.
             "empty" if self.is_filled(name) => Origin::Usual,
             "invented" | "topic" if self.is_filled(name) || (self.has_tests && !row.is_label()) => return None,
             "topic" => Origin::InventedTopic,
@@ -279,6 +294,7 @@ impl<'a> Samples<'a> {
         for row in rows() {
             let suits_name = is_named(row.words, name);
             let suits_type = wanted.iter().any(|type_name| begins(row.fits, type_name));
+            // `setting` is the key in a call such as `name.put(key, …)` or `props.put(key, name)`.
             let suits_use = match (role, setting) {
                 (Role::Receiver { .. }, Some(_)) => row.type_name == "Properties",
                 (Role::Receiver { method, .. }, None) => {
@@ -296,7 +312,8 @@ impl<'a> Samples<'a> {
 
             let fits = suits_type || wanted.iter().any(|type_name| row.has_type(type_name));
             let is_certain = suits_name && (fits || wanted.is_empty() || row.fits.is_empty());
-            // The type counts most, then the name, then the use, and last the order of the rows.
+            // The type counts most, then the name, then the use, and last the order of the rows. The flags are negated
+            // because `false` sorts first.
             let rank = (!fits, !suits_name, !suits_use, found.len());
             found.push((rank, row, is_certain));
         }
@@ -314,13 +331,16 @@ impl<'a> Samples<'a> {
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
         let (code, origin) = match role {
             Role::Class => self.constants(name)?,
-            // A handler in its place would let any test pass.
+            // An assertion is imported from JUnit. A handler in its place would let any test pass.
             _ if *is_method && (name.starts_with("assert") || has("fail verify", name)) => {
                 (format!("import static org.junit.jupiter.api.Assertions.{name};"), Origin::Usual)
             }
+            // A call whose result is unused gets a handler.
             Role::Statement if !self.has_tests => (format!("static {}", handler(name, "")), Origin::Usual),
             _ if *is_method => return None,
+            // A variable that is updated, as in `count++`, starts at zero.
             Role::Updated => (declaration(unresolved, wanted.first()?, "0"), Origin::Invented),
+            // A setting's value gets the setting's default, and an `…Options` argument gets a new object.
             Role::Argument(_) => match setting {
                 Some(key) => {
                     let default = self.keys.default_of(key).filter(|default| !default.is_empty())?;
@@ -331,9 +351,11 @@ impl<'a> Samples<'a> {
                     (declaration(unresolved, options, &format!("new {options}()")), Origin::Usual)
                 }
             },
+            // A service gets a handler for each method that is called on it.
             Role::Receiver { .. } if is_named(SERVICES, name) && name != "executorService" && !self.has_tests => {
                 (self.object(name, &|method| handler(method, &format!("{name}."))), Origin::Usual)
             }
+            // A collection that the listing fills starts empty.
             Role::Receiver { method, arguments }
                 if setting.is_none() && self.is_filled(name) && !is_named("props properties", name) =>
             {
@@ -344,7 +366,8 @@ impl<'a> Samples<'a> {
         Some(Candidate { code, origin, is_certain: *role == Role::Statement || is_named(SERVICES, name) })
     }
 
-    /// A class that only names a logger, or has constants for topics, groups and addresses.
+    /// Declares a class that the listing uses only as in `getLogger(App.class)`, or for constants that name topics,
+    /// groups and addresses, as in `Config.TOPIC`. Returns `None` if the class has any other use.
     fn constants(&self, class: &str) -> Option<(String, Origin)> {
         let mut origin = Origin::Invented;
         let tokens = &self.outline.tokens;
@@ -368,7 +391,7 @@ impl<'a> Samples<'a> {
         Some((format!("static class {class} {{{}\n}}", fields.concat()), origin))
     }
 
-    /// An object with each method that the listing calls on it.
+    /// Declares an object with each method that the listing calls on it. `method` writes the method with a given name.
     fn object(&self, name: &str, method: &dyn Fn(&str) -> String) -> String {
         let mut methods = Vec::new();
         for tokens in self.outline.tokens.windows(3) {
@@ -385,7 +408,7 @@ impl<'a> Samples<'a> {
         format!("static Sample_{name} {name} = new Sample_{name}();\nstatic class Sample_{name} {{{methods}\n}}")
     }
 
-    /// Whether the name is a collection that the listing fills itself. To begin it empty then invents nothing.
+    /// Whether the name is a collection that the listing fills itself. Declaring it empty then invents no data.
     pub fn is_filled(&self, name: &str) -> bool {
         self.outline.items.iter().any(|item| {
             item.name == name && matches!(item.kind, ItemKind::Call { method } if has("put putIfAbsent add", method))

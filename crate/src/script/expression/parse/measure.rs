@@ -61,6 +61,7 @@ impl Parser<'_, '_> {
     }
 
     fn unknown_measure(&self, name: &str) -> Message {
+        // A bare `leader` gets a hint on how to ask for a partition's leader in this context.
         if name == "leader" {
             let topic = self.names.topics.first().map_or("TOPIC", |(topic, _)| *topic);
             return if self.observes() || self.names.asks {

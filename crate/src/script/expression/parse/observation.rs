@@ -1,6 +1,6 @@
 //! Reads the arguments of the functions of narration.
 
-use super::{Parser, Subject, Typed};
+use super::{LOOSEST, Parser, Subject, Typed};
 use crate::message::{Message, message};
 use crate::script::Party;
 use crate::script::expression::observation::{MARK_KINDS, Parameter, signatures};
@@ -10,12 +10,15 @@ use crate::wire::api;
 
 impl Parser<'_, '_> {
     pub(super) fn is_observation(&self, function: &str) -> bool {
-        // `keys` of a table is also a function of facts.
+        // `keys(orders)` with the name of a table is the ordinary function, and not the one that takes a list of sends.
         let is_of_table = function == "keys" && self.names.tables.contains(&self.cursor.clone().run(is_identifier));
         self.observes() && !is_of_table && signatures().any(|(name, ..)| name == function)
     }
 
     /// Reads arguments up to the closing bracket. Their number selects the signature.
+    ///
+    /// The function's signatures are tried from the shortest on. While more arguments follow, the next signature says
+    /// how to read them: `log_end(t-0)` stops at the first, and `log_end(t-0, 2)` continues with the second.
     pub(super) fn observed(&mut self, function: &str) -> Result<Typed, ParseError> {
         let mut arguments = Vec::new();
         let mut named = signatures().filter(|(name, ..)| *name == function).peekable();
@@ -27,9 +30,10 @@ impl Parser<'_, '_> {
                 arguments.push(self.argument(function, *parameter)?);
             }
 
-            let is_first_optional = arguments.is_empty() && named.peek().is_some();
+            // A further argument follows a comma, unless it would be the first, as in `total_processed(billing)`.
+            let may_have_first_argument = arguments.is_empty() && named.peek().is_some();
             let has_more =
-                if is_first_optional { !self.cursor.clone().take(")") } else { self.cursor.clone().take(",") };
+                if may_have_first_argument { !self.cursor.clone().take(")") } else { self.cursor.clone().take(",") };
             if !has_more {
                 return Ok((Expr::Observed(observation, arguments), result));
             }
@@ -54,10 +58,10 @@ impl Parser<'_, '_> {
             },
             Parameter::Table => Argument::Name(self.table()?),
             Parameter::Ids => {
-                Argument::Value(self.operand(0, Type::List, Subject::Argument { number: 1, function })?)
+                Argument::Value(self.operand(LOOSEST, Type::List, Subject::Argument { number: 1, function })?)
             }
             Parameter::Integer => {
-                Argument::Value(self.operand(0, Type::Number, Subject::Argument { number: 2, function })?)
+                Argument::Value(self.operand(LOOSEST, Type::Number, Subject::Argument { number: 2, function })?)
             }
             Parameter::MarkKind => {
                 Argument::MarkKind(self.one_of(MARK_KINDS, |name| message!("expression-unknown-event", name))?)

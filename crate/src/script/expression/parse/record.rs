@@ -16,6 +16,7 @@ impl Parser<'_, '_> {
 
     /// Whether a name refers to the current record. A counter or a stored result of the same name hides it.
     pub(super) fn is_of_record(&self, name: &str) -> bool {
+        // `delivery_count(…)` is a function of narration, and not the record's field.
         let is_function = name == DELIVERY_COUNT && self.cursor.clone().take("(");
         let is_field = !is_function && RECORD_FIELDS.iter().any(|(field, ..)| *field == name);
         let is_header = matches!(name.split('.').next(), Some(HEADER | "headers"));
@@ -44,7 +45,8 @@ impl Parser<'_, '_> {
         }))
     }
 
-    /// Takes a string in which nothing is replaced. Outside programs, all braces are literal.
+    /// Takes a string in which no placeholder is replaced. In a program, what looks like a placeholder gets a warning.
+    /// Elsewhere, braces are plain text.
     pub(super) fn constant(&mut self) -> Result<Option<String>, ParseError> {
         if self.scope == Scope::Program || self.has_record() { self.cursor.constant() } else { self.cursor.string() }
     }

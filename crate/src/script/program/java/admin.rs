@@ -1,4 +1,4 @@
-//! An admin client's calls, and queries of every client.
+//! Translates an admin client's calls, and the queries of every kind of client, to Java.
 
 use super::source::{list, partition, string};
 use super::writer::Writer;
@@ -16,7 +16,7 @@ const RESERVED: &str = "abstract assert boolean break byte case catch char class
 
 impl Writer<'_> {
     pub fn admin_call(&mut self, step: &Step, command: &AdminCommand) {
-        let of = |of: &TopicPartition| partition(&of.topic, of.partition);
+        let java_partition = |of: &TopicPartition| partition(&of.topic, of.partition);
         let call = match command {
             AdminCommand::CreateTopics { topics } => {
                 format!("createTopics(List.of({}))", list(&mut topics.iter().map(new_topic)))
@@ -38,14 +38,14 @@ impl Writer<'_> {
             }
             AdminCommand::ElectLeaders { partition, unclean } => {
                 let kind = if *unclean { "UNCLEAN" } else { "PREFERRED" };
-                format!("electLeaders(ElectionType.{kind}, Set.of({}))", of(partition))
+                format!("electLeaders(ElectionType.{kind}, Set.of({}))", java_partition(partition))
             }
             AdminCommand::DeleteRecords { partition, offset } => {
-                format!("deleteRecords(Map.of({}, RecordsToDelete.beforeOffset({offset}L)))", of(partition))
+                format!("deleteRecords(Map.of({}, RecordsToDelete.beforeOffset({offset}L)))", java_partition(partition))
             }
             AdminCommand::Reassign { partition, replicas } => {
                 let target = format!("Optional.of(new NewPartitionReassignment({}))", nodes(replicas));
-                format!("alterPartitionReassignments(Map.of({}, {target}))", of(partition))
+                format!("alterPartitionReassignments(Map.of({}, {target}))", java_partition(partition))
             }
             AdminCommand::DeleteTopics { topics } => {
                 format!("deleteTopics(List.of({}))", list(&mut topics.iter().map(|topic| string(topic))))
@@ -103,7 +103,8 @@ impl Writer<'_> {
         later.chain(client.config.get("group.id")).any(|group| group == id)
     }
 
-    /// Assigns the value of `call` to the variable for the result `kept`. With `until`, it repeats the call.
+    /// Assigns the value of `call` to the variable for the result with the index `kept`. `class` is the variable's
+    /// type. With `until`, the call is repeated until that condition holds.
     fn store(&mut self, step: &Step, class: &'static str, call: &str, kept: u32, until: Option<&Expr>) {
         let name = self.program.kept.get(kept as usize).map_or("", |(name, _)| name);
         let variable = identifier(name);
@@ -146,6 +147,7 @@ pub(super) fn request(question: &Question) -> Option<(&'static str, String)> {
 
 /// The variable for a result. A name gets a `_` if it is reserved, or is capitalized and so could hide a class.
 pub(super) fn identifier(name: &str) -> String {
+    // The generated code also has numbered variables such as `i2`, so the test is on the name without its suffix.
     let stem = name.trim_end_matches(|c: char| c == '_' || c.is_ascii_digit());
     let is_free = stem.starts_with(|c: char| c.is_ascii_lowercase()) && !RESERVED.split(' ').any(|word| word == stem);
     if is_free { name.to_string() } else { format!("{name}_") }

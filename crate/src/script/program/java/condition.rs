@@ -1,4 +1,8 @@
-//! Conditions, and the signals and counters through which programs wait for each other.
+//! Translates a script's conditions to Java.
+//!
+//! Each script becomes a Java program of its own. Where one program waits for another, they communicate through
+//! signals, which stand for labels, and through counters. Each signal or counter has a key, and a [`Peer`] lists the
+//! keys that a program reads and writes.
 
 use super::Surroundings;
 use super::admin::{identifier, request};
@@ -43,7 +47,8 @@ impl Java {
 }
 
 impl<'a> Writer<'a> {
-    /// An expression that is true while `condition` holds. The user decides what a client cannot measure.
+    /// A Java expression that is true while `condition` holds. If a client cannot measure the condition, the expression
+    /// asks the user.
     pub fn condition(&mut self, condition: &Expr) -> String {
         match self.expression(condition) {
             Some(java) => loop_safe(condition, java),
@@ -77,7 +82,7 @@ impl<'a> Writer<'a> {
     /// Translates an expression. Returns `None` if a client cannot measure it.
     fn expression(&mut self, expr: &Expr) -> Option<Java> {
         if let Some(operand) = after_minus(expr) {
-            // `--` would be a decrement, so a second minus gets parentheses.
+            // `--x` would be a decrement. A precedence above all others forces parentheses: `-(-x)`.
             let precedence = if after_minus(operand).is_some() { PRIMARY + 1 } else { PRIMARY };
             return Some(Java::primitive(format!("-{}", self.expression(operand)?.operand(precedence))));
         }
@@ -152,10 +157,11 @@ impl<'a> Writer<'a> {
             Operator::Add => ("+", SUM),
             Operator::Subtract => ("-", SUM),
             Operator::Multiply => ("*", PRODUCT),
+            // A division becomes a method call.
             Operator::DivideDown => ("/", PRIMARY),
         };
 
-        // The receiver of `equals` must not be null.
+        // The receiver of `equals` must not be null, so a nullable operand goes on the right: `"a".equals(key)`.
         let (a, b) = if a.is_nullable() && *b != Expr::Null { (b, a) } else { (a, b) };
         let has_null = *a == Expr::Null || *b == Expr::Null;
         let is_nullable = a.is_nullable();
@@ -165,8 +171,10 @@ impl<'a> Writer<'a> {
         let not = if operator == Operator::Equal { "" } else { "!" };
         let text = match operator {
             Operator::DivideDown => format!("Math.floorDiv({}, {})", a.text, b.text),
+            // The left operand is still nullable only if both are.
             _ if is_nullable && !has_null => format!("{not}Objects.equals({}, {})", a.text, b.text),
             _ if a.is_object && !has_null => format!("{not}{}.equals({})", a.text, b.text),
+            // Primitives, and comparisons with `null`, use the operator.
             _ => format!("{} {symbol} {}", a.operand(precedence), b.operand(precedence + 1)),
         };
         Some(Java { text, precedence, is_object: false })
@@ -196,7 +204,10 @@ impl<'a> Writer<'a> {
             .any(|(known, asks)| known == name && *asks == QueryKind::Records)
     }
 
-    /// Notes that the program reads `key`, and returns `name` as a literal. `None` if only a raw client writes it.
+    /// Records that the program reads the signal or counter `key`, and returns `name` as a Java string.
+    ///
+    /// Returns `None` if no translated program writes it, as when only a raw client does. In the first pass, the peers
+    /// are not known yet, and every key is accepted.
     fn read(&mut self, key: &str, name: &str) -> Option<String> {
         self.reads.push(key.to_string());
         let is_known = self.peers.is_empty() || self.peer_that_writes(key).is_some();
@@ -236,7 +247,7 @@ impl<'a> Writer<'a> {
 
     pub fn wait_for(&mut self, client: &str) {
         self.show(&comment(&format!("Wait until {client} has finished.")));
-        // At the start of a program this only orders the runs, which the file's header explains.
+        // A `wait for` at the start of a program needs no code. The file's header says which program to run first.
         if predecessors(self.program).any(|(step, _)| step == self.step) {
             return;
         }
@@ -249,7 +260,8 @@ impl<'a> Writer<'a> {
         self.hide(&format!("waitUntil(() -> {finished});"));
     }
 
-    /// Translates `wait until`. Only a wait for the state of the cluster is shown as code, and any other as a comment.
+    /// Translates `wait until`. The listing shows a wait for the state of the cluster as code. It shows any other wait
+    /// as a comment, and hides its code.
     pub fn wait_until(&mut self, condition: &Expr) {
         let java = self.expression(condition);
         let mut questions = Vec::new();
@@ -279,8 +291,8 @@ impl<'a> Writer<'a> {
     }
 }
 
-/// The text of a translated condition. A constant is wrapped, because javac rejects the code that a constant loop
-/// condition makes unreachable.
+/// The text of a translated condition. A constant is wrapped in `Boolean.valueOf`, because javac rejects the
+/// unreachable code in `while (false) {…}` and after `while (true) {…}`.
 fn loop_safe(condition: &Expr, java: Java) -> String {
     if is_constant(condition) { format!("Boolean.valueOf({})", java.text) } else { java.text }
 }

@@ -1,4 +1,4 @@
-//! A consumer's calls, and what it does with its records: `handle`, its workers and the database.
+//! Translates a consumer's calls to Java, and what it does with its records: `handle`, its workers and the database.
 
 use super::source::{list, number, partition, string};
 use super::writer::{Writer, handles, milliseconds, text};
@@ -25,7 +25,8 @@ impl Writer<'_> {
         })
     }
 
-    /// Whether `records` is a list. Otherwise it is whatever one `poll()` returned.
+    /// Whether `records` must be a `List`, because it gathers several polls or a loop indexes it. Otherwise it is
+    /// whatever one `poll()` returned.
     pub fn collects_records(&self) -> bool {
         let mut steps = self.program.steps.iter().enumerate();
         steps.any(|(index, step)| match step.what {
@@ -109,7 +110,7 @@ impl Writer<'_> {
             }
             ConsumerCall::CommitAsync(offsets) => {
                 let offsets = self.offsets(offsets);
-                // The overload that takes offsets also takes a callback.
+                // The overload that takes offsets also needs a callback, which is `null` if the script has none.
                 let end = if offsets.is_some() && step.callbacks.is_empty() { ", null);" } else { ");" };
                 return self.with_callback(step, "consumer.commitAsync", offsets.as_deref(), "offsets", end);
             }
@@ -150,7 +151,7 @@ impl Writer<'_> {
         });
     }
 
-    /// The offsets to commit, unless they are the consumer's positions.
+    /// A Java map of the offsets to commit. `None` if they are the consumer's positions, which need no argument.
     pub fn offsets(&self, offsets: &Offsets) -> Option<String> {
         let record = self.scope().subject;
         let (partition, arguments) = match offsets {

@@ -1,4 +1,4 @@
-//! The body of `main`: creating clients, blocks, crashes and restarts.
+//! Writes the body of the Java `main` for a script: the creation of its clients, its blocks, crashes and restarts.
 
 use super::condition::finished;
 use super::source::{comment, nested, string};
@@ -38,6 +38,7 @@ impl Writer<'_> {
         if self.has_workers() {
             self.hide("workers.close();");
         }
+        // Sends that nothing has awaited are flushed, unless the script ends by closing or crashing its client.
         let is_stopped = matches!(steps.last(), Some(Step { what: StatementKind::Close | StatementKind::Crash, .. }));
         if !is_stopped && self.has(|what| matches!(what, StatementKind::Send(send) if !send.awaited)) {
             self.hide("producer.flush();");
@@ -53,7 +54,7 @@ impl Writer<'_> {
     }
 
     fn settings(&mut self, props: &str, client: &Client) {
-        // The default of an experiment's admin client, which may send a request to a paused node.
+        // As in the experiment, an admin client has a short timeout, because it may send a request to a paused node.
         let timeout = if client.kind == ClientKind::Admin { ", \"request.timeout.ms\", \"2000\"" } else { "" };
         self.hide(&format!(
             "{props} = {}Props(\"client.id\", {}{timeout});",
@@ -81,7 +82,8 @@ impl Writer<'_> {
 
     /// Translates the steps `start..end` of one block.
     ///
-    /// `crash()` throws, and a hidden `try` block ends where the program continues.
+    /// In Java, a script's `crash` throws. A hidden `try` begins before the statement that can crash, and ends where
+    /// the script continues: at its `restart`, or else at the end of the program.
     fn block(&mut self, start: usize, end: usize) {
         let steps = &self.program.steps;
         let mut catches_crash = false;
@@ -89,6 +91,7 @@ impl Writer<'_> {
         while index < end
             && let Some(step) = steps.get(index)
         {
+            // The statement's last step: the `End` of its block, or the step itself.
             let last = step.what.block_end().unwrap_or(index);
             if catches_crash && matches!(step.what, StatementKind::Restart { .. }) {
                 self.hide("} catch (Crash crash) {\n// Continues with the restart.\n}");
@@ -122,14 +125,17 @@ impl Writer<'_> {
         self.statement(step);
     }
 
-    /// Whether a crash in the statement at `index` continues at a later statement of the block, or ends the program.
+    /// Whether the block `start..end` must catch a crash in its statement at `index`.
+    ///
+    /// It must if the crash is followed by a `restart` later in this block. A crash without any restart ends the
+    /// program, and is caught by the outermost block.
     fn crash_continues_in_block(&self, index: usize, start: usize, end: usize) -> bool {
         let what = |index: usize| self.program.steps.get(index).map(|step| &step.what);
         let last = self.program.statement_end(index);
         let mut crashes = (index..=last).filter(|index| matches!(what(*index), Some(StatementKind::Crash)));
         crashes.any(|crash| match self.program.restart_after(crash) {
             Some(restart) => last < restart && restart < end,
-            // Only the outermost block catches a crash that ends the program.
+            // The outermost block is the one that starts at step 0.
             None => start == 0,
         })
     }
@@ -167,6 +173,7 @@ impl Writer<'_> {
                     format!("while ({unfinished}) {{")
                 }
             }
+            // The remaining kind of loop is `for each record`.
             _ => {
                 let record = self.new_record();
                 if is_counted {
@@ -211,6 +218,8 @@ impl Writer<'_> {
 
         match self.program.steps.get(head).map(|step| &step.what) {
             Some(StatementKind::Repeat { every, .. }) if *every > Duration::ZERO => self.sleep(*every),
+            // A loop without a count has an interval of at least 1 ms for the simulator's sake. Java does not need
+            // that.
             Some(StatementKind::RepeatUntil { every, .. }) if every.as_ms() > 1 => self.sleep(*every),
             _ => {}
         }

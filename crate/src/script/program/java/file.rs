@@ -1,4 +1,4 @@
-//! The complete source file around a program's lines: header, imports, fields, `main` and helpers.
+//! Assembles the complete Java file for a script: its header comment, imports, fields, `main` and helper methods.
 
 use super::Surroundings;
 use super::admin::new_topic;
@@ -11,8 +11,10 @@ use crate::script::{ClientKind, Topic};
 
 /// The fields and helpers of generated programs.
 ///
-/// A section starts with `# NAME` and is included if the code uses that identifier, so it must come before the sections
-/// that it uses. Of `NAME shared` and `NAME local`, the first is for programs that share state.
+/// A section starts with `# NAME`, and is included if the code uses that identifier. The sections are scanned once, so
+/// each must come before those that it uses.
+///
+/// Some sections have two versions: `NAME shared` for a program that shares state with others, and `NAME local`.
 const SUPPORT: &str = include_str!("support.txt");
 
 /// Each package, followed by the classes that may be imported from it.
@@ -46,7 +48,8 @@ const IMPORTS: [&str; 19] = [
 
 /// The class of a client's program, such as `ByHandApp` for `by-hand`.
 ///
-/// No imported class ends in `App`. A name that an earlier client has taken gets this client's number.
+/// The suffix `App` avoids a clash with any imported class. If an earlier client has the same class name, this client's
+/// position in the file is appended, as in `ByHandApp2`.
 pub(super) fn class_name(surroundings: &Surroundings<'_>, client: &str) -> String {
     let stem = pascal_case(client);
     let earlier = || surroundings.clients.iter().take_while(|other| other.name != client);
@@ -69,6 +72,7 @@ pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
     let directory = format!("{}-state", pascal_case(writer.surroundings.name));
     let mut helpers = String::new();
     for (name, text) in SUPPORT.split("# ").filter_map(|section| section.split_once('\n')) {
+        // Only the suffix of the wanted version is trimmed, so the other version matches no identifier.
         if !used.iter().any(|word| word == name.trim_end_matches(variant)) {
             continue;
         }
@@ -183,6 +187,8 @@ fn cluster_command(surroundings: &Surroundings<'_>) -> String {
 }
 
 /// The comment that says how to run the program, and how it differs from the experiment.
+///
+/// `state` is the directory in which the program keeps state, if it keeps any.
 fn header(writer: &Writer<'_>, class: &str, state: Option<&str>, is_ascii: bool) -> String {
     let surroundings = writer.surroundings;
     let mut text = [

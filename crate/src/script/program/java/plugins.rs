@@ -1,4 +1,4 @@
-//! A program's partitioner and interceptors as classes.
+//! Translates a script's partitioner and interceptors to Java classes.
 
 use super::source::{list, pascal_case, string};
 use super::writer::{Scope, Writer, text};
@@ -18,7 +18,8 @@ impl Writer<'_> {
         for interceptor in &self.program.interceptors {
             let stem = pascal_case(interceptor.name.trim_end_matches("Interceptor"));
             let mut class = format!("{stem}Interceptor");
-            // Kafka's interfaces are named `ProducerInterceptor` and `ConsumerInterceptor`.
+            // The class gets a number if its name is taken: by an earlier class, or by Kafka's interface
+            // `ProducerInterceptor` or `ConsumerInterceptor`.
             if ["Producer", "Consumer"].contains(&stem.as_str()) || classes.contains(&class) {
                 class += &(classes.len() + 1).to_string();
             }
@@ -100,16 +101,16 @@ impl Writer<'_> {
     }
 
     fn on_acknowledgement(&mut self, interceptor: &Interceptor) {
-        let ok = has_body(interceptor, When::Ack);
-        let error = has_body(interceptor, When::Error);
-        if !ok && !error {
+        let has_ack_body = has_body(interceptor, When::Ack);
+        let has_error_body = has_body(interceptor, When::Error);
+        if !has_ack_body && !has_error_body {
             return;
         }
 
         self.show("public void onAcknowledgement(RecordMetadata metadata, Exception e) {");
-        self.show(if ok { "if (e == null) {" } else { "if (e != null) {" });
+        self.show(if has_ack_body { "if (e == null) {" } else { "if (e != null) {" });
         self.hooks(interceptor, When::Ack);
-        if ok && error {
+        if has_ack_body && has_error_body {
             self.show("} else {");
         }
         self.hooks(interceptor, When::Error);

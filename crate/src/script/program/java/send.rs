@@ -1,4 +1,4 @@
-//! Sends and their callbacks, transactions, and `construct`.
+//! Translates sends and their callbacks, transactions, and `construct` to Java.
 
 use super::control::constructor;
 use super::source::{list, nested, string};
@@ -9,6 +9,7 @@ use crate::script::program::{Datum, On, SendRecord, StatementKind, Step, Transac
 
 impl Writer<'_> {
     pub fn send(&mut self, step: &Step, send: &SendRecord) {
+        // `get()` throws if the send fails. If the callback handles the failure, that exception is ignored.
         let ignores_failure = send.awaited && handles(step, On::Error);
         let catches = ignores_failure || handles(step, On::Throw);
         if catches {
@@ -69,7 +70,9 @@ impl Writer<'_> {
         self.show(&format!("}}{end}"));
     }
 
-    /// The `if` and `else` of a callback. They get braces only if one of them has several statements.
+    /// Writes the `if` and `else` of a callback. They get braces only if one of them has several statements.
+    ///
+    /// The `if` is for `on ok`, and the `else` for `on error`. Without `on ok`, the `if` is for `on error`.
     fn callback_branches(&mut self, step: &Step, scope: &Scope) {
         let count = |on| step.callbacks.iter().filter(|callback| callback.on == on).count();
         let has_braces = count(On::Ok) > 1 || count(On::Error) > 1;
@@ -83,6 +86,7 @@ impl Writer<'_> {
                 self.show(&format!("{head} {{"));
             }
             self.actions(step, on, scope);
+            // Without braces, the branch's only statement, which was just written, goes on the line of its head.
             if !has_braces && let Some(action) = self.lines.last_mut() {
                 action.text = format!("{head} {}", action.text);
             }
@@ -133,7 +137,7 @@ fn record(send: &SendRecord, scope: &Scope) -> String {
         None => text(&datum.text, scope),
     };
 
-    // A constructor that takes a later argument also takes the earlier ones.
+    // A constructor that takes a later argument also takes the earlier ones, which are then passed as `null`.
     let has_timestamp = send.timestamp.is_some() || !send.headers.is_empty();
     let has_partition = send.partition.is_some() || has_timestamp;
     let mut arguments = vec![string(&send.topic)];

@@ -4,10 +4,10 @@ use crate::script::syntax::is_word;
 
 const COLUMNS: usize = 80;
 
-/// An earlier line break would leave too little on the first line.
+/// The first column at which a line may be broken. An earlier break would leave too little on the first line.
 const BREAK_COLUMN_MIN: usize = 28;
 
-/// Type arguments and a lambda's parameters stay on one line.
+/// A line is not broken after these commas, so that type arguments and a lambda's parameters stay together.
 const UNBROKEN: [&str; 4] = ["<String, ", "<TopicPartition, ", "(metadata, ", "(offsets, "];
 
 /// One line of Java. [`layout`] indents it.
@@ -69,7 +69,8 @@ pub(super) fn partition(topic: &str, partition: i32) -> String {
     format!("new TopicPartition({}, {partition})", string(topic))
 }
 
-/// The line with string literals masked and without its comment. Byte positions do not change.
+/// The line without its comment, and with each byte of a string literal replaced by `"`. So a search for punctuation
+/// finds only code, and byte positions stay valid for the original line.
 fn code(line: &str) -> String {
     let mut code = String::new();
     let mut quoted = false;
@@ -120,14 +121,19 @@ pub(super) fn layout(lines: &mut dyn Iterator<Item = &Line>) -> Vec<Line> {
     laid_out
 }
 
-/// Where to break a long line: the last position that fits among those in the fewest parentheses.
+/// Where to break a line, or `None` if it fits or cannot be broken.
+///
+/// Each possible position has a cost, which grows with the number of parentheses around it. The cheapest position
+/// within [`COLUMNS`] wins, and among equals the last. If there is none, the first position past that width is taken.
 fn break_position(line: &str) -> Option<usize> {
     let code = code(line);
     if code.len() <= COLUMNS {
         return None;
     }
 
-    let start = BREAK_COLUMN_MIN.max(code.len() - code.trim_start().len() + 1);
+    // The first line must keep at least one character after its indentation.
+    let indent = code.len() - code.trim_start().len();
+    let start = BREAK_COLUMN_MIN.max(indent + 1);
     let mut depth = 0;
     let mut best = None;
     for at in 0..code.len() {
@@ -157,10 +163,14 @@ fn break_penalty(before: &str, after: &str, depth: i32) -> Option<i32> {
     let follows_head = depth == 0 && before.ends_with(") ") && after != "{";
 
     match after.as_bytes() {
+        // Before `&&` or `||`.
         [b'&' | b'|', b'&' | b'|', ..] => Some(0),
         _ if follows_comma || follows_head || after.starts_with("implements ") => Some(0),
+        // Before a `+`, or a part of `? :`.
         [b'+' | b'?' | b':', b' ', ..] if before.ends_with(' ') => Some(1),
+        // Between the calls of a chain.
         [b'.', ..] if before.ends_with(')') && !before.ends_with("getClass()") => Some(1),
+        // Before the first argument of a call.
         [next, ..] if before.ends_with('(') && *next != b')' => Some(3),
         _ => None,
     }

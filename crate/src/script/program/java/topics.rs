@@ -1,4 +1,4 @@
-//! Which topics a program needs. Its Java creates them first.
+//! Decides which of the experiment's topics a script needs. Its Java program creates those topics when it starts.
 
 use crate::node::{AdminCommand, ConfigResource};
 use crate::script::Question;
@@ -38,7 +38,7 @@ pub(super) fn needs_topic(statement: &StatementKind, name: &str) -> bool {
         StatementKind::Consumer(ConsumerCall::Subscribe(topics))
         | StatementKind::Admin(AdminCommand::DeleteTopics { topics }) => topics.iter().any(|topic| topic == name),
         StatementKind::Consumer(ConsumerCall::SubscribePattern(_)) => true,
-        // The call must fail for a topic that the experiment declares.
+        // In the experiment, creating a declared topic fails because it exists. So it must exist in Java too.
         StatementKind::Admin(AdminCommand::CreateTopics { topics }) => topics.iter().any(|topic| topic.name == name),
         StatementKind::Ask { question, .. } => in_question(question),
         StatementKind::WaitUntil(condition) => in_condition(condition),

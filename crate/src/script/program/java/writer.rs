@@ -1,4 +1,6 @@
-//! The state of one program's translation, and the dispatch of its statements.
+//! [`Writer`] holds the state of one script's translation to Java, and dispatches each statement to its method.
+//!
+//! A line is either shown, in both the listing and the complete program, or hidden, in the complete program only.
 
 use super::Surroundings;
 use super::condition::field_as_text;
@@ -38,11 +40,13 @@ pub(super) struct Writer<'a> {
     pub line: Option<u32>,
 }
 
-/// What the words in braces of a text refer to.
+/// The Java expressions that the placeholders of a string refer to.
 pub(super) struct Scope {
+    /// The loop variable, for `{i}`.
     pub iteration: String,
-    /// A record, or a record's metadata.
+    /// The record, or the record's metadata, for placeholders such as `{offset}`.
     pub subject: String,
+    /// The exception, for `{class}`, `{message}` and `{cause}`.
     pub exception: String,
 }
 
@@ -227,7 +231,7 @@ impl<'a> Writer<'a> {
         self.guarded(step, &mut |writer| writer.show(java));
     }
 
-    /// Like [`Writer::call`], for a call that `write` adds.
+    /// Like [`Writer::call`], but the closure `write` adds the lines of the call.
     pub fn guarded(&mut self, step: &Step, write: &mut dyn FnMut(&mut Self)) {
         let catches = handles(step, On::Error);
         if catches {
@@ -313,7 +317,7 @@ pub(super) fn text(template: &Template, scope: &Scope) -> String {
         let before = std::mem::take(&mut literal);
         let is_string =
             header_name(word).is_some() || ["key", "value", "topic", "class", "message", "cause"].contains(&word);
-        // An expression that would begin with a number begins with `""`, so that `+` concatenates.
+        // If the first operand is a number, `""` goes before it, so that `+` concatenates: `"" + i + i`.
         if !before.is_empty() || (parts.is_empty() && !is_string) {
             parts.push(string(&before));
         }

@@ -42,7 +42,7 @@ impl Parser<'_> {
         Ok(command)
     }
 
-    /// Reads `node 1`, `group billing`, or a topic, which may be named `group`.
+    /// Reads `node 1`, `group billing`, or a topic's name. `group` followed by a comma is a topic of that name.
     fn config_resource(&self, cursor: &mut Cursor<'_>) -> Read<ConfigResource> {
         let mut ahead = cursor.clone();
         if ahead.run(is_bare) == "group" && !ahead.take(",") {

@@ -1,5 +1,5 @@
-//! The labels and topics that programs declare. They are collected before any program is parsed, so that the order of
-//! the clients in a file does not matter.
+//! Collects the names that programs declare: labels, topics, results, counters and tables. This quick scan runs before
+//! any program is parsed, so that a program can use a name that a later one declares.
 
 use super::consumer::{HANDLED, handle_arguments};
 use super::query::result_type;
@@ -54,7 +54,7 @@ fn topic<'a>(cursor: &mut Cursor<'a>) -> &'a str {
 /// The partition count in the remaining arguments of a `create_topic`.
 fn partitions(rest: &str) -> i32 {
     if let Some((_, after)) = rest.split_once("assignment") {
-        // Each partition has a list of replicas, inside the outer list.
+        // `[[1, 2], [2, 3]]` has one `[` for each partition, and one for the outer list.
         return after.matches('[').count().saturating_sub(1) as i32;
     }
     let after = rest.split_once("partitions").map_or("", |(_, after)| after);
@@ -68,6 +68,7 @@ impl<'a> Names<'a> {
         for line in program.lines() {
             let mut cursor = Cursor::new(1, line);
             match cursor.run(is_word) {
+                // `g = group(billing)`
                 name if cursor.take("=") => {
                     if let Some(query) = result_type(cursor.run(is_word)) {
                         self.kept.push((name, query));
@@ -78,9 +79,11 @@ impl<'a> Names<'a> {
                     self.kept.push((name, QueryKind::Records));
                 }
                 "workers" => self.kept.push((HANDLED, QueryKind::Records)),
+                // `db.insert(orders, …)`
                 "db" if !cursor.run(is_name).is_empty() && cursor.take("(") => {
                     self.tables.push(cursor.run(is_identifier))
                 }
+                // `on ok: acked += 1`
                 "on" if !cursor.run(is_word).is_empty() && cursor.take(":") => {
                     let name = cursor.run(is_identifier);
                     if cursor.take("+=") {

@@ -50,7 +50,7 @@ impl Parser<'_> {
             [_, "record" | "records"] => PollGoal::Records(admin::number(cursor)?),
             _ => return self.condition(cursor).map(PollGoal::Condition),
         };
-        // The goal has been matched against the whole rest of the line.
+        // The match above has checked the whole rest of the line, which is now skipped.
         cursor.run(|_| true);
         Ok(goal)
     }
@@ -107,7 +107,10 @@ impl Parser<'_> {
 
     pub(super) fn transaction_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {
         let is_send_offsets = word == "send_offsets";
-        if self.program.used_producer().is_none() && (is_send_offsets || self.kind != ClientKind::Producer) {
+        // A consumer needs `use` to have a producer. `send_offsets` needs both clients, so it always needs `use`.
+        let has_needed_clients =
+            self.program.used_producer().is_some() || (self.kind == ClientKind::Producer && !is_send_offsets);
+        if !has_needed_clients {
             let message = if is_send_offsets {
                 message!("program-needs-use", word)
             } else {
@@ -132,7 +135,8 @@ pub(super) fn handle_arguments<'a>(cursor: &mut Cursor<'a>) -> (bool, &'a str) {
     (all, if cursor.take_word("as") { cursor.run(is_identifier) } else { HANDLED })
 }
 
-/// Reads an offset, or one of the words that this statement has for the `beginning` and the `end`.
+/// Reads an offset, or a word for one end of the partition. `beginning` and `end` are those words, which differ between
+/// `seek` and `assign`.
 fn start_at(cursor: &mut Cursor<'_>, beginning: &str, end: &str) -> Read<StartAt> {
     let place = cursor.place();
     match cursor.run(is_word) {

@@ -1,4 +1,4 @@
-//! `partitioner:` and `interceptor Name:` with the lines below them.
+//! Parses the blocks `partitioner:` and `interceptor Name:`, with the rules and hooks below them.
 
 use super::{Parser, expect, separated};
 use crate::message::message;
@@ -126,6 +126,7 @@ impl Parser<'_> {
         let does = match (cursor.run(is_word), when) {
             ("print", _) => Does::Print(self.text_with(cursor, words)?),
             ("throw", When::Send | When::Ack | When::Error | When::Consume) => {
+                // The string can have no placeholders, so `fill` only restores its literal braces.
                 Does::Throw(self.text_with(cursor, &[])?.fill(0, &[]))
             }
             ("prefix", When::Send) => Does::Prefix(self.text_with(cursor, &[])?.fill(0, &[])),

@@ -77,13 +77,15 @@ impl Parser<'_> {
         name: &str,
         asks: QueryKind,
     ) -> Read<u32> {
-        // In Java, what `handle` collects is no variable, so its name may be Chinese.
+        // A result's name becomes a variable in the translation to Java, so it must be an ASCII word. The records that
+        // `handle` collects are not a variable there, so their name may also be Chinese.
         if asks != QueryKind::Records || name.is_ascii() {
             check_result_name(cursor, place, name)?;
         }
 
         let results = &mut self.program.kept;
-        // Another program may overwrite a query's result, but not the records that `handle` collects.
+        // Programs may share the name of a query's result. But no program may store a query under the name of the
+        // records that `handle` collects, since that would overwrite them.
         let overwritten = asks == QueryKind::Records
             && self
                 .names

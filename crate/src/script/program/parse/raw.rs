@@ -10,6 +10,7 @@ use crate::script::syntax::{Cursor, ParseError, is_name, is_word};
 const TOPIC: &str = "topic";
 
 impl Parser<'_> {
+    /// Reads the arguments of `produce_raw`. `kept` is the name that stores the response, if the statement has one.
     pub(super) fn produce_raw(
         &mut self,
         cursor: &mut Cursor<'_>,

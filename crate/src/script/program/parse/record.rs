@@ -36,7 +36,7 @@ impl Parser<'_> {
             let place = ahead.place();
             let word = ahead.run(is_word);
 
-            // `partition` alone is a value like any other.
+            // An option's keyword counts only if its argument follows. In `send(t, k, partition)`, it is the value.
             match word {
                 "partition" if is_number(&ahead) => {
                     *cursor = ahead;

@@ -9,7 +9,7 @@ use crate::script::program::{BRACE, RECORD, StatementKind, Template, modulus};
 use crate::script::syntax::{Cursor, ParseError, Quoted, is_bare, is_identifier};
 use crate::spelling::excerpt;
 
-/// In a list of a line's placeholders, this stands for every header.
+/// In the list of placeholders that a line allows, this entry stands for any header, such as `{header(retry)}`.
 const HEADER: &str = "header(NAME)";
 
 impl Parser<'_> {
@@ -31,6 +31,7 @@ impl Parser<'_> {
         }
 
         let template = self.checked(cursor, place, Quoted { text, has_escapes: false }, &self.placeholders())?;
+        // A value without quotes may have braces only as placeholders. A literal `{` is stored as `{{}`.
         let has_literal_brace = template.0.contains("{{}");
         if has_literal_brace || text.matches('{').count() != text.matches('}').count() {
             return Err(cursor.parse_error_at(place, message!("program-unquoted-braces")));
@@ -103,12 +104,17 @@ impl Parser<'_> {
         Ok(Template(template))
     }
 
-    /// Whether the text in braces is meant to be replaced, as `{handled.count}` is, and is not data, as `{user.name}` is.
+    /// Whether the author probably expects this text in braces to be replaced, and so should be warned that it is not.
+    ///
+    /// `{handled.count}` is such a text, since it names a result. `{user.name}` is only data.
     fn is_expression(&self, text: &str) -> bool {
         let (name, rest) = text.split_at(text.find(|c| !is_identifier(c)).unwrap_or(text.len()));
         match rest.trim_start().chars().next() {
+            // A counter: `{acked}`.
             None => self.names.counters.contains(&name),
+            // A call: `{count(ok)}`.
             Some('(') => is_known(name) || name == "header" || FUNCTIONS.iter().any(|(function, ..)| *function == name),
+            // A field, an index or a division: `{record.key}`. With `:`, `=` or `,`, the text is probably data.
             Some('.' | '[' | '/') if !rest.contains([':', '=', ',']) => {
                 let is_of_record =
                     self.is_for_each_record() && ["record", "header", "headers", "key", "value"].contains(&name);
@@ -118,7 +124,8 @@ impl Parser<'_> {
         }
     }
 
-    /// A placeholder in its stored spelling, if it has a value on this line.
+    /// Checks that the current line allows this placeholder, and returns its normalized spelling: `i%3` becomes
+    /// `i % 3`.
     fn known_placeholder(&self, word: &str, words: &[&str]) -> Result<String, Message> {
         if let Some(name) = header_name(word) {
             return Ok(format!("header({name})"));

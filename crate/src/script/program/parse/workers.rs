@@ -23,7 +23,7 @@ impl Parser<'_> {
             .steps
             .iter()
             .find(|step| !matches!(step.what, StatementKind::Use { .. }));
-        // An invalid earlier line may have been the start.
+        // If an earlier line was invalid, it may have been `workers.start`, so the pool is assumed to be started.
         let is_started =
             first.is_some_and(|step| matches!(step.what, StatementKind::Workers(_))) || !self.errors.is_empty();
 
