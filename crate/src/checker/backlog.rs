@@ -9,8 +9,11 @@ use crate::experiment::Control;
 use crate::experiment::exercise::{Condition, Exercise};
 use crate::lab::Lab;
 
-/// A backlog arrives in two parts, and the first has this many records. It is a prime, so the second part's polls end at
-/// other counts than the first's, and a period that fits the size of a poll cannot fit it in both.
+/// A backlog is sent in two parts with a pause between them (`Trial::with_backlog`). The first has this many records.
+///
+/// The number is a prime because of programs that commit at every Nth record. If that record is always the last of a
+/// poll, the commit is never too early. After 101 records the polls end at other counts, so this cannot happen in both
+/// parts.
 pub(super) const PART_RECORDS: usize = 101;
 
 pub(super) struct Backlog {
@@ -29,6 +32,7 @@ impl Backlog {
             return None;
         }
 
+        // Each copy gets a number, so `order-7` is repeated as `order-7-1`, `order-7-2` and so on.
         let copies = 1..=(2 * PART_RECORDS).div_ceil(originals.len());
 
         let mut sends = Vec::new();

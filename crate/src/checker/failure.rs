@@ -1,4 +1,6 @@
-//! A failing run in words, and as a journal.
+//! Reports a failed run of the checker: sentences that explain it, and the actions with which the page replays it.
+//!
+//! An "item" is the value of a record or the key of a database row. "The item" is the one that violates a requirement.
 
 use std::sync::Arc;
 
@@ -78,6 +80,7 @@ impl Failure {
         }
 
         let call = call_to_show(trial, problem, repeated.map(|(step, _)| step));
+        // The time to show: right before the last fault, or else the call to show, or else the program's last step.
         let at = match (trial.before_fault, call) {
             (Some((_, at)), _) => at,
             (None, Some(call)) => call.at,
@@ -136,15 +139,22 @@ fn call_to_show(trial: &Trial, problem: &Problem, repeated: Option<&Step>) -> Op
 
 /// One sentence for each fault of the run.
 fn fault_causes(trial: &Trial, problem: &Problem, item: Option<&str>) -> Vec<Message> {
-    let is_named = matches!(problem, Problem::Unmet(Unmet::Requirement { item: named, .. }) if item == Some(named));
-    let mut causes = Vec::from_iter(trial.points.iter().map(|point| cause(point, item, is_named)));
+    let problem_names_item =
+        matches!(problem, Problem::Unmet(Unmet::Requirement { item: named, .. }) if item == Some(named));
+    let mut causes = Vec::from_iter(
+        trial
+            .points
+            .iter()
+            .map(|point| cause(point, item, problem_names_item)),
+    );
 
     if let [first, second] = causes.as_mut_slice() {
         *second = if first == second {
             message!("check-again")
         } else {
-            // The first cause may name another item, so "it" would be ambiguous.
-            message!("check-later", cause = cause(&trial.points[1], item, false))
+            // The first cause may name another item, so the second must not call the item "it".
+            let may_use_pronoun = false;
+            message!("check-later", cause = cause(&trial.points[1], item, may_use_pronoun))
         };
     }
     causes
@@ -176,6 +186,7 @@ fn link_actions(round: &Round) -> Result<Vec<String>, RunError> {
 fn history(Round { trial, baseline, .. }: &Round, items: &[String]) -> Vec<Message> {
     let Some(item) = items.first() else { return Vec::new() };
 
+    // Find the input records of the item: in this run, or else in the run without faults, or else in the topics.
     let mut sources = trial.trace.history.sources_of(item);
     if sources.is_empty() {
         sources = baseline.sources_of(item);
@@ -238,6 +249,7 @@ pub(super) fn uncaught(trial: &Trial) -> Option<Message> {
     (!all.is_empty()).then(|| Message::joined(all.iter().map(quote).collect(), "\n"))
 }
 
+/// The message for [`Failure::exception`].
 fn exception(trial: &Trial) -> Option<Message> {
     if let Some(uncaught) = uncaught(trial) {
         return Some(uncaught);
@@ -276,7 +288,8 @@ fn describe(problem: &Problem) -> Message {
     }
 }
 
-/// The step at which a sentence says that the fault happened. What a crash prevents matters most for the item.
+/// The step that the description of a fault names. For a crash, this is the first step with the item that the crash has
+/// prevented, if there is one. Otherwise it is the step at which the fault was injected.
 fn interrupted_step<'a>(point: &'a Point, item: Option<&str>) -> Option<&'a Step> {
     let is_prevented = |step: &Step| step.owner == point.owner && step.at >= point.at;
     if point.fault == ExerciseFault::Crash
@@ -290,33 +303,34 @@ fn interrupted_step<'a>(point: &'a Point, item: Option<&str>) -> Option<&'a Step
     point.step.as_ref()
 }
 
-/// Describes one fault. `is_named` says whether the preceding sentence is about the item.
-fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
+/// Describes one fault. If `may_use_pronoun`, the preceding sentence names the item, so this one may call it "it".
+fn cause(point: &Point, item: Option<&str>, may_use_pronoun: bool) -> Message {
     let step = interrupted_step(point, item);
     let has_response = step.is_none_or(|step| !matches!(step.kind, StepKind::Produce { has_response: false, .. }));
     let record = excerpt(step.and_then(|step| step.items.first()).map_or("", String::as_str));
 
     let steps = [step, point.previous.as_ref()];
     let is_about_other_item = |step: &&Step| !step.items.is_empty() && !step.concerns(item);
-    let uses_pronoun = is_named && !steps.iter().flatten().any(is_about_other_item);
-    let [step, previous] = steps.map(|step| step.map(|step| phrase(step, item, uses_pronoun)));
+    let uses_pronoun = may_use_pronoun && !steps.iter().flatten().any(is_about_other_item);
+    let [step_phrase, previous_phrase] = steps.map(|step| step.map(|step| phrase(step, item, uses_pronoun)));
 
-    let Some(step) = step else {
+    // A fault without a step is at the start of the process, or after its last step.
+    let Some(step_phrase) = step_phrase else {
         return match point.variation {
             Some(Variation::InstanceAtStart) => message!("check-instance-at-start"),
-            _ => message!("check-crash-after", after = Message::list(Vec::from_iter(previous))),
+            _ => message!("check-crash-after", after = Message::list(Vec::from_iter(previous_phrase))),
         };
     };
 
     let seconds = point.duration_max().as_ms() / 1000;
     match point.fault {
-        ExerciseFault::Crash => match previous {
-            Some(after) if after == step => message!("check-crash-after", after),
-            Some(after) => message!("check-crash-between", after, before = step),
-            None => message!("check-crash-before", before = step),
+        ExerciseFault::Crash => match previous_phrase {
+            Some(after) if after == step_phrase => message!("check-crash-after", after),
+            Some(after) => message!("check-crash-between", after, before = step_phrase),
+            None => message!("check-crash-before", before = step_phrase),
         },
-        ExerciseFault::LostResponse if has_response => message!("check-lost-response", step),
-        ExerciseFault::LostResponse => message!("check-connection-closed", step),
+        ExerciseFault::LostResponse if has_response => message!("check-lost-response", step = step_phrase),
+        ExerciseFault::LostResponse => message!("check-connection-closed", step = step_phrase),
         ExerciseFault::Hang if point.is(Variation::HangThatReturns) => message!("check-hang-returns", record, seconds),
         ExerciseFault::Hang => message!("check-hang", record, seconds),
         ExerciseFault::RetriableError => {
@@ -331,16 +345,16 @@ fn cause(point: &Point, item: Option<&str>, is_named: bool) -> Message {
         ExerciseFault::Reject => message!("check-reject", record),
         ExerciseFault::Outage => message!("check-outage", seconds),
         ExerciseFault::Expiry if point.is(Variation::ExpiryAfterRequest) => {
-            message!("check-expiry-after", expiry = message!("check-expiry", seconds), step)
+            message!("check-expiry-after", expiry = message!("check-expiry", seconds), step = step_phrase)
         }
         ExerciseFault::Expiry => message!("check-expiry", seconds),
         ExerciseFault::Failover if point.is(Variation::LongFailover) => message!("check-long-failover", seconds),
         ExerciseFault::Failover => message!("check-failover"),
-        ExerciseFault::Shutdown => message!("check-shutdown", step),
-        ExerciseFault::Slow => message!("check-slow", seconds = RESPONSE_DELAY.as_ms() / 1000, step),
-        ExerciseFault::Throw => message!("check-throw", step),
-        ExerciseFault::Pause => message!("check-pause", step),
-        ExerciseFault::Rebalance => message!("check-rebalance", step),
+        ExerciseFault::Shutdown => message!("check-shutdown", step = step_phrase),
+        ExerciseFault::Slow => message!("check-slow", seconds = RESPONSE_DELAY.as_ms() / 1000, step = step_phrase),
+        ExerciseFault::Throw => message!("check-throw", step = step_phrase),
+        ExerciseFault::Pause => message!("check-pause", step = step_phrase),
+        ExerciseFault::Rebalance => message!("check-rebalance", step = step_phrase),
     }
 }
 
@@ -376,7 +390,8 @@ fn phrase(step: &Step, item: Option<&str>, uses_pronoun: bool) -> Message {
     }
 }
 
-/// Replays the trial as a live run, which names its frames and positions as a share link does.
+/// Converts the trial's interventions into the journal entries of a share link. A link identifies frames and positions
+/// differently from a trial, so the trial is replayed as a live run, which records the entries.
 fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, RunError> {
     if trial.taken.is_empty() {
         return Ok(Vec::new());
@@ -385,6 +400,8 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, Ru
     let mut run = WarmUp::new(Arc::clone(experiment), None)?.finish()?;
     for Taken { at, ordinal, trace_hash, intervention } in trial.taken.iter().cloned() {
         let us = since(trial.lab.begun().unwrap_or_default(), at);
+        // `events` is how many events of the instant `us` the replay may run first. A control comes before all of them.
+        // A frame fault is located by its ordinal, so it needs no such limit.
         let (events, placement) = match intervention {
             Intervention::Control(control) => {
                 let position = TimePosition { us, events: 0 };

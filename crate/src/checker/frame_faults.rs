@@ -1,4 +1,4 @@
-//! The faults of a run that affect requests and responses.
+//! Injects the faults that affect a program's requests: a lost response, a late response, or an error code.
 
 use super::points::{Point, Variation};
 use super::step::{Request, Step, StepKind};
@@ -27,20 +27,22 @@ struct Refusal {
     topic: Uuid,
     value: String,
     error: ErrorCode,
+    /// How many requests it has failed so far.
     failures: u32,
-    /// The error ends once the program has started more often than this, unless it is permanent.
+    /// A temporary error also ends once the program has started more often than this.
     starts_max: usize,
     /// When the error ends, or `None` if it is permanent.
     until: Option<Instant>,
 }
 
 impl Refusal {
+    /// Whether this request gets the error. `starts` is how many times the program has started so far.
     fn applies_to(&self, request: &Step, starts: usize) -> bool {
         let StepKind::Produce { is_first, .. } = &request.kind else { return false };
-        let is_over = self
-            .until
-            .is_some_and(|until| request.at > until || self.failures == FAILURES_MAX || starts > self.starts_max);
-        // Not even idempotence survives a retriable error in a producer's first batch.
+        let is_used_up = self.failures == FAILURES_MAX || starts > self.starts_max;
+        let is_over = self.until.is_some_and(|until| request.at > until || is_used_up);
+        // A broker accepts any sequence number from a new producer. So a retriable error in a producer's first batch
+        // can break even an idempotent producer, and no program could pass.
         let is_exempt = *is_first && self.error == ErrorCode::NOT_ENOUGH_REPLICAS;
         if is_over || is_exempt {
             return false;
@@ -50,7 +52,7 @@ impl Refusal {
     }
 }
 
-/// A frame of the last event, and its fault.
+/// A frame that was sent in the last event, and the fault to apply to it.
 pub(super) struct Affected {
     pub write: WriteId,
     pub action: FrameAction,
@@ -59,7 +61,9 @@ pub(super) struct Affected {
 }
 
 impl FrameFaults {
-    /// Starts the point's fault. A rejection is permanent, unless the program `is_restarted` after an error.
+    /// Starts the point's fault. `is_restarted` says whether the program is restarted after it exits with an error. If
+    /// so, a rejection is temporary, and otherwise permanent. `starts` is how many times the program has started so
+    /// far.
     pub fn begin(&mut self, point: &Point, is_restarted: bool, starts: usize) {
         let Some(step) = &point.step else { return };
 
@@ -76,7 +80,8 @@ impl FrameFaults {
             _ if point.is(Variation::LongRetriableError) => {
                 (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + point.duration_max()))
             }
-            // A program that sleeps between its sends must still have the batch in its retries when it sends the next.
+            // The usual retriable error. It lasts twice as long as the program takes to reach its last send, so that
+            // the batch is still being retried when a program that sleeps between its sends makes the next one.
             _ => {
                 let last_send = point.run.iter().rfind(|step| step.kind == StepKind::Send);
                 let last_send_at = last_send.map_or(point.at, |send| send.at);
@@ -105,6 +110,7 @@ impl FrameFaults {
     /// The frames of this event that get a fault. `requests` are those that the program has sent in it.
     pub fn affected(&mut self, event: &Event, requests: &[Step], starts: usize) -> Vec<Affected> {
         let mut affected = Vec::new();
+        // Cut the connection of a request whose response is to be lost, and fail a request that is to be refused.
         for step in requests {
             let Some(Request { write, .. }) = step.request else { continue };
             if self.lost.iter().any(|request| request.write == write) {
@@ -127,6 +133,7 @@ impl FrameFaults {
             }
         }
 
+        // Delay the responses to the requests in `slow`. A response starts with its request's correlation ID.
         for (effect, sent) in (0..).zip(event.effects()) {
             let EffectKind::Send { conn, chunks } = &sent.kind else { continue };
             let is_response = |request: &mut Request| {

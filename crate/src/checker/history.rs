@@ -1,4 +1,7 @@
-//! What has happened in one run, and from that, the history of one item in words.
+//! Logs the incidents of one run (polls, commits, writes, faults), and describes those that concern one item.
+//!
+//! An item is the value of a record or the key of a database row. A failure report uses its history to show, for
+//! example, that `order-7` was polled and committed, and that the process then crashed before it handled the record.
 
 use std::sync::Arc;
 
@@ -48,6 +51,7 @@ pub(super) enum Incident {
     },
     /// The consumer's position was set. If the entry has a line, a seek has set it.
     Positioned(TopicPartition, i64),
+    /// The committed offset of a partition has moved.
     Committed {
         partition: TopicPartition,
         from: i64,
@@ -55,10 +59,13 @@ pub(super) enum Incident {
         is_in_transaction: bool,
     },
     Step(Step),
+    /// A call of `handle` or `db` has thrown an injected exception.
     Threw(Step),
     /// A call has failed with an exception of this class.
     Failed(Step, &'static str),
+    /// A send of these values has succeeded, at this offset. The offset is negative if it is unknown.
     Acknowledged(Vec<String>, TopicPartition, i64),
+    /// A database transaction with these keys was rolled back.
     RolledBack(Vec<String>),
     FoundRow {
         table: String,
@@ -85,7 +92,7 @@ impl Incident {
 
 #[derive(Debug, Clone)]
 struct Entry {
-    /// The program's client.
+    /// The instance of the program, as an index into the experiment's clients.
     owner: usize,
     line: Option<u32>,
     incident: Incident,
@@ -110,7 +117,7 @@ impl History {
         self.add(owner, line, Incident::Polled { returned: records.len(), records });
     }
 
-    /// Records that the process's last poll has stopped at this offset.
+    /// Records that the process's last poll has not returned the records from this offset on to the program.
     pub fn unread(&mut self, owner: usize, partition: &TopicPartition, offset: i64) {
         let is_own_poll = |entry: &Entry| entry.owner == owner && matches!(entry.incident, Incident::Polled { .. });
         let Some(last_poll) = self.entries.iter_mut().rfind(|entry| is_own_poll(entry)) else { return };
@@ -162,8 +169,9 @@ impl History {
             .any(|record| record.offset < self.committed_offset(&record.partition))
     }
 
-    /// The records that an item comes from: the fetched record with this value, or else the likely ones of the last
-    /// poll before the program first wrote the item.
+    /// The input records of an item. If a fetched record has the item as its value, that is the only source. Otherwise
+    /// the program has derived the item, and the sources are the most similar records of its last poll before it first
+    /// used the item.
     pub fn sources_of(&self, item: &str) -> Vec<Record> {
         let mut polls: Vec<(usize, &[Record])> = Vec::new();
         for Entry { owner, incident, .. } in self.entries.iter().map(|entry| &**entry) {
@@ -203,12 +211,15 @@ impl History {
             }
             let Some(sentence) = sentence else { continue };
 
+            // Leave out the incidents that match the subject but would explain nothing.
             let is_relevant = match incident {
+                // Only a restart is of interest, and not the first start.
                 Incident::Started => index > 0,
-                // Every run starts somewhere.
+                // Likewise, a position of 0 matters only as a rewind.
                 Incident::Positioned(_, 0) => !sentences.is_empty(),
                 Incident::FoundRow { key, .. } => holders.contains(owner) || subject.items.contains(key),
-                // Each later transaction has a later offset too.
+                // Every later transaction also commits past the subject. Show only the one that processes the subject,
+                // and one that follows its abort.
                 Incident::Committed { is_in_transaction: true, .. } => {
                     holders.contains(owner) || subject.is_aborted(earlier)
                 }
@@ -306,6 +317,7 @@ impl Subject<'_> {
             .map(|entry| &entry.incident);
 
         match incident {
+            // For example, the program has handled offset 7 and commits 7 instead of 8.
             Incident::Committed { partition, to, is_in_transaction: false, .. } => {
                 let what = self.sources_in(partition, *to..to.saturating_add(1))?;
                 let is_work =
@@ -314,6 +326,7 @@ impl Subject<'_> {
                 let was_on_subject = self.sentence(last_work, None).is_some();
                 was_on_subject.then(|| message!("history-commit-short", place = place(partition, *to), what))
             }
+            // For example, `poll` could not deserialize the subject, and the program sends something else in its place.
             Incident::Step(Step { kind: StepKind::Send, .. }) => {
                 let poll = latest_first.find(|incident| matches!(incident, Incident::Polled { .. }))?;
                 let Incident::Polled { records, returned: 0 } = poll else { return None };
@@ -343,6 +356,7 @@ impl Subject<'_> {
     /// Describes an incident, unless it is about something else than the subject.
     fn sentence(&self, incident: &Incident, line: Option<u32>) -> Option<Message> {
         Some(match incident {
+            // The poll has fetched records but returned none, so it has thrown at the first of them.
             Incident::Polled { records, returned: 0 } => {
                 let first = records.first()?;
                 if !self.sources.iter().any(|source| records.contains(source)) {
@@ -398,6 +412,7 @@ impl Subject<'_> {
                     _ => message!("history-commit-failed", class),
                 }
             }
+            // A negative offset: the producer has reported success without knowing an offset.
             Incident::Acknowledged(items, _, ..0) => message!("history-reported", what = self.among(items)?),
             Incident::Acknowledged(items, partition, offset) => {
                 message!("history-acknowledged", what = self.among(items)?, place = place(partition, *offset))
@@ -434,16 +449,18 @@ impl Subject<'_> {
     }
 }
 
+/// Names an offset of a partition.
 fn place(of: &TopicPartition, offset: i64) -> Message {
     message!("history-offset", offset, topic = of.topic, partition = of.partition)
 }
 
-/// The records whose values share the longest suffix with the item. A value that is made from a record often ends as
-/// that does, as `invoice-31` and `order-31` do.
+/// The records whose values share the longest suffix with the item. A derived value often ends like its input: the item
+/// `invoice-31` selects the record `order-31`.
 fn most_similar(records: &[Record], item: &str) -> Vec<Record> {
     let similarity = |record: &Record| {
         let from_end = record.value.bytes().rev().zip(item.bytes().rev());
         let suffix_len = from_end.take_while(|(one, other)| one == other).count();
+        // One common character counts the same as none.
         suffix_len.saturating_sub(1)
     };
 

@@ -1,4 +1,4 @@
-//! Tells the kinds of fault from a run's actions, for the links of releases that did not state them.
+//! Infers the kinds of fault from the actions in a share link. Links made by older releases do not list the kinds.
 
 use crate::experiment::exercise::ExerciseFault;
 use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};

@@ -1,5 +1,10 @@
 //! Checks a reader's program for an exercise. It judges what the program does, and never reads its source.
 //!
+//! The checker runs the program many times in the simulator, with different faults, and evaluates the exercise's
+//! requirements after each run. A *step* is something that the program does which a fault can interrupt, such as a
+//! send or a commit. A *point* is a fault at a step. A *trial* is one run. A *round* is a run without faults, followed
+//! by the runs with faults at its steps.
+//!
 //! A check has one round for each data set. A program with threads gets one more with another schedule, and a program
 //! that commits automatically gets one with earlier commits. A consumer's last round has a backlog of records. Every
 //! limit is a count, so the verdict is the same on every machine.
@@ -56,9 +61,9 @@ pub(crate) struct Checker {
     /// The data sets, with the reader's program in place of the starter.
     data_sets: Vec<DataSet>,
     round: Round,
-    /// The last round, from when it is known until it begins.
+    /// The round with a backlog, which runs last. It is prepared during the round of the last data set.
     backlog: Option<Round>,
-    /// The kinds that each round tries before the others, in this order. That changes no run.
+    /// The kinds of fault that each round tries first, in this order. This affects only the order of the runs.
     pub first_faults: Vec<ExerciseFault>,
     /// How many rounds have begun.
     rounds: usize,
@@ -120,6 +125,7 @@ impl Checker {
     /// Simulates until there is a verdict, or until `should_pause`, which is called before each event, returns true.
     pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Option<Verdict>, RunError> {
         while !should_pause() {
+            // Generating scheduled Java code counts as a unit of work, so check for a pause after it.
             if generate_scheduled() {
                 continue;
             }

@@ -1,5 +1,7 @@
-//! The runs with two faults. There are too many to try, so those that find known mistakes come first, and the seed
-//! selects the rest.
+//! Chooses the runs with two faults. There are too many pairs to try them all.
+//!
+//! A round samples up to `PAIRS_MAX` pairs: first those that are known to find mistakes, then random ones. In addition,
+//! it tries some faults followed by a crash that comes after an early commit (`Pairs::add_following_crash`).
 
 use std::sync::Arc;
 
@@ -9,8 +11,9 @@ use crate::experiment::exercise::ExerciseFault;
 use crate::node::Rng;
 
 const PAIRS_MAX: usize = 20;
-/// Chance would rarely choose these pairs of an exception and a shutdown, so they come first.
+/// How many of the first pairs are a shutdown during a call that throws. Random choice would rarely pick them.
 const SHUTDOWNS_IN_FAILING_CALL: usize = 3;
+/// How many further pairs are an exception, and a shutdown during the next call that succeeds.
 const SHUTDOWNS_IN_NEXT_CALL: usize = 2;
 /// No further pair is chosen after the pairs have had this many events, so that a program that polls often is checked
 /// in time.
@@ -49,7 +52,8 @@ impl Situation {
     }
 }
 
-/// Whether the run has no step that writes to the same topics, or that does the same on the same line.
+/// Whether `step` is unlike every step of `run`. A Produce request is new if it writes to a topic that the run did not.
+/// Any other step is new if the run has none on the same line, with the same table.
 fn is_new(step: &Step, run: &[Step]) -> bool {
     if let StepKind::Produce { .. } = step.kind {
         let is_written = |topic| {
@@ -93,8 +97,10 @@ pub(super) struct Pairs {
     singles: Vec<Single>,
     /// The pairs of a fault and a crash after a commit that are still to be tried, the next one last.
     following_crashes: Vec<Vec<Point>>,
+    /// The sampled pairs that have been tried so far.
     chosen: Vec<Pair>,
     rng: Rng,
+    /// How many events have been simulated since the first sampled pair.
     events: u64,
 }
 
@@ -135,8 +141,9 @@ impl Pairs {
 
     /// Pairs `first` with a later crash. `steps` are those of the run in which `first` has passed.
     ///
-    /// An error handler or a rebalance listener may have committed records that are still being processed, so the crash
-    /// comes there. Without such a step, the first rebalance gets a crash after the next commit, or else at its end.
+    /// After `first`, an error handler or a rebalance listener may have committed a record that is still being
+    /// processed. The crash is placed at a step that works on such a record. If there is none, no pair is added, except
+    /// for the first rebalance: it gets a crash after the next commit, or else at the end of the run.
     pub fn add_following_crash(&mut self, first: &Point, steps: &Arc<[Step]>) {
         let chosen = self
             .following_crashes
@@ -197,7 +204,7 @@ impl Pairs {
             return None;
         }
 
-        // A loop that retries `while (running)` also ends at a shutdown.
+        // A program that retries a failing call in a `while (running)` loop also leaves that loop at a shutdown.
         let is_in_failing_call = |pair: &Pair| {
             let (_, second) = self.points_of(*pair);
             second.is_in_failing_call()

@@ -1,6 +1,7 @@
-//! Where faults are injected.
+//! Lists the points of a run: the combinations of a fault and a step of the program at which it is injected.
 //!
-//! All crashes between two steps leave the same state outside the process, so one right before each step stands for them.
+//! A crash anywhere between two steps leaves the same state outside the process. So it is enough to try one crash right
+//! before each step.
 
 use std::sync::Arc;
 
@@ -12,7 +13,7 @@ use crate::ordered::BTreeSet;
 
 /// How many points one kind of fault has in one run.
 pub(super) const POINTS_MAX: usize = 100;
-/// How long before its step a fault may act. Each action has a microsecond of its own.
+/// How long before its step a fault may begin. Its controls need this margin, because no two may share a microsecond.
 pub(super) const LEAD: Duration = Duration::from_us(10);
 
 /// The second form of a kind of fault, which is tried at only a few steps.
@@ -28,8 +29,9 @@ pub(super) enum Variation {
     ExpiryAfterRequest,
     /// The second instance starts with the first. A later one would get no record that was waiting at the start.
     InstanceAtStart,
+    /// The retriable error lasts for `LONG_FAULT`.
     LongRetriableError,
-    /// The followers are cut off until a send expires, so it is an expiry too.
+    /// The followers are cut off until a send expires, so this also counts as an `Expiry`.
     LongFailover,
 }
 
@@ -72,7 +74,8 @@ impl Variation {
     }
 }
 
-/// Whether any form of the fault lasts long, in an exercise that has no other kind.
+/// Whether the fault or its variation lasts long. The long failover does not count here, because it is tried only in
+/// an exercise that also has `Expiry`, which is long itself.
 pub(super) fn can_last_long(fault: ExerciseFault) -> bool {
     fault.is_long() || Variation::of(fault) == Some(Variation::LongRetriableError)
 }
@@ -84,7 +87,7 @@ pub(super) struct Point {
     pub variation: Option<Variation>,
     /// The instant of `step`. For a hang, an exception or a shutdown, that of the call of `handle`.
     pub at: Instant,
-    /// The program's client.
+    /// The instance of the program, as an index into the experiment's clients.
     pub owner: usize,
     /// The step that the fault affects. There is none at the start of the process, and after its last step.
     pub step: Option<Step>,
@@ -110,7 +113,8 @@ impl Point {
 
     /// Whether the point's step works on a record whose offset is committed already, so that a crash may lose it.
     ///
-    /// The step may have another name for the record. That is known only if no other record is being processed.
+    /// The step's item may be derived from the record, and so differ from the committed value. Such a step is
+    /// recognized only if the process has committed all the records that it has polled.
     pub fn is_after_its_commit(&self) -> bool {
         let Some(step) = &self.step else { return false };
         if step.kind.commits_offsets() {
@@ -119,7 +123,8 @@ impl Point {
 
         let is_commit = |other: &Step| match other.kind {
             StepKind::CommitOffsets => true,
-            // A transaction's own requests follow its offsets in every program, but a call of `send` does not.
+            // In every program, Produce and EndTxn requests can follow a transaction's offsets. Only a call of `send`
+            // after them shows that the offsets were sent early.
             StepKind::SendOffsets => step.kind == StepKind::Send,
             _ => false,
         };
@@ -163,6 +168,7 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
     for step in steps.iter().filter(|step| can_affect(fault, step, steps)) {
         usual.push(point(instant_of(fault, step), step.owner, Some(step.clone())));
     }
+    // A crash is also tried after the last step.
     if fault == ExerciseFault::Crash
         && let Some(last) = steps.last()
     {
@@ -182,12 +188,15 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
 /// Whether the fault is tried at this step of `run`.
 fn can_affect(fault: ExerciseFault, step: &Step, run: &[Step]) -> bool {
     match (fault, &step.kind) {
-        // A broker accepts any sequence number from a new producer, so not even idempotence survives the first one failing.
+        // A broker accepts any sequence number from a new producer, so no program could survive its first batch
+        // failing.
         (ExerciseFault::RetriableError, StepKind::Produce { is_first: true, .. }) => false,
         // An invalid record would have been rejected the first time.
         (ExerciseFault::Reject, StepKind::Produce { .. }) if is_resend(step, run) => false,
         (ExerciseFault::Slow, StepKind::Produce { has_response: false, .. }) => false,
+        // A failing call changes nothing, so only a shutdown during it is of interest.
         (_, StepKind::Fail) => fault == ExerciseFault::Shutdown,
+        // A step that is a request gets the faults that apply to its API. The remaining arms are for other steps.
         (_, kind) if let Some(api) = kind.api() => fault.apis().contains(&api),
         (ExerciseFault::Crash | ExerciseFault::Shutdown | ExerciseFault::Pause, _) => true,
         (ExerciseFault::Throw, kind) => *kind != StepKind::Send,
@@ -250,7 +259,8 @@ fn at_start(points: &[Point]) -> Option<Point> {
     Some(Point { at: right_after(first.step.as_ref()?.started_at), step: None, previous: None, ..first.clone() })
 }
 
-/// A point two thirds into the first call of `handle` that succeeds, or the first one after a failing call.
+/// A point two thirds into the first successful call of `handle`. If the run has a failing call, only the calls after
+/// it are considered.
 fn late_in_call(points: &[Point]) -> Option<Point> {
     let failure = points.iter().position(Point::is_in_failing_call).unwrap_or(0);
     points[failure..].iter().find_map(|point| {

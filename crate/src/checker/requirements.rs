@@ -1,4 +1,6 @@
 //! Evaluates an exercise's requirements on the cluster, the database and the program's trace.
+//!
+//! Most requirements compare lists of items. An item is the value of a record or the key of a database row.
 
 use super::history::Record;
 use super::step::{Call, Step, text_of};
@@ -14,11 +16,11 @@ use crate::sim::ProcessState;
 pub(super) enum Unmet {
     Requirement {
         text: Text,
-        /// The first item or the number that violates it.
+        /// The first item that violates the requirement. For a numeric limit, the measured number.
         item: String,
-        /// The items whose history explains it.
+        /// The items whose history explains the violation.
         subjects: Vec<String>,
-        /// The call that reached that number, or the last commit.
+        /// The call to point to: the one that reached the measured number, or the last commit.
         call: Option<Call>,
     },
     /// A partition that a requirement reads has no running leader.
@@ -44,6 +46,7 @@ pub(super) fn first_unmet<'a>(
     None
 }
 
+/// The measurement that a numeric condition limits. Other conditions get a peak of 0.
 fn peak(trace: &ProgramTrace, condition: &Condition) -> Peak {
     match condition {
         Condition::PollsWithin(_) => trace.poll_gap_us,
@@ -81,6 +84,7 @@ impl State<'_> {
         let peak = peak(self.trace, condition).value;
         Ok(match condition {
             Condition::AllIn { items, within } | Condition::NoneIn { items, within } => {
+                // `AllIn` is violated by an item that is missing from `within`, and `NoneIn` by one that is present.
                 let within = self.items(within)?;
                 let is_forbidden = matches!(condition, Condition::NoneIn { .. });
                 self.items(items)?
@@ -138,6 +142,7 @@ impl State<'_> {
         Ok(None)
     }
 
+    /// Collects the items from all the sources that a requirement names.
     fn items(&self, Items { values, topics, tables, handled, acknowledged }: &Items) -> Read<Vec<String>> {
         let measures = self.lab.programs().measures();
 
@@ -193,7 +198,7 @@ impl State<'_> {
         Ok(self.read(topic)?.into_iter().map(|stored| stored.record).collect())
     }
 
-    /// What the history of a violation is about. A number has no history.
+    /// The items whose history explains a violation by `item`. The violation of a numeric limit has none.
     fn subjects(&self, condition: &Condition, item: &String) -> Read<Vec<String>> {
         Ok(match condition {
             Condition::InOrder { items, .. } => {

@@ -38,13 +38,15 @@ pub(super) enum RoundKind {
     First,
     OtherData,
     OtherSchedule,
-    /// The automatic commit is due after each poll. In a long run its interval ends at any poll, but not in a short one.
+    /// An automatic commit is due after each poll. In production its interval can end at any poll, but the checker's
+    /// runs are too short for that to happen by itself.
     DueAutoCommit,
     /// Some programs commit too early only after many records, or after some time.
     Backlog,
 }
 
 impl RoundKind {
+    /// The change of timing that applies to every run of the round.
     fn timing(self) -> Option<JavaFault> {
         match self {
             RoundKind::First | RoundKind::OtherData | RoundKind::Backlog => None,
@@ -84,6 +86,7 @@ pub(super) struct Round {
     pub exercise: Arc<Exercise>,
     /// The experiment, with the reader's program.
     pub experiment: Arc<Experiment>,
+    /// The name and the value of the knob that selects this data set.
     pub choice: Option<(String, KnobValue)>,
     pub trial: Trial,
     /// The history of the run without faults, once it has passed.
@@ -113,7 +116,8 @@ impl Round {
         Ok(Round::starting_with(trial, kind, experiment, exercise, choice))
     }
 
-    /// Continues the run without faults, which has just passed. `None` if no backlog can show a mistake.
+    /// The round that continues the run without faults, which has just passed, with a backlog of records. Returns
+    /// `None` if a backlog cannot show a mistake.
     pub fn with_backlog(&self) -> Option<Round> {
         if !self.exercise.faults.contains(&ExerciseFault::Crash) {
             return None;
@@ -147,7 +151,7 @@ impl Round {
         }
     }
 
-    /// How many runs there may be from the current one on, with so many later rounds.
+    /// An estimate of the runs that remain, including the current one and `later_rounds` further rounds.
     #[cfg(target_arch = "wasm32")]
     pub fn runs_left(&self, later_rounds: usize) -> usize {
         let sampled: usize = self
@@ -157,7 +161,9 @@ impl Round {
             .map(|fault| RoundKind::OtherData.points_max(*fault))
             .sum();
         let singles = if self.trial.points.is_empty() { sampled } else { self.untried.len() };
-        1 + singles + self.pairs.left(self.kind == RoundKind::First) + later_rounds * (1 + sampled)
+        let pairs = self.pairs.left(self.kind == RoundKind::First);
+        let runs_of_later_round = 1 + sampled;
+        1 + singles + pairs + later_rounds * runs_of_later_round
     }
 
     /// Whether the first round has yet to pass a run with only this kind of fault.
@@ -190,13 +196,14 @@ impl Round {
         }
     }
 
-    /// The exercise's author has not seen the backlog, so the program may be unable to read it, or to finish it within
-    /// the limits. Only a requirement that a crash breaks shows a mistake.
+    /// Whether the problem proves a mistake in the program. With a backlog, only an unmet requirement does: the backlog
+    /// is generated, so a correct program may be unable to read its records, or to finish them within the limits.
     fn is_conclusive(&self, problem: &Problem) -> bool {
         self.kind != RoundKind::Backlog || matches!(problem, Problem::Unmet(Unmet::Requirement { .. }))
     }
 
-    /// Some requirements hold only for the data set's own records, such as a count of them.
+    /// Drops the requirements that the backlog violates even without a fault. Those hold only for the data set's own
+    /// records, such as a count of them.
     fn drop_unmet_requirements(&mut self) {
         let Trial { lab, trace, .. } = &self.trial;
         let requirements = &mut Arc::make_mut(&mut self.exercise).requirements;
@@ -204,7 +211,7 @@ impl Round {
     }
 
     fn keep_keyframe(&mut self) {
-        // Few runs branch from one with a backlog.
+        // The round with a backlog has so few runs that further keyframes would not pay off.
         let has_room = self.kind != RoundKind::Backlog && self.keyframes.len() < KEYFRAMES_MAX;
         if has_room && self.trial.lab.programs().clone_bytes() <= KEYFRAME_BYTES_MAX {
             self.keyframes.push(self.trial.clone());
@@ -213,6 +220,7 @@ impl Round {
 
     /// Starts the run with the next fault, or pair of faults. Returns false if the run that has passed was the last.
     pub fn start_next_run(&mut self, first_faults: &[ExerciseFault]) -> bool {
+        // The number of faults in the run that has just passed decides what can be planned from it.
         match self.trial.points.len() {
             0 => self.plan_single_faults(first_faults),
             1 => self.plan_pairs(),
@@ -222,6 +230,7 @@ impl Round {
         let single = self.untried.pop().map(|point| vec![point]);
         let Some(points) = single.or_else(|| self.pairs.take_next()) else { return false };
 
+        // Branch from the last keyframe before the first fault.
         let earlier = self
             .keyframes
             .partition_point(|keyframe| keyframe.now() < points[0].begins());

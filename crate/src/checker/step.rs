@@ -1,4 +1,7 @@
-//! A step is a change outside the process, or a send, which a crash can separate from its request.
+//! The steps of a program under test: the things that it does at which the checker injects faults.
+//!
+//! A step is a change outside the process, such as a database write or a request to a broker. A call of `send` is a
+//! step too, because a crash can come between the call and its Produce request.
 
 use bytes::Bytes;
 
@@ -13,7 +16,7 @@ use crate::wire::{ApiKey, RequestFrame, Uuid};
 #[derive(Debug, Clone)]
 pub(super) struct Step {
     pub at: Instant,
-    /// The program's client.
+    /// The instance of the program, as an index into the experiment's clients.
     pub owner: usize,
     /// When the step's process started.
     pub started_at: Instant,
@@ -47,7 +50,7 @@ pub(super) enum StepKind {
         value: Option<String>,
     },
     CommitDatabase,
-    /// The first call of a process that is about to throw an injected exception. It changes nothing.
+    /// A call that throws an injected exception. It changes nothing, and only the first one of a process is a step.
     Fail,
     Send,
     Produce {
@@ -115,9 +118,10 @@ impl StepKind {
         if let StepKind::Produce { partitions, .. } = self { partitions } else { &[] }
     }
 
+    /// The topics that a Produce request writes to. The partitions of one topic are adjacent.
     pub fn topics(&self) -> impl Iterator<Item = Uuid> {
         self.partitions()
-            .chunk_by(|one, other| one.0 == other.0)
+            .chunk_by(|(topic, _), (next_topic, _)| topic == next_topic)
             .map(|of_topic| of_topic[0].0)
     }
 

@@ -1,4 +1,5 @@
-//! What the program under test has done: its steps, its history, and what requirements measure of them.
+//! Observes the program under test, event by event. It records the program's steps (see `step`), its history, and the
+//! measurements that requirements limit, such as the longest time between two polls.
 
 use super::history::{History, Incident, Record};
 use super::step::{Call, Request, Step, StepKind, text_of};
@@ -11,13 +12,13 @@ use crate::wire::{ApiKey, RequestFrame, without_size};
 
 /// How many steps a run records. Later steps get no faults.
 const STEPS_MAX: usize = 1_000;
-/// A time shorter than a failing call of `handle` or `db` takes.
+/// The time from the start of a failing call of `handle` or `db` to its `Fail` step. The call lasts longer than this.
 const WITHIN_CALL: Duration = Duration::from_us(500);
 
 /// What is known of a process since its last start.
 #[derive(Debug, Clone, Default)]
 struct Process {
-    /// The program's client.
+    /// The instance of the program, as an index into the experiment's clients.
     owner: usize,
     started_at: Instant,
     /// The records that it has polled, each once.
@@ -28,14 +29,15 @@ struct Process {
     /// The calls of `handle` that have not returned yet.
     handling: Vec<(Record, Step)>,
     is_running: bool,
+    /// Its `main` thread has ended with an uncaught exception.
     has_lost_main: bool,
-    /// A call has thrown, so it may stop polling and exit.
+    /// One of its calls has thrown. It may now stop polling and exit, so the time between polls is no longer measured.
     has_failed: bool,
-    /// It has had a shutdown signal. Its lifecycle no longer says so in the event of its exit.
+    /// It has had a shutdown signal. This is remembered here, because its `Lifecycle` forgets the signal when it exits.
     is_stopping: bool,
     /// The line of its last poll.
     poll_line: Option<u32>,
-    /// When its last poll returned, unless it is in one.
+    /// When its last poll returned. `None` during a poll.
     polled_at: Option<Instant>,
     /// The line of a seek that has not set a position yet.
     seek_line: Option<u32>,
@@ -69,9 +71,13 @@ pub(super) struct ProgramTrace {
     /// The program's steps, oldest first.
     pub steps: Vec<Step>,
     pub history: History,
+    /// The values for which `handle` has returned.
     pub handled: Vec<String>,
+    /// The longest time from the return of a poll to the next poll.
     pub poll_gap_us: Peak,
+    /// The most records that one process has polled and not yet handled.
     pub unhandled: Peak,
+    /// The most calls of `handle` that one process has had in progress at once.
     pub parallel: Peak,
     /// The most records that one `poll` has returned.
     pub largest_poll: usize,
@@ -155,6 +161,7 @@ impl Process {
         Some(step.clone())
     }
 
+    /// The step for a request that the process has sent, or `None` if requests of this API are not steps.
     fn request_step(&mut self, request: &RequestFrame, at: Instant) -> Option<Step> {
         match request.api_key() {
             ApiKey::PRODUCE => StepKind::produce(request).map(|(kind, values)| self.step(at, None, kind, values)),
@@ -165,6 +172,8 @@ impl Process {
             }),
             api @ (ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT) => {
                 let kind = if api == ApiKey::OFFSET_COMMIT { StepKind::CommitOffsets } else { StepKind::SendOffsets };
+                // Both kinds of commit are recorded as a `CommitOffsets` call. Without a call, the commit is automatic,
+                // and covers everything that was polled.
                 let (line, items) = match self.pending_call(ApiKey::OFFSET_COMMIT) {
                     Some(call) => (call.line, call.items),
                     None => (None, self.commit(None)),
@@ -177,6 +186,7 @@ impl Process {
 }
 
 impl ProgramTrace {
+    /// Starts to observe an instance of the program.
     pub fn follow(&mut self, owner: usize) {
         self.processes.push(Process { owner, ..Process::default() });
     }
@@ -199,7 +209,8 @@ impl ProgramTrace {
         })
     }
 
-    /// The step with a line that occurs most often, and how often, if that is more than `times`.
+    /// Finds an endless loop: the step that occurs most often with the same line and items. Returns it and its count,
+    /// if that is more than `times`.
     pub fn repeated_step(&self, times: usize) -> Option<(&Step, usize)> {
         let count = |step: &Step| {
             self.steps
@@ -228,6 +239,7 @@ impl ProgramTrace {
             _ => None,
         };
 
+        // The processes are moved out of `self`, so that the methods below can borrow both mutably.
         let mut processes = std::mem::take(&mut self.processes);
         let mut requests = Vec::new();
         for process in &mut processes {
@@ -349,6 +361,7 @@ impl ProgramTrace {
             Operation::Uncaught { thread, class, stack_trace } => {
                 process.has_lost_main |= thread == "main";
                 if self.uncaught.iter().all(|(_, known)| known != stack_trace) {
+                    // Keep the first exception, and replace the latest.
                     self.uncaught.truncate(1);
                     self.uncaught.push((thread.clone(), stack_trace.clone()));
                 }
@@ -438,6 +451,7 @@ impl ProgramTrace {
         for note in event.notes() {
             let Note::PositionSet { partition, offset } = note else { continue };
             let line = process.seek_line.take();
+            // A position that changes during a call of the program counts only if that call is a seek.
             if line.is_some() || !is_call {
                 process.rewind(partition, *offset);
                 self.history

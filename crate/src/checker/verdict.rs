@@ -1,4 +1,4 @@
-//! What a check has tried, and its result.
+//! The result of a check, and its summary: how many runs with which faults were tried.
 
 use serde::Serialize;
 
@@ -114,7 +114,7 @@ impl Verdict {
     }
 }
 
-/// The sentence after a task, which names every kind of fault and every further data set.
+/// The sentence that the page shows after an exercise's task. It names every kind of fault and every further data set.
 pub(crate) fn checked_with(data_sets: &[DataSet]) -> Message {
     let kinds = faults(data_sets).map(noun).chain([message!("check-delayed-threads")]);
     let mut sentence = message!("check-with", faults = Message::list(kinds.collect()));

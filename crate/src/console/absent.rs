@@ -1,4 +1,5 @@
-//! Commands that tutorials print and the console lacks: why, and what to run instead.
+//! Handles commands that appear in Kafka tutorials but that the console does not have. It explains why each is missing,
+//! and offers a command to run instead.
 
 use super::arguments::{Arguments, flag_name};
 use super::commands::Call;
@@ -25,6 +26,7 @@ pub(super) fn meant_command(name: &str) -> Option<String> {
     let distance_max = (name.len() / 5).min(3);
     let nearest = nearest_within(name, names.iter().map(String::as_str), distance_max);
 
+    // In a short name, two swapped letters exceed `distance_max`, so they are tested separately.
     let is_swapped = |known: &&str| known.len() == name.len() && known.len() > 3 && is_typo(name, known);
     let meant = nearest.or_else(|| names.iter().map(String::as_str).find(is_swapped))?;
     (meant != name).then(|| meant.to_owned())
@@ -76,7 +78,8 @@ pub(super) fn followed_file(call: &Call<'_>) -> Option<Outcome> {
     Some(Outcome::refusal(message!("console-tail-follow")).correct(arguments.after(&program)))
 }
 
-/// The tool that does the work of an absent one. It also adapts the arguments to that tool.
+/// The tool that replaces an absent one, such as `kafka-topics` for `kafka-create-topic`. This also changes `arguments`
+/// into those of the replacement.
 fn successor(call: &Call<'_>, tool: &AbsentTool, arguments: &mut Arguments) -> Option<ToolKind> {
     let shows_metadata =
         call.is_one_of(ZOOKEEPER_SHELLS) || matches!(tool.name, "kafka-broker-api-versions" | "kafka-metadata-shell");
@@ -152,6 +155,7 @@ impl Corrector<'_> {
             return Outcome::refusal(message!("console-no-command", name)).correct(rest.join(" "));
         }
 
+        // The name is a file of the console, such as `./setup.sh`. Offer its contents as a command line.
         if let Some(path) = call.program.first()
             && let Some(script) = self.files.text_of(self.cluster, &path.value, &mut Outcome::default())
         {
@@ -174,7 +178,8 @@ impl Corrector<'_> {
             return missing.correct(format!("{name}={}", arguments.after("").trim_start_matches([' ', '='])));
         }
 
-        // An option, or a tool without the space after it, is no program of the author's.
+        // Usually an unknown name is a program that the console lacks, which is reported as a limitation. A fragment
+        // such as `--list` or `kafka-topics--list` is just a mistake, and would fail in a real shell too.
         let is_fragment = flag_name(name).is_some() || (name.starts_with("kafka") && name.contains("--"));
         let limit = (!is_fragment).then(|| message!("console-no-command", name));
         missing

@@ -1,4 +1,5 @@
-//! A tool's arguments, read without its own parser, because they may be wrong.
+//! Reads and edits a tool's arguments in order to correct them. The tool's own parser is not used, because it would
+//! reject arguments that are wrong.
 
 use crate::ordered::BTreeMap;
 use crate::sh::Field;
@@ -64,7 +65,8 @@ impl Arguments {
         self.values(flag).pop()
     }
 
-    /// The value of a flag that may be cut to `shortest` characters.
+    /// The value of a flag whose name may be abbreviated to as few as `shortest` characters, such as `--boot` for
+    /// `--bootstrap-server`.
     pub(super) fn abbreviated(&self, name: &str, shortest: usize) -> Option<&str> {
         self.flags()
             .filter(|flag| flag.name.len() >= shortest && name.starts_with(flag.name))

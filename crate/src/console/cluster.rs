@@ -9,7 +9,7 @@ use crate::server::{GroupSnapshot, Server};
 use crate::sim::{ProcessId, ProcessRun, ProcessState, Stepped};
 use crate::tools::{Tool, ToolKind};
 
-/// The console's view of a cluster. A method's `event` is the cause of what it does.
+/// The console's view of a cluster. The parameter `event` is the simulator event that is recorded as an action's cause.
 pub(crate) trait ClusterAccess {
     fn experiment(&self) -> &Experiment;
     /// Whether the cluster serves real clients.
@@ -30,15 +30,16 @@ pub(crate) trait ClusterAccess {
     fn partition_count(&self, topic: &str) -> Option<i32>;
     fn check_more_partitions(&self, more: i64) -> Check;
 
-    /// Starts a terminal's process, as a new run of its `previous` one if it has had one.
+    /// Starts a process for a terminal. If the terminal has had a process before, that ID (`previous`) is reused.
     fn start(&mut self, terminal: usize, previous: Option<ProcessId>, process: Process, event: EventId) -> ProcessId;
     /// Does nothing if the process has ended.
     fn give_input(&mut self, process: ProcessId, input: ConsoleInput, event: EventId);
     fn tool(&self, process: ProcessId) -> Option<&Tool>;
 
-    /// An independent copy, in which a correction is tried.
+    /// An independent copy of the cluster, in which a corrected command can be tried without any effect.
     fn fork(&self) -> Box<dyn ClusterAccess>;
-    /// Executes the next event of such a copy, if it is at or before `limit`. Programs and the host give it no input.
+    /// Executes the next event of a copy from `fork`, if it is at or before `limit`. The copy gets no input from Java
+    /// programs or real clients.
     fn step_until(&mut self, limit: Instant) -> Option<Stepped>;
 }
 
@@ -73,8 +74,11 @@ impl dyn ClusterAccess + '_ {
             .is_some_and(|node| node.state == ProcessState::Down || node.is_shutting_down)
     }
 
-    /// The node that a container name stands for: any name that ends in its id (`kafka2`, or Compose's `app-kafka2-1`),
-    /// or a tutorial's name for its only broker. A service beside the brokers, such as `kafka-ui`, is none.
+    /// The ID of the node that a container name stands for.
+    ///
+    /// - `kafka2`, and Compose's `app-kafka2-1`, are node 2.
+    /// - A name without a number, such as `kafka` or `broker`, is the first broker.
+    /// - Another service, such as `kafka-ui`, is not a node.
     pub(super) fn container(&self, name: &str) -> Option<i32> {
         let last_word = name
             .rsplit(|c: char| !c.is_ascii_alphabetic())

@@ -16,7 +16,8 @@ const INSTALLERS: &str = "wget tar unzip apt apt-get yum dnf brew git ln chown c
                           useradd scp xsync ssh helm";
 const INTERPRETERS: &str = "python python3 node go dotnet java scala php ruby mvn gradle gradlew npm pip pip3";
 const PROCESS_VIEWERS: &str = "pgrep top netstat ss lsof nc telnet ping pkill killall taskkill systemctl service";
-/// Besides the tools, these need a cluster or its clock.
+/// The commands other than Kafka's tools that need a cluster or its clock. A dry run lists them instead of running
+/// them.
 const ON_CLUSTER: &str = "sleep cd ls ll dir docker kill kafka-dump-log kafka-server-start kafka-server-stop";
 
 /// One command of a pipeline.
@@ -25,7 +26,7 @@ pub(super) struct Call<'a> {
     pub event: EventId,
     /// The name after `docker exec`.
     pub container: Option<&'a str>,
-    /// The node that it runs on, if it or its terminal names one.
+    /// The node that the command runs on, if `docker exec` or the terminal's current container names one.
     pub node: Option<i32>,
     /// The command as it was written.
     pub source: &'a str,
@@ -73,6 +74,7 @@ impl Shell<'_> {
         let files = &mut self.console.files;
         let tool = ToolKind::from_name(name);
         let has_suffix = |suffix: &str| args.iter().any(|arg| arg.ends_with(suffix));
+        // The result of a command that installs or prepares Kafka, which is not needed here.
         let installed = || Outcome::ignored().hint(message!("console-installed"));
 
         Ok(match name {
@@ -106,7 +108,7 @@ impl Shell<'_> {
             "sleep" => Outcome { pause: Some(sleep_duration(args)?), ..Outcome::default() },
             "pwd" => Outcome::text(format!("{}\n", files.directory())),
             "cd" => files.change_directory(self.cluster, call),
-            // A drive of Windows.
+            // `D:` changes the drive on Windows.
             _ if name.len() == 2 && name.ends_with(':') => Outcome::default(),
             "ls" | "ll" | "dir" => files.on_nodes(self.cluster).ls(call)?,
             "type" => files.read(self.cluster, call.node, name, args)?,
@@ -122,7 +124,7 @@ impl Shell<'_> {
             "ps" => Outcome::text(self.nodes().ps()),
             "jps" => Outcome::text(self.nodes().jps()),
             "kill" => self.nodes().kill(call)?,
-            // The parser has compiled each script that the console can run.
+            // The parser has already expanded each `sh -c` that the console can run, so this script is not supported.
             "sh" | "bash" | "zsh" if call.input.is_some() || !call.operands().is_empty() => {
                 Outcome::refusal(message!("sh-only", usage = format!("{name} -c 'COMMANDS'")))
             }
@@ -189,7 +191,8 @@ fn unknown_class(args: &[String]) -> Done {
         .ok_or_else(|| message!("sh-usage", usage = "kafka-run-class CLASS [ARGUMENT]..."))?;
 
     let error = Outcome::error(format!("Error: Could not find or load main class {class}"));
-    // Kafka 4 has moved or removed the tools of its own package.
+    // A class in the package `kafka` is missing from a real Kafka 4 too, which has moved or removed those tools. Any
+    // other class is reported as a limitation of the console.
     let limit = (!class.starts_with("kafka.")).then(|| message!("console-no-command", name = class));
     Ok(error.hint(message!("console-see-help")).offer("help").limited(limit))
 }
@@ -205,6 +208,7 @@ fn sleep_duration(args: &[String]) -> Check<Duration> {
         return Err(invalid());
     }
 
+    // Padding the fraction to three digits gives milliseconds: `1.5` becomes `1500`.
     match format!("{whole}{fraction:0<3}").parse::<u64>() {
         Ok(ms) if ms <= SLEEP_SECONDS_MAX * 1_000 => Ok(Duration::from_ms(ms)),
         _ => Err(invalid()),

@@ -40,7 +40,8 @@ impl Completer<'_> {
 
         match before {
             [] => {
-                // As in `bin/kafka-topics.sh`.
+                // A word with a directory, such as `bin/kafka-t`, is completed to a script's name:
+                // `bin/kafka-topics.sh`.
                 let directory = directory_of(word);
                 let extension = if directory.is_empty() { "" } else { ".sh" };
                 command_line::command_names()
@@ -50,7 +51,9 @@ impl Completer<'_> {
             }
             ["docker"] => DOCKER_COMMANDS.map(str::to_owned).to_vec(),
             ["docker", "exec", rest @ ..] => match rest.iter().position(|word| !word.starts_with('-')) {
-                Some(name) => self.candidates(self.cluster.container(rest[name]), &rest[name + 1..], word),
+                Some(name_index) => {
+                    self.candidates(self.cluster.container(rest[name_index]), &rest[name_index + 1..], word)
+                }
                 None => self.cluster.hosts(),
             },
             ["docker", ..] => self.cluster.hosts(),
@@ -80,6 +83,7 @@ impl Completer<'_> {
         }
     }
 
+    /// The paths in the directory of `word`: those of the console's own files, and those on the disk of `node`.
     fn paths(&self, node: Option<i32>, word: &str) -> Vec<String> {
         let directory = directory_of(word);
         let mut paths: Vec<String> = self

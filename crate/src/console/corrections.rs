@@ -1,4 +1,7 @@
-//! Corrects a tool's command that has failed: to what its author meant, as Kafka 4 and this cluster accept it.
+//! Suggests a correction for a Kafka tool's command that has failed.
+//!
+//! The correction is what the user probably meant, in a form that Kafka 4 and this cluster accept. It is returned as
+//! hints, which are sentences, and offers, which are command lines that the user can run.
 
 use serde_json::Value;
 
@@ -59,7 +62,8 @@ pub(super) struct Corrector<'a> {
 impl Corrector<'_> {
     /// The hints and corrections for a tool that has exited.
     ///
-    /// A placeholder counts as a failure too, and so does a reset that finds no group to take its topics from.
+    /// A tool that has succeeded is corrected in two cases: its topic or group is a placeholder such as `<topic>`, or
+    /// it resets `--all-topics` of a group that does not exist.
     pub fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
         let (program, given) = call.split_program();
         let has_placeholder = |flag| given.value(flag).is_some_and(|value| is_placeholder_of(flag, value));
@@ -94,7 +98,9 @@ impl Corrector<'_> {
         }
     }
 
-    /// Applies every correction, and offers the result. It offers nothing if the arguments stay the `given` ones.
+    /// Applies every correction to `arguments`, and offers the resulting command. `given` are the arguments that the
+    /// user typed, if they were for this tool. A command that is equal to those and needs no preparation is not
+    /// offered.
     pub fn correct_arguments(
         &self,
         program: &str,
@@ -115,6 +121,8 @@ impl Corrector<'_> {
 
         // The commands that must run before the corrected one.
         let mut preparations = Vec::from_iter(self.preparation(kind, &mut arguments, &mut outcome));
+        // `kafka-topics --alter --config` no longer exists. The configs move to `kafka-configs`, and a change of the
+        // partition count stays with `kafka-topics`.
         if kind == ToolKind::Topics
             && let Some(rest) = split_topic_configs(&mut arguments)
         {
@@ -130,7 +138,7 @@ impl Corrector<'_> {
             outcome.offers.insert(0, offer);
         }
 
-        // A guess must not change another topic.
+        // Offer a topic with a similar name only to a command that reads. A wrong guess must not modify a topic.
         let only_reads = arguments.has("describe") || kind == ToolKind::GetOffsets;
         if only_reads && let Some(similar) = arguments.value("topic").and_then(|topic| self.similar_topic(topic)) {
             arguments.replace("topic", &["--topic", &similar]);
@@ -176,6 +184,7 @@ impl Corrector<'_> {
             .brokers()
             .map(|node| node.id.to_string())
             .collect();
+        // The flag that names brokers, and how many IDs its corrected value has.
         let (flag, count) = match kind {
             ToolKind::ReassignPartitions | ToolKind::LogDirs => ("broker-list", ids.len()),
             ToolKind::Configs if arguments.has("delete-config") => return,
@@ -192,7 +201,7 @@ impl Corrector<'_> {
             arguments.replace(flag, &[&format!("--{flag}"), &ids.get(..count).unwrap_or_default().join(",")]);
         }
 
-        // A reassignment's file has ids too.
+        // A reassignment always gets the hint, because the wrong IDs may be in its JSON file.
         if is_wrong || kind == ToolKind::ReassignPartitions {
             outcome
                 .hints
@@ -200,7 +209,9 @@ impl Corrector<'_> {
         }
     }
 
-    /// The command that creates a topic or the partitions which the arguments need.
+    /// Returns the command that creates a topic or partitions which the arguments need, and adds hints. For
+    /// `kafka-topics --create` and `--delete` it returns none, and may add `--if-not-exists` or `--if-exists` to the
+    /// arguments instead.
     fn provide_topic(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) -> Option<String> {
         let mut needed = self.named_partitions(arguments);
         needed.retain(|named| check_topic_name(&named.topic).is_ok() && !named.topic.starts_with("__"));
@@ -231,7 +242,7 @@ impl Corrector<'_> {
             .max()?;
 
         let (action, hint) = match self.cluster.partition_count(topic) {
-            // An earlier offer of a pasted block may create it first.
+            // The topic may exist by the time the offer runs, if the offer for an earlier pasted line creates it.
             None => ("create --if-not-exists", message!("correction-missing-topic", topic)),
             Some(_) => ("alter", message!("correction-missing-partition", topic, last)),
         };
@@ -259,7 +270,8 @@ impl Corrector<'_> {
             return None;
         }
 
-        // The groups of a coordinator that is down are not listed, and no offer may reset their offsets.
+        // While a coordinator is down, its groups are not listed, although they exist. Treating one as missing would
+        // offer a command that resets its offsets.
         if let Some(offsets) = self.cluster.metadata()?.topic("__consumer_offsets") {
             let mut coordinators = offsets.partitions.values().map(|partition| partition.leader);
             if coordinators.any(|node| node < 0 || self.cluster.is_stopped(node)) {
@@ -320,7 +332,11 @@ impl Corrector<'_> {
         named
     }
 
-    /// Leaves out a client's settings that are missing or need security, and offers to edit any other file.
+    /// Corrects the files that the arguments name.
+    ///
+    /// - A client properties file that is missing or configures security is removed from the arguments.
+    /// - For a file with the whole output of `--generate`, it offers to keep only the proposed JSON.
+    /// - For another file that is missing, or any plain text file, it offers the editor.
     fn correct_files(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
         for (file_kind, path) in kind.files(&arguments.words()) {
             if path.starts_with("/dev/") {

@@ -1,6 +1,9 @@
-//! Runs command lines without a cluster, for a chapter's plan.
+//! Runs command lines without a cluster, so that the page can plan a chapter's blocks before it runs them.
 //!
 //! Variables, loops and files work as in any console. A command that needs the cluster is listed instead of run.
+//!
+//! A *limit* is something that the console does not support (see `limits`). A value is *left to the reader* if the
+//! chapter expects its reader to supply it: a placeholder such as `<topic>`, or a variable that no command sets.
 
 use serde::Serialize;
 
@@ -87,6 +90,7 @@ impl DryRun {
         DryRun { console: Console::default(), cluster: NoCluster(experiment) }
     }
 
+    /// Enters a line in the first terminal, and reports what it would do.
     pub fn enter(&mut self, line: &str) -> DryLine {
         let text = self.console.terminals[0].continued.clone() + line;
         self.console.dry_line = Some(Box::default());
@@ -100,6 +104,7 @@ impl DryRun {
             .as_ref()
             .map(|file| message!("console-needs-editor", path = file.path));
 
+        // An incomplete line has not failed yet, but its parser may already know that it will (`later_limit`).
         let (is_invalid, later_limit) = match sh::parse(&text) {
             Err(SyntaxError::Invalid(_)) => (true, None),
             Err(SyntaxError::IncompleteUnsupported(limit)) => (true, Some(limit)),
@@ -136,6 +141,7 @@ impl DryLine {
 fn placeholders(arguments: &Arguments) -> Vec<String> {
     let mut found = Vec::new();
     for (index, field) in arguments.0.iter().enumerate() {
+        // The flag that precedes the field, if any.
         let flag = arguments
             .flags()
             .find(|flag| flag.index + 1 == index)
@@ -149,16 +155,17 @@ fn placeholders(arguments: &Arguments) -> Vec<String> {
 
 /// Whether the reader is meant to replace this field, which follows `flag`.
 fn is_left_to_reader(flag: &str, Field { value, source, .. }: &Field) -> bool {
-    // A format or a pattern in quotes is meant as it is.
+    // A quoted format or pattern, such as `'%s'` or `"[a-z]*"`, is meant literally. A quoted name can be a placeholder.
     let is_literal = source.contains(['"', '\'']) && !["topic", "group", "entity-name"].contains(&flag);
     if is_literal || value.starts_with('$') {
         return false;
     }
 
-    // A word in place of a number is a mistake, unless it is in capitals or in another language.
+    // `--partitions three` is a mistake, whereas `--partitions N` and `--partitions 分区数` are placeholders.
     let is_plain_word = value.is_ascii() && value.contains(char::is_lowercase);
     let is_named = is_placeholder_of(flag, value) && !is_plain_word;
 
+    // The notation of a synopsis, as in `[--partition N]` or `FILE...`.
     let opens_bracket = value.starts_with('[') && !value.contains(']');
     let is_synopsis = opens_bracket || value.starts_with("[-") || value.ends_with("...") || value == "…";
 
@@ -167,6 +174,7 @@ fn is_left_to_reader(flag: &str, Field { value, source, .. }: &Field) -> bool {
 
 /// The broker's address as it is written, if that is a placeholder such as `<broker>` or `host:port`.
 fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variables) -> Option<String> {
+    // In these tools, `--broker-list` has broker IDs. In older versions of the others, it has addresses.
     let takes_ids = matches!(kind, ToolKind::ReassignPartitions | ToolKind::LogDirs);
     let is_address = |flag: &Flag<'_>| match flag.name {
         "bootstrap-server" | "b" | "zookeeper" => true,
@@ -187,6 +195,7 @@ fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variab
     is_placeholder.then(|| arguments.0[flag.index + 1].source.clone())
 }
 
+/// The first variable in `text` that stayed unexpanded, if it is left to the reader.
 fn variable_for_reader(variables: &Variables, text: &str) -> Option<String> {
     match variables.unexpanded_in(text) {
         Some((name, Unset::LeftToReader)) => Some(name.to_owned()),
@@ -195,16 +204,18 @@ fn variable_for_reader(variables: &Variables, text: &str) -> Option<String> {
 }
 
 impl Shell<'_> {
+    /// Lists a command that is not a Kafka tool, such as `docker` or `sleep`.
     pub fn list_call(&mut self, call: &Call<'_>) -> Outcome {
         self.list(self.listed(call, &Arguments::new(call.args)))
     }
 
+    /// Lists a Kafka tool's command, with its files, its placeholders and the reason why it cannot run, if any.
     pub fn list_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> Done {
         let (_, given) = call.split_program();
         let mut updated = given.clone();
         update_flags(kind, &mut updated);
 
-        // A tool that refuses its arguments is listed with their spelling in Kafka 4.
+        // If the tool refuses the arguments as they are written, the call is listed with their Kafka 4 spelling.
         let (environment, _) = self.environment(kind, call.args, call.input)?;
         let refusal = Tool::new(kind, call.args, environment).refusal();
         let words = if refusal.is_some() { &updated.words() } else { call.args };
@@ -238,6 +249,7 @@ impl Shell<'_> {
         }))
     }
 
+    /// The fields of a listed call that every kind of command has.
     fn listed(&self, call: &Call<'_>, arguments: &Arguments) -> ListedCall {
         let flags = || arguments.flags().map(|flag| (flag.name, flag.value.unwrap_or("")));
         let mut values = flags().map(|(_, value)| value).chain(call.input);

@@ -49,7 +49,8 @@ fn is_removed(path: &str, operand: &str, is_recursive: bool) -> bool {
     }
 }
 
-/// Translates a file pattern into a regular expression that also matches the paths below a match.
+/// Translates a file pattern into a regular expression that also matches the paths below a match. For example, `/a/*.x`
+/// becomes `^/a/[^/]*\.x(/|$)`. A bracket expression is taken to match any character.
 fn regex_of_pattern(pattern: &str) -> String {
     let mut expression = "^".to_owned();
     let mut chars = pattern.chars();
@@ -104,10 +105,16 @@ impl Files {
         self.texts.keys().any(|path| file_name(path) == name)
     }
 
-    /// The limit to report for a missing file. There is none if its name is a misspelling of one that has been written.
+    /// The message that reports a missing file as a limitation of the console: the tutorial assumes a file that no
+    /// command has written. Returns `None` if the name is a misspelling of an existing file, because that is a real
+    /// mistake.
     pub fn never_written(&self, path: &str) -> Option<Message> {
-        let stem = |path: &str| file_name(path).replace(|c: char| c.is_ascii_digit(), "");
-        let is_misspelt = self.texts.keys().any(|known| is_typo(&stem(path), &stem(known)));
+        // Digits are ignored, because `server-2.properties` is no typo for `server-1.properties`.
+        let without_digits = |path: &str| file_name(path).replace(|c: char| c.is_ascii_digit(), "");
+        let is_misspelt = self
+            .texts
+            .keys()
+            .any(|known| is_typo(&without_digits(path), &without_digits(known)));
         (!is_misspelt).then(|| message!("console-never-written", path))
     }
 
@@ -119,7 +126,7 @@ impl Files {
         self.directory.as_deref().unwrap_or(KAFKA_HOME)
     }
 
-    /// Makes a path absolute, and resolves its `.` and `..`. A drive of Windows is the root.
+    /// Makes a path absolute, and resolves its `.` and `..`. A Windows drive such as `C:` stands for the root.
     pub fn absolute(&self, path: &str) -> String {
         let after_drive = path.get(1..).and_then(|rest| rest.strip_prefix(':'));
         let (start, rest) = if let Some(rest) = path.strip_prefix('~') {
@@ -147,7 +154,8 @@ impl Files {
 
     /// The text of a file that has been written, or of one of Kafka's sample configurations.
     ///
-    /// A tutorial's directories are not ours, so the only file of that name serves too. `outcome` gets a hint then.
+    /// Tutorials assume other directories than the console has. So if the path does not exist, but exactly one file has
+    /// its name, that file is read, and `outcome` gets a hint that says so.
     pub fn text_of(&self, cluster: &dyn ClusterAccess, path: &str, outcome: &mut Outcome) -> Option<String> {
         let absolute = self.absolute(path);
         if let Some(text) = self.texts.get(&absolute) {
@@ -179,6 +187,7 @@ impl Files {
         let mut outcome = Outcome::default();
         for path in paths.iter().filter(|path| *path != "/dev/null") {
             let text = self.text_of(cluster, path, &mut outcome);
+            // Segments and their indexes are named by a zero-padded offset.
             let is_segment_file = file_name(path).starts_with("0000");
             if text.is_none() && is_segment_file {
                 let dump = format!("kafka-dump-log.sh --print-data-log --files {}", quote(path));
@@ -290,6 +299,7 @@ impl Files {
             return None;
         }
 
+        // For a directory, list all its entries. Otherwise the last component is a name or a pattern in its parent.
         let (directory, pattern) =
             if self.is_directory(&absolute) { (absolute.as_str(), "*") } else { absolute.rsplit_once('/')? };
         let mut names = self.list_directory(&format!("{directory}/"));
@@ -311,7 +321,10 @@ impl Files {
         Some(listing)
     }
 
+    /// Runs `cd`. A missing partition directory is an error. Any other unknown directory is taken to be the tutorial's
+    /// Kafka installation, and leads to [`KAFKA_HOME`].
     pub fn change_directory(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Outcome {
+        // `/d` is an option of `cd` on Windows.
         let path = call.operands().into_iter().rfind(|word| *word != "/d").unwrap_or("~");
         let absolute = self.absolute(path);
         if self.is_directory(&absolute) || self.on_nodes(cluster).is_log_directory(call, &absolute) {
@@ -330,11 +343,13 @@ impl Files {
         Outcome::remark(message!("console-kafka-home", path = KAFKA_HOME))
     }
 
+    /// Runs `cp` and `mv`.
     pub fn copy(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
         let [from, to] = call.operands()[..] else {
             return Err(message!("sh-usage", usage = format!("{} FILE FILE", call.name)).into());
         };
 
+        // A step such as `mv kafka_2.13-4.0.0 /opt/kafka` installs Kafka, which is not needed here.
         let is_installation =
             file_name(from.trim_end_matches('/')).starts_with("kafka") && !from.ends_with(".properties");
         if is_installation {
@@ -355,6 +370,7 @@ impl Files {
         Ok(Outcome { hints: [read.hints, outcome.hints].concat(), ..outcome })
     }
 
+    /// Runs `rm`. It removes the console's text files, and refuses to touch a node's disk.
     pub fn remove(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
         let has_option = |option| {
             call.args

@@ -1,4 +1,5 @@
-//! Which groups a command line needs without members, because it deletes them or changes their offsets.
+//! Predicts whether a command line deletes a group or changes its offsets. Kafka allows that only if the group is idle,
+//! which means that it has no members.
 
 use super::{Arguments, Console};
 use crate::sh::{self, Command, Operation, Scope};

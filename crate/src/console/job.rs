@@ -1,4 +1,5 @@
-//! One command line while it runs: a position in its script, and what its loops and substitutions hold.
+//! Executes a parsed command line. A [`Job`] is its state: the position in the script, and the open loops and command
+//! substitutions. A [`Shell`] runs the job until it has to wait for a process.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -23,6 +24,7 @@ const BYTES_MAX: usize = 8 << 20;
 #[derive(Debug, Clone, Default)]
 pub(super) struct Job {
     script: Arc<Script>,
+    /// The index of the next operation in `script`.
     next: usize,
     /// The exit code of the last command.
     pub status: i32,
@@ -36,16 +38,19 @@ pub(super) struct Job {
     pub pipeline: Pipeline,
     /// The first failure in the current pipeline. It counts unless `||` follows.
     pub failure: Option<CommandFailure>,
-    /// The first limit of the console that the current pipeline has met.
+    /// The first unsupported feature that the current pipeline has used (see `limits`).
     limit: Option<Message>,
-    /// The variables that the current command seems to have, but that bash would not give it.
+    /// The variables that count as unset while the current command is expanded. [`Unset`] has the possible reasons.
     pub hidden_variables: BTreeMap<String, Unset>,
+    /// Whether the job is waiting for a tool or a `sleep`.
     pub has_process: bool,
+    /// Whether that process reads the lines that are typed into the terminal.
     pub reads_terminal: bool,
     /// The hints and offers that have been printed. A loop prints each only once.
     printed: BTreeSet<String>,
     /// The lines that have been tried as corrections.
     pub tried: BTreeSet<String>,
+    /// How many commands and bytes the line has used of `COMMANDS_MAX` and `BYTES_MAX`.
     commands: usize,
     bytes: usize,
 }
@@ -87,7 +92,9 @@ pub(super) struct Shell<'a> {
 }
 
 impl Shell<'_> {
-    /// Continues the job unless `result` is an error, and returns it to its terminal if it has not ended.
+    /// Runs the job until it ends or waits for a process. A job that waits is put back into its terminal.
+    ///
+    /// `result` is that of handling the current event. An error in it, or in the job, abandons the rest of the line.
     pub fn proceed(mut self, result: Check) {
         if let Err(message) = result.and_then(|()| self.run()) {
             self.fail_trial(&Outcome::refusal(message.clone()));
@@ -101,7 +108,7 @@ impl Shell<'_> {
             }
         }
 
-        // An empty line keeps the status of the one before.
+        // When the line has ended, report its failure. An empty line only inherits the previous status, and has none.
         if !self.job.has_process && !self.job.script.is_empty() {
             self.note_status("");
             self.report_failure();
@@ -116,7 +123,8 @@ impl Shell<'_> {
         &mut self.console.terminals[self.terminal].outcome
     }
 
-    /// Records the status as a failure if it is one. An empty `command` stands for the whole statement.
+    /// Records a failure of `command` if the exit status is an error, and the pipeline has not failed before. An empty
+    /// `command` stands for the whole statement.
     pub fn note_status(&mut self, command: &str) {
         let job = &mut self.job;
         if !matches!(job.status, 0 | INTERRUPTED) && job.failure.is_none() {
@@ -183,9 +191,9 @@ impl Shell<'_> {
                 self.report_failure();
                 self.begin_pipeline(commands)?;
             }
-            // The command after `||` runs, and so handles the failure.
+            // `||` after a failure: the next command runs, so the failure is handled and is not reported.
             Operation::SkipIf { has_failed: false, .. } if job.status != 0 => job.failure = None,
-            // The command after `&&` runs.
+            // `&&` after a success: the next command runs.
             Operation::SkipIf { has_failed: true, .. } if job.status == 0 => {}
             Operation::SkipIf { to, .. } | Operation::Jump(to) => job.next = *to,
             Operation::Capture => job.captures.push(String::new()),
@@ -201,6 +209,7 @@ impl Shell<'_> {
             }
             Operation::NextValue { variable, end } => match job.loops.last_mut().and_then(VecDeque::pop_front) {
                 Some(value) => {
+                    // The extra byte makes an empty value count towards the limit too.
                     job.spend(0, value.len() + 1)?;
                     self.console.variables.set(variable, &value)?;
                 }

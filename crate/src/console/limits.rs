@@ -1,4 +1,6 @@
-//! Tells what the console lacks from what is wrong with a command.
+//! Distinguishes the console's own limitations from mistakes in a command.
+//!
+//! Throughout the console, a "limit" is a message which says that the console does not support something.
 
 use crate::message::{Id, Message, ids};
 

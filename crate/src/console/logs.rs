@@ -1,4 +1,4 @@
-//! `ls` and `kafka-dump-log` on a node's disk, under the paths that tutorials use.
+//! Runs `ls` and `kafka-dump-log` on a simulated node's disk. It maps the paths that tutorials use to that disk.
 
 use std::ops::ControlFlow;
 
@@ -14,7 +14,8 @@ use crate::server::Server;
 use crate::sh::{TEXT_BYTES_MAX, file_name};
 use crate::tools::dump_log::{self, Stream};
 
-/// Each of these is the node's first log directory: Kafka's default, its sample configurations, and its Docker image.
+/// Paths that all stand for the node's first log directory. They come from Kafka's default, its sample configurations
+/// and its Docker image.
 pub(super) const LOG_DIRS: [&str; 5] = [
     "/tmp/kafka-logs",
     "/tmp/kraft-combined-logs",
@@ -23,7 +24,7 @@ pub(super) const LOG_DIRS: [&str; 5] = [
     "/var/lib/kafka/data",
 ];
 
-/// The terminal shows no more of a dump, so that its start is still there.
+/// How many lines of a dump are printed to the terminal. This is less than it shows, so the start does not scroll away.
 const DUMP_LINES_MAX: usize = LINES_MAX - 10;
 /// A dump of more bytes than this fails.
 const DUMP_BYTES_MAX: usize = 4 << 20;
@@ -41,13 +42,15 @@ pub(super) fn is_log_root(name: &str) -> bool {
     name.contains("kafka-log") || name.starts_with("kraft-") || ["data", "datas", "logs", "kafka-data"].contains(&name)
 }
 
+/// Whether the name is that of a partition's directory, such as `orders-0` or `orders-*`.
 pub(super) fn is_partition(name: &str) -> bool {
     let is_number = |number: &str| !number.is_empty() && number.chars().all(|c| c.is_ascii_digit() || c == '*');
     name.rsplit_once('-').is_some_and(|(_, number)| is_number(number))
 }
 
 impl<'a> Container<'a> {
-    /// The disk's name for a path. Of another machine's path, it keeps the partition's directory and the file.
+    /// Converts a path to the file's name on the node's disk, which is relative to the first log directory. For
+    /// example, `/tmp/kafka-logs/orders-0/x.log` becomes `orders-0/x.log`.
     fn resolve(self, path: &str) -> String {
         let path = self.files.absolute(path);
         for root in LOG_DIRS
@@ -67,6 +70,8 @@ impl<'a> Container<'a> {
             return path;
         }
 
+        // The path is from the tutorial author's machine, such as `/home/me/data/orders-0/x.log`. Keep what follows a
+        // likely log directory, or what begins with a partition's directory.
         let names: Vec<&str> = path.split('/').collect();
         match names.iter().rposition(|name| is_log_root(name) || is_partition(name)) {
             Some(root) if is_log_root(names[root]) => names[root + 1..].join("/"),
@@ -94,6 +99,7 @@ impl<'a> Container<'a> {
         let (directory, rest) = pattern.split_at(pattern[..star].rfind('/').map_or(0, |slash| slash + 1));
         let (name, below) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
 
+        // Partitions are looked up in the log directory, wherever the pattern expects them.
         let entries = self.list(if is_partition(name) { LOG_DIRS[0] } else { directory });
         let found = entries.into_iter().filter(|entry| matches(name, entry));
         found
@@ -101,9 +107,9 @@ impl<'a> Container<'a> {
             .collect()
     }
 
-    /// Says which node was read, unless the command named it.
-    fn describe(self, named: Option<i32>, path: &str) -> Option<Message> {
-        if named.is_some() {
+    /// A hint that says on which node the path was read. There is none if the command has named a node.
+    fn describe(self, named_node: Option<i32>, path: &str) -> Option<Message> {
+        if named_node.is_some() {
             return None;
         }
 
@@ -196,7 +202,8 @@ pub(super) struct NodeFiles<'a> {
 }
 
 impl NodeFiles<'_> {
-    /// The files of the node, or else of the first broker that has one of the paths.
+    /// The files of `node`. Without a node, those of the first broker that has one of the paths, or else of the first
+    /// broker.
     pub fn files_of(&self, node: Option<i32>, paths: &[&str]) -> Check<Container<'_>> {
         let container = |node| Some(Container { files: self.files, node, server: self.cluster.node(node)?.server });
         let brokers = || {
@@ -228,6 +235,7 @@ impl NodeFiles<'_> {
     pub fn read_from_node(&self, node: Option<i32>, path: &str, outcome: &mut Outcome) -> Option<String> {
         let container = self.files_of(node, &[path]).ok()?;
         let mut copy = container.copy();
+        // One byte more than the limit is enough for the caller to see that the file is too long.
         let length = copy.size(path)?.min(TEXT_BYTES_MAX as u64 + 1);
         let file = copy.disk.open(&container.resolve(path), false).ok()?;
         let bytes = copy.disk.read(file, 0, length).ok()?;
@@ -250,6 +258,7 @@ impl NodeFiles<'_> {
 
         let container = self.files_of(call.node, &patterns)?;
         let mut outcome = Outcome::default();
+        // The console's text files are listed at once. `paths` collects those on the node's disk.
         let mut paths = Vec::new();
         for pattern in patterns {
             if let Some(listing) = self.files.ls_text_files(self.cluster, pattern, is_long) {
@@ -293,12 +302,13 @@ impl NodeFiles<'_> {
         Ok(Outcome { stdout: sections.join("\n"), ..outcome })
     }
 
+    /// Runs `kafka-dump-log`, with the patterns in `--files` expanded. If a file is missing, it offers similar ones.
     pub fn dump_log(&self, call: &Call<'_>) -> Done {
         let (program, mut arguments) = call.split_program();
         rejoin_values(&mut arguments, &[]);
-        let given = arguments.abbreviated("files", 1).unwrap_or_default().to_owned();
-        let slashed = given.replace('\\', "/");
-        let paths: Vec<&str> = slashed.split(',').filter(|path| !path.is_empty()).collect();
+        let files_value = arguments.abbreviated("files", 1).unwrap_or_default().to_owned();
+        let with_slashes = files_value.replace('\\', "/");
+        let paths: Vec<&str> = with_slashes.split(',').filter(|path| !path.is_empty()).collect();
         if paths.is_empty() && arguments.has("files") {
             return Err(message!("sh-usage", usage = "kafka-dump-log --files FILE[,FILE]...").into());
         }
@@ -316,12 +326,13 @@ impl NodeFiles<'_> {
         }
 
         let mut args = arguments.words();
-        for arg in args.iter_mut().filter(|arg| **arg == given) {
+        for arg in args.iter_mut().filter(|arg| **arg == files_value) {
             *arg = files.join(",");
         }
         let mut outcome = container.dump(&args);
 
-        // Kafka's tool only warns of a file that it does not know, and exits with 0.
+        // For an unknown type of file, Kafka's tool only warns and exits with 0. If it has dumped no file at all, the
+        // console records that warning as an error.
         if outcome.status == 0 && !args.iter().flat_map(|arg| arg.split(',')).any(dump_log::is_dumped) {
             outcome.error = outcome.stderr.lines().next().map(str::to_owned);
         }

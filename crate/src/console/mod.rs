@@ -2,6 +2,10 @@
 //!
 //! In: typed lines, signals, and the events of the terminals' processes. Out: what each terminal shows, and calls of a
 //! [`ClusterAccess`], which is all that the console knows of the simulation.
+//!
+//! A line is parsed by `crate::sh`, and runs as a `job`. Each of its `pipeline`s consists of `stage`s, and each stage
+//! is one of the `commands`. When a command fails, the console prints *hints*, which explain why, and *offers*, which
+//! are command lines that the reader can run with a click. A parameter `id` is the index of a terminal.
 
 mod absent;
 mod arguments;
@@ -69,7 +73,7 @@ use crate::sim::{Change, ProcessId, Stepped};
 
 const TERMINALS: usize = 8;
 
-/// The error says why a request of the reader is refused.
+/// A result whose error is the message that explains why a command is refused.
 pub(crate) type Check<T = ()> = Result<T, Message>;
 
 /// The terminals share files and variables, because the blocks of a chapter run in any of them. A clone shares its
@@ -221,7 +225,8 @@ impl Console {
         }
     }
 
-    /// Gives the terminals what an event means for their processes.
+    /// Passes a simulator event to the terminals: their processes may have booted, printed or exited. It also restarts
+    /// a node that has exited and is waiting for a restart.
     pub fn follow(&mut self, cluster: &mut dyn ClusterAccess, stepped: &Stepped) {
         let Stepped { event, ref replies, change, .. } = *stepped;
         for id in 0..TERMINALS {

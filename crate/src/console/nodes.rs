@@ -1,4 +1,4 @@
-//! Nodes as containers: `docker` and its verbs.
+//! The `docker` command. It treats each simulated node as a container that can be listed, stopped, killed and started.
 
 use super::commands::Call;
 use super::files::Files;
@@ -12,7 +12,7 @@ use crate::ordered::BTreeMap;
 use crate::sim::{ProcessId, ProcessState};
 use crate::tools::command_line::DockerVerb;
 
-/// How long the next command waits, so that a fault has been applied.
+/// How long the next command waits after a node was given a command, so that this has taken effect.
 pub(super) const SETTLING: Duration = Duration::from_ms(1);
 
 /// How long a killed container's kernel still accepts data. The value is that of the experiment `acks-0`.
@@ -63,6 +63,7 @@ impl NodeCommands<'_> {
         self.history.record(self.cluster.elapsed(), terminal, event);
     }
 
+    /// Starts the node whose process has just exited, if a start is pending for it.
     pub fn restart_if_wanted(&mut self, exited: ProcessId, event: EventId) {
         let Some(node) = self
             .cluster
@@ -80,6 +81,7 @@ impl NodeCommands<'_> {
             .command_node(node, NodeCommand::Start, delay, event)
             .is_ok()
         {
+            // The terminal that asked for the start is not remembered, so the history attributes it to the first.
             self.record(0, ConsoleEventKind::Node { node, command: NodeCommand::Start, delay });
         }
     }
@@ -87,7 +89,7 @@ impl NodeCommands<'_> {
     pub fn docker(&mut self, call: &Call<'_>) -> Done {
         let verb = call.args.first().map_or("", String::as_str);
         let operands = call.operands();
-        let names = operands.get(1..).unwrap_or_default();
+        let names = operands.get(1..).unwrap_or_default(); // The first operand is the verb.
 
         let are_all_running = || {
             !self
@@ -100,6 +102,7 @@ impl NodeCommands<'_> {
             return Ok(Outcome::ignored().hint(message!("console-installed")));
         }
 
+        // The plain verbs are supported only without options. Only Compose may omit the names, which means all nodes.
         let is_compose = call.program.iter().any(|field| field.value.ends_with("compose"));
         let has_options = names.len() + 1 != call.args.len();
         let is_supported = !has_options && (is_compose || !names.is_empty());
@@ -127,6 +130,7 @@ impl NodeCommands<'_> {
                 return Err(missing.limited(message!("console-no-container", name)).into());
             };
 
+            // `restart` starts a stopped node at once. A running node is shut down, and starts when it has exited.
             let command = if verb == "restart" && self.cluster.is_stopped(node) { NodeCommand::Start } else { command };
             self.command(call, node, command, delay).map_err(failed)?;
             if verb == "restart" && command == NodeCommand::ShutDown {
@@ -143,7 +147,8 @@ impl NodeCommands<'_> {
         Ok(outcome)
     }
 
-    /// How long the verb takes to have its effect. `outcome` gets a hint about a delay.
+    /// How long the verb takes to have its effect. If there is a delay, `outcome` gets a hint about it. After `kill`,
+    /// it also makes the next command wait.
     fn container_delay(&self, verb: &str, outcome: &mut Outcome) -> Duration {
         if self.starts.are_containers_instant {
             return Duration::ZERO;

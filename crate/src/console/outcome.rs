@@ -14,12 +14,12 @@ pub(super) struct Outcome {
     pub status: i32,
     pub stdout: String,
     pub stderr: String,
-    /// `stderr` in each language, if it is our own text.
+    /// The translations of `stderr`, if it is steplog's own text and not that of Kafka or bash.
     pub stderr_message: Option<Message>,
-    /// Our own remarks. They are never redirected.
+    /// The console's explanations. They always go to the terminal, and are never redirected.
     pub hints: Vec<Message>,
     pub offers: Vec<Offer>,
-    /// What the console lacks, if the command fails and no hint says so.
+    /// The limitation of the console that made the command fail, unless one of the hints already names it.
     pub limit: Option<Message>,
     /// A line of `stderr` that says why the command has done nothing, although its status is 0.
     pub error: Option<String>,
@@ -36,7 +36,8 @@ pub(super) enum Offer {
     Command(String),
     /// A line to run in place of the whole statement.
     Statement(String),
-    /// The statement again, with this program and these arguments, and after `first` if that is not empty.
+    /// The same statement with `program`, which includes its arguments, in place of the failed command. If `first` is
+    /// not empty, it is a command to run before that.
     Corrected { first: String, program: String },
 }
 
@@ -74,6 +75,7 @@ impl Outcome {
         self
     }
 
+    /// Marks the failure as caused by a limitation of the console, if `limit` has a message.
     pub fn limited(self, limit: impl Into<Option<Message>>) -> Outcome {
         Outcome { limit: limit.into(), ..self }
     }

@@ -1,4 +1,8 @@
-//! Runs a pipeline. A terminal has one process, so commands run one after another, each with the filters behind it.
+//! Runs a pipeline. Each of its commands is a *stage*.
+//!
+//! A terminal has only one process, so the stages cannot run concurrently. They run one after another, and a stage's
+//! output is buffered as the next one's input. The exception is a *filter*, such as `grep` or `head`: it processes the
+//! output of the stage before it as that arrives.
 
 use std::collections::VecDeque;
 
@@ -49,8 +53,8 @@ impl Shell<'_> {
             }
         }
 
-        let absent = (1..stages.len()).find(|&index| !reads_pipe(&Launch::of(&stages[index].words).name));
-        if let Some(index) = absent {
+        let unsupported = (1..stages.len()).find(|&index| !reads_pipe(&Launch::of(&stages[index].words).name));
+        if let Some(index) = unsupported {
             return self.refuse(self.absent_filter(&stages, index));
         }
 
@@ -65,8 +69,8 @@ impl Shell<'_> {
         self.end_stage(outcome)
     }
 
-    /// Refuses a filter that the console lacks. It offers the statement without the rest of the pipeline, unless a tool
-    /// is part of that.
+    /// Refuses the stage at `index`, which is a filter that the console lacks. For `kafka-topics --list | awk …`, it
+    /// offers `kafka-topics --list`. It offers nothing if that would also drop a Kafka tool.
     fn absent_filter(&self, stages: &VecDeque<Stage>, index: usize) -> Outcome {
         let name = Launch::of(&stages[index].words).name;
         if let Some(nearest) = meant_command(&name) {
@@ -88,6 +92,7 @@ impl Shell<'_> {
         outcome
     }
 
+    /// Starts a stage together with the filters that follow it. The stage ends at once, unless it starts a process.
     pub fn start_stage(&mut self, mut stage: Stage) -> Check {
         let piped = self.job.pipeline.piped.take();
         stage.input = stage.input.or(piped);
@@ -104,7 +109,7 @@ impl Shell<'_> {
             filters.push(filter);
             filtered_files = Some(files);
         }
-        let filters_of_stage = filters.len();
+        let own_filter_count = filters.len();
         let stdout = self.take_following_filters(stage.stdout.clone(), &mut filters)?;
 
         let done = if let Some(refusal) = refusal {
@@ -122,10 +127,12 @@ impl Shell<'_> {
         self.line_outcome().has_run |= !outcome.is_ignored;
 
         if outcome.status != 0 && outcome.stdout.is_empty() {
-            // No tool starts for nothing, and a filter does not hide the exit code of a refusal.
+            // The stage has failed without output, so the later stages are not started. The following filters still
+            // run after an ordinary error, as in bash. After a refusal they do not, because they would replace its
+            // exit code.
             self.job.pipeline.stages.clear();
             let is_refusal = outcome.stderr.is_empty();
-            let dropped = if is_refusal { filters.len() } else { filters_of_stage };
+            let dropped = if is_refusal { filters.len() } else { own_filter_count };
             filters.drain(..dropped);
         }
         if !filters.is_empty() {
@@ -188,7 +195,8 @@ impl Shell<'_> {
         }
     }
 
-    /// Takes what the terminal's process has printed, which is a `remark` if the words are our own.
+    /// Handles output of the terminal's process, or its exit. `remark` is set if the text is steplog's own and not
+    /// Kafka's, and has its translations.
     pub fn take_output(&mut self, output: &ConsoleOutput, remark: Option<Remark>) -> Check {
         let current = &self.job.pipeline.current;
         let (sink, text) = match output {
@@ -209,6 +217,7 @@ impl Shell<'_> {
         Ok(())
     }
 
+    /// Ends the stage whose process has exited. If that was a tool, this also looks for corrections of its command.
     fn end_process(&mut self, status: i32) -> Check {
         self.job.has_process = false;
         self.job.reads_terminal = false;
@@ -236,6 +245,7 @@ impl Shell<'_> {
         self.end_stage(Outcome { status, ..outcome })
     }
 
+    /// Writes the stage's remaining output, records its status, finishes its filters, and prints its hints and offers.
     fn end_stage(&mut self, mut outcome: Outcome) -> Check {
         let Stage { stdout, stderr, source, .. } = self.job.pipeline.current.clone();
         self.job.spend(0, outcome.stdout.len())?;
@@ -303,6 +313,7 @@ impl Shell<'_> {
         Ok(())
     }
 
+    /// Writes to a sink. Text for the pipe passes through the filters first.
     fn write(&mut self, sink: &Sink, text: &str) -> Check {
         if *sink != Sink::Pipe {
             return self.deliver(sink, text);
@@ -322,6 +333,7 @@ impl Shell<'_> {
     fn deliver(&mut self, sink: &Sink, text: &str) -> Check {
         let terminal = &mut self.console.terminals[self.terminal];
         match (sink, self.job.captures.last_mut(), &mut self.job.pipeline.piped) {
+            // The text is buffered for a command substitution, or for the next stage.
             (Sink::Stdout, Some(held), _) | (Sink::Pipe, _, Some(held)) => {
                 check_length(held.len() + text.len())?;
                 *held += text;

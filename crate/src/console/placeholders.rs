@@ -31,9 +31,10 @@ pub(super) fn is_placeholder_of(flag: &str, value: &str) -> bool {
 }
 
 impl Corrector<'_> {
+    /// Replaces each placeholder with an example that works on this cluster, such as an existing topic for `<topic>`.
     pub fn fill_placeholders(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
         let given = arguments.clone();
-        // Nothing is deleted that the reader has not named.
+        // A command that deletes must not get an existing topic or group, which the reader has not named.
         let deletes = given.flags().any(|flag| flag.name.starts_with("delete"));
         let topic = if deletes || given.has("create") { self.unused_topic() } else { self.cluster.example_topic() };
         let names_broker = given.value("entity-type") == Some("brokers");
@@ -46,11 +47,13 @@ impl Corrector<'_> {
                 "topic" | "t" | "entity-name" | "topic-list" if !names_broker => &topic,
                 _ if deletes => continue,
                 "group" | "G" => {
+                    // Resetting offsets must not affect an existing group either.
                     let existing =
                         if given.has("reset-offsets") { None } else { self.cluster.group_ids(Some(kind)).pop() };
                     &existing.unwrap_or_else(|| "test-group".to_owned())
                 }
                 "partitions" if given.has("alter") => {
+                    // `--alter` needs more partitions than the topic has.
                     let named = given.value("topic").filter(|name| !is_placeholder_of("topic", name));
                     &(self.cluster.partition_count(named.unwrap_or(&topic)).unwrap_or(1) + 1).to_string()
                 }

@@ -29,6 +29,7 @@ impl Process {
         if let Program::Tool { tool, .. } = &self.0 { Some(tool) } else { None }
     }
 
+    /// Recreates the tool with the seed that the simulator gives its process.
     pub(crate) fn boot(&mut self, seed: u64) {
         if let Program::Tool { kind, args, environment, tool } = &mut self.0 {
             environment.seed = seed;
@@ -38,7 +39,7 @@ impl Process {
 }
 
 impl Node for Process {
-    /// Ends the process when the program reports its exit code.
+    /// Passes the input to the program, and ends the process if the program reports its exit code.
     fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         match &mut self.0 {
             Program::Tool { tool, .. } => tool.handle(at, input, out),

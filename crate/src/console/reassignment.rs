@@ -1,4 +1,4 @@
-//! The commands behind "Move replicas here".
+//! Builds the `kafka-reassign-partitions` command for "Move replicas here", an item in a node's menu on the page.
 
 use super::spelling::BOOTSTRAP;
 use crate::metadata::MetadataImage;
@@ -41,7 +41,8 @@ impl<'a> Reassignments<'a> {
         Reassignments { image, partitions, counts }
     }
 
-    /// The command that moves replicas from the fullest brokers to `node`, until it has its share and at least one.
+    /// The command that moves replicas from the fullest brokers to `node`. It moves enough for `node` to have at least
+    /// one replica, and at most one fewer than they have. Returns `None` if there is nothing to move.
     pub fn command_for(&self, node: i32) -> Option<String> {
         let on_node = self.counts.get(&node).copied().unwrap_or(0);
         let has_share = on_node > 0 && self.counts.values().all(|count| *count <= on_node + 1);

@@ -113,7 +113,8 @@ impl NodeCommands<'_> {
         let file = file_name(path);
         let ids = self.cluster.node_ids();
 
-        // A reader who has written a second file for a cluster of one node wants a second node.
+        // A reader who has written a numbered file, such as `server-1.properties`, for a cluster of one running node
+        // wants a second node. Assign the running node to `server.properties`, so that the new file adds a broker.
         let is_second_file = self.files.has_name(file) && last_number(file).is_some();
         if is_second_file
             && let [only] = ids[..]
@@ -151,6 +152,7 @@ impl NodeCommands<'_> {
             self.starts.by_file.insert(file.to_owned(), node);
         }
 
+        // Only an override of the node's ID has an effect.
         if overrides.keys().any(|key| !key.ends_with(".id")) {
             outcome.hints.push(message!("console-override"));
         }
@@ -165,6 +167,7 @@ impl NodeCommands<'_> {
     /// The node that `kafka-server-stop` names: by its id, by its properties file, or by the container that it runs in.
     fn named_node(&self, call: &Call<'_>, arguments: &Arguments) -> Option<i32> {
         if let Some(id) = arguments.value("node-id") {
+            // No node has the ID −1, so an invalid ID selects none.
             return Some(id.parse().unwrap_or(-1));
         }
 

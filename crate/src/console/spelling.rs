@@ -1,4 +1,5 @@
-//! Rewrites a tool's arguments from the spelling of an older Kafka, or of a careless page, to that of Kafka 4.
+//! Rewrites a tool's arguments to those that Kafka 4 accepts. It handles the flags of older versions, typos, and damage
+//! from copying a command out of a web page.
 
 use super::Arguments;
 use super::arguments::{Flag, flag_name};
@@ -15,7 +16,7 @@ const ADDRESS_FLAGS: [&str; 5] = ["zookeeper", "zkconnect", "broker-list", "boot
 
 const FORMATTER_PACKAGE: &str = "org.apache.kafka.tools.consumer.";
 
-/// Flags that are gone, and their successors. An empty one is only removed.
+/// Flags that Kafka 4 has removed, and their successors. A flag with an empty successor is left out.
 const REMOVED: [(&str, &str); 12] = [
     ("whitelist", "--include"),
     ("messages", "--num-records"),
@@ -50,6 +51,7 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<Str
         correct_reader_properties(arguments);
     }
 
+    // Leave out the flags that belong to another action, such as `--partitions` with `--describe`.
     if arguments.has("describe") || arguments.has("list") {
         let of_other_actions: &[&str] = match kind {
             ToolKind::Topics => &["partitions", "replication-factor"],
@@ -91,6 +93,7 @@ fn add_kcat_broker(arguments: &mut Arguments) {
     }
 }
 
+/// Replaces each flag that the tool does not know: an old address flag, a removed flag, or a misspelled one.
 fn replace_unknown_flags(kind: ToolKind, arguments: &mut Arguments, known: &[String], left_out: &mut Vec<String>) {
     let given = arguments.clone();
     for flag in given
@@ -113,9 +116,11 @@ fn replace_unknown_flags(kind: ToolKind, arguments: &mut Arguments, known: &[Str
         match REMOVED.iter().find(|(removed, _)| *removed == flag) {
             Some((_, "")) => leave_out(arguments, flag, left_out),
             Some((_, successor)) => arguments.rename(flag, successor),
-            // A subcommand has no dashes.
+            // A subcommand was written with dashes, so `--describe` becomes `describe`.
             None if is_subcommand => arguments.rename(flag, flag),
+            // The tool's parser accepts an unambiguous prefix.
             None if is_abbreviation => {}
+            // `--topic t --partition 0` becomes `--topic t:0`.
             None if (kind, flag) == (ToolKind::ConsumerGroups, "partition")
                 && let (Some(topic), Some(partition)) = (given.value("topic"), given.value(flag)) =>
             {
@@ -167,7 +172,7 @@ fn correct_formatter(arguments: &mut Arguments, left_out: &mut Vec<String>) {
     }
 }
 
-/// A flag that another one requires, with its value.
+/// The words to add because another flag requires them, such as `--partition 0` for `--offset`. Usually there are none.
 fn missing_flag(kind: ToolKind, arguments: &Arguments) -> &'static [&'static str] {
     let is_given = |flag: &&str| arguments.has(flag) || arguments.abbreviated(flag, 3).is_some();
     let lacks = |flag: &str, alternatives: &[&str]| arguments.has(flag) && !alternatives.iter().any(is_given);
@@ -180,20 +185,24 @@ fn missing_flag(kind: ToolKind, arguments: &Arguments) -> &'static [&'static str
     }
 }
 
-/// Undoes what typesetting has done to a command: other characters, a space within a flag, or none before it.
+/// Undoes what typesetting has done to a command. It goes backwards, so that a repair does not shift the remaining
+/// words.
 fn repair_words(arguments: &mut Arguments, flags: &[String]) {
     for index in (0..arguments.0.len()).rev() {
         let word = as_typed(&arguments.0[index].value);
         let next = arguments.0.get(index + 1);
 
         if let Some(flag) = next.and_then(|next| split_flag(&word, &next.value, flags)) {
+            // A space has split a flag: `--bootstrap -server`.
             arguments.0.splice(index..=index + 1, [Field::new(flag)]);
         } else if let Some(at @ 1..) = word.rfind("--")
             && flags.iter().any(|flag| *flag == word[at..])
         {
+            // The space before a flag is missing: `orders--describe`.
             arguments.0[index] = Field::new(&word[..at]);
             arguments.0.insert(index + 1, Field::new(&word[at..]));
         } else if word != arguments.0[index].value && word.is_ascii() {
+            // The word has typographic characters, such as a dash for a hyphen.
             arguments.0[index] = Field::new(&word);
         }
     }
@@ -215,6 +224,7 @@ fn split_flag<'a>(word: &str, next: &str, flags: &'a [String]) -> Option<&'a str
 /// Removes an explanation that follows the command without a comment sign: in parentheses, or not in English.
 fn remove_remark(kind: ToolKind, arguments: &mut Arguments) {
     let Some(last) = arguments.flags().last() else { return };
+    // The command ends after the last flag and its value, if it takes one.
     let end = last.index + if kind.is_switch(last.name) { 1 } else { 2 };
 
     let is_remark = |word: &Field| word.value.starts_with('(') || !word.value.is_ascii();
@@ -239,6 +249,7 @@ fn correct_reader_properties(arguments: &mut Arguments) {
 
 /// Removes the spaces that a line break has left in a list, a path or a key, as in `a:1, b:1`.
 pub(super) fn rejoin_values(arguments: &mut Arguments, subcommands: &[String]) {
+    // The first field is a flag or a subcommand, so the earliest pair of values is at 1 and 2.
     for index in (2..arguments.0.len()).rev() {
         let [first, second] = [index - 1, index].map(|index| arguments.0[index].value.clone());
         let is_value = |word: &String| flag_name(word).is_none() && !subcommands.contains(word);
@@ -255,6 +266,7 @@ pub(super) fn rejoin_values(arguments: &mut Arguments, subcommands: &[String]) {
 /// Turns the arguments of `kafka-topics --alter` into those of `kafka-configs`, if they change settings.
 /// Returns what remains for `kafka-topics`.
 pub(super) fn split_topic_configs(arguments: &mut Arguments) -> Option<Arguments> {
+    // `kafka-configs` needs brackets around a list: `cleanup.policy=[compact,delete]`.
     let setting = |(key, value): (String, String)| {
         if value.contains(',') { format!("{key}=[{value}]") } else { format!("{key}={value}") }
     };

@@ -35,10 +35,14 @@ pub(super) enum Sink {
 /// A command with its words expanded.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Stage {
+    /// The command as it was written.
     pub source: String,
+    /// Where the command is in the line.
     pub range: Option<Range<usize>>,
     pub fields: Vec<Field>,
+    /// The values of `fields`.
     pub words: Vec<String>,
+    /// All of standard input, unless that is the terminal.
     pub input: Option<String>,
     /// See [`Command::has_input_in_script`].
     pub has_input_in_script: bool,
@@ -59,7 +63,7 @@ impl Shell<'_> {
     }
 
     fn expand_command(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
-        // The program is found by its name, whatever its directory.
+        // Only the program's name matters, so variables in its directory, as in `$KAFKA_DIR/bin/…`, need no value.
         let (program, args) = command.words.split_at(command.words.len().min(1));
         let mut fields = match program.iter().find_map(|word| word.path_of_program()) {
             Some(path) => vec![path],
@@ -76,7 +80,8 @@ impl Shell<'_> {
         }
 
         let words: Vec<String> = fields.iter().map(|field| field.value.clone()).collect();
-        // The other commands expand a pattern themselves, or never read their files.
+        // Refuse a file pattern only where bash's expansion would matter. Other commands, such as `ls` and `rm`, expand
+        // patterns themselves or ignore their files.
         let name = Launch::of(&words).name;
         if reads_pipe(&name) || name == "echo" || name == "printf" {
             self.refuse_file_patterns(&fields)?;
@@ -140,7 +145,8 @@ impl Shell<'_> {
         Ok(())
     }
 
-    /// The variables that the command seems to have, but that bash would not give it.
+    /// The variables that count as unset while the command is expanded: `NAME` in `NAME=value command $NAME`, and those
+    /// of this shell in a script that runs in a container.
     fn hidden_variables(&self, command: &Command) -> BTreeMap<String, Unset> {
         let variables = &self.console.variables;
         let mut hidden = BTreeMap::new();
@@ -225,11 +231,12 @@ impl Shell<'_> {
         }
     }
 
-    /// The statement with another program in the current stage.
+    /// The text of the current statement, with `program` in place of the current stage's program and arguments.
     pub fn statement_with(&self, program: &str) -> String {
         let Stage { source, range, fields, words, .. } = &self.job.pipeline.current;
 
-        // What precedes the program in the stage, such as `docker exec NAME`, is kept.
+        // What precedes the program in the stage, such as `docker exec NAME`, is kept. The program's start is found by
+        // searching the source backwards for each of its words, from the last to the first.
         let mut program_fields = fields[Launch::of(words).first..].iter().rev();
         let start = program_fields.try_fold(source.len(), |end, field| source[..end].rfind(&field.source));
 

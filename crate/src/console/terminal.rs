@@ -1,4 +1,5 @@
-//! The console's terminals as state of the run: what each has printed, and the process of its tool.
+//! A terminal of the console: the lines that it shows, its current job, and its process. This is part of a run's state,
+//! so keyframes contain it.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -89,14 +90,14 @@ pub struct EditedFile {
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Terminal {
-    /// Each tool is a new run of this process.
+    /// The terminal's simulator process. Every tool that the terminal starts reuses this ID.
     process: Option<ProcessId>,
     pub job: Option<Job>,
     /// The exit code of the last command.
     pub status: i32,
     /// The outcome of the latest line, without the tool that is running.
     pub outcome: LineOutcome,
-    /// The input for a tool that has not booted yet.
+    /// The input that has arrived before the tool has booted. It is `None` from the boot on.
     early_input: Option<Vec<ConsoleInput>>,
     /// The lines that run when the job has ended.
     pub typed_ahead: VecDeque<String>,
@@ -129,6 +130,7 @@ impl Terminal {
     }
 
     fn push_line(&mut self, line: TerminalLine) {
+        // A full terminal drops its oldest line. Only the output of commands is kept in the scrollback.
         let lines = Arc::make_mut(&mut self.lines);
         if lines.len() == LINES_MAX
             && let Some(oldest) = lines.pop_front().filter(|oldest| !oldest.is_echo)

@@ -31,7 +31,7 @@ impl Shell<'_> {
         self.record(ConsoleEventKind::Started { kind, args: call.args.to_vec(), source: call.source.to_owned() });
 
         if let Some(text) = call.input {
-            // For kcat, a CR is part of the record.
+            // The console producer treats a carriage return as a line break. For kcat, it is part of the record.
             let text = if kind == ToolKind::ConsoleProducer { &with_line_feeds(text) } else { text };
             self.console.give_lines(self.cluster, call.terminal, text, call.event);
             self.give_input(ConsoleInput::EndOfInput);
@@ -39,7 +39,7 @@ impl Shell<'_> {
         Ok(outcome)
     }
 
-    /// Notes what the console lets pass, but what would fail in a real terminal.
+    /// Records the mistakes that the console tolerates, but that would make the command fail in a real terminal.
     fn note_repairs(&mut self, call: &Call<'_>, kind: ToolKind, arguments: &Arguments) {
         let has_inline_json = arguments
             .flags()
@@ -112,6 +112,7 @@ impl Shell<'_> {
             return Ok(());
         }
 
+        // The flags may be abbreviated, down to `--repl` and `--p`.
         let assigned = arguments
             .abbreviated("replica-assignment", 4)
             .map(|assignment| assignment.split(',').count() as i64);

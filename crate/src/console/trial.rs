@@ -1,4 +1,4 @@
-//! Tries a correction in a copy of the cluster, so that the console offers none that fails.
+//! Tries a correction in a copy of the cluster, so that the console offers none that fails. Such a run is a *trial*.
 
 use std::ops::Range;
 
@@ -19,7 +19,8 @@ const TRIALS_MAX: usize = 16;
 #[derive(Debug, Clone)]
 pub(super) enum Trial {
     Running,
-    /// `statement` is a range of the line without its prompt.
+    /// The line has failed in `statement`, which is a range of the line without its prompt. `correction` is a
+    /// replacement for that statement, if there is exactly one.
     Failed {
         statement: Range<usize>,
         hints: Vec<Message>,
@@ -43,6 +44,7 @@ impl Shell<'_> {
 
         while self.job.tried.len() < TRIALS_MAX && self.job.tried.insert(line.clone()) {
             let Some(Trial::Failed { statement, hints, correction }) = self.try_line(&line) else {
+                // The line has passed its trial.
                 self.line_outcome().correction.get_or_insert_with(|| line.clone());
                 self.offer(line);
                 return;
@@ -51,6 +53,7 @@ impl Shell<'_> {
                 self.hint(hint);
             }
 
+            // The line has failed. Replace its failed statement with that statement's correction, and try again.
             let Some(correction) = correction else { return };
             let text = without_prompt(&line);
             let before = text.get(..statement.start);
@@ -65,7 +68,7 @@ impl Shell<'_> {
             return;
         }
 
-        // A choice among several corrections, such as the node to stop, is the reader's.
+        // If there are several corrections, such as one for each node to stop, only the reader can choose.
         let mut corrections = Vec::from_iter(outcome.offers.iter().filter_map(|offer| self.corrected_line(offer)));
         let correction = if corrections.len() == 1 { corrections.pop() } else { None };
 

@@ -28,8 +28,8 @@ pub(super) enum Unset {
 #[derive(Clone, Default)]
 pub(super) struct Variables {
     values: Arc<BTreeMap<String, Arc<str>>>,
-    /// The variables that have stayed as they were written. Their text may since have passed into other variables and
-    /// into files.
+    /// The variables that had no value, and so were left in the text as `$NAME`. That text may since have been copied
+    /// into other variables and into files.
     unexpanded: Arc<BTreeMap<String, Unset>>,
 }
 
@@ -79,7 +79,7 @@ impl Variables {
         unexpanded.insert(name.to_owned(), reason);
     }
 
-    /// The first variable that has stayed in a text because it had no value.
+    /// The first `$NAME` or `${NAME}` in `text` that was left unexpanded because it had no value.
     pub fn unexpanded_in<'t>(&self, text: &'t str) -> Option<(&'t str, Unset)> {
         text.split('$').skip(1).find_map(|after_dollar| {
             let (name, _) = split_name(after_dollar.trim_start_matches('{'));

@@ -19,8 +19,9 @@ const NO_ZOOKEEPER: &str = "Like Kafka 4, steplog needs no ZooKeeper: `steplog b
 /// What a user of the native broker can do without the tool.
 #[derive(Debug, Clone, Copy)]
 enum Instead {
+    /// Use the script from Kafka's distribution, which works against steplog.
     KafkasOwn,
-    /// [`AbsentTool::why`] says all there is to say.
+    /// There is no advice beyond [`AbsentTool::why`].
     SeeWhy,
     Advice(&'static str),
 }

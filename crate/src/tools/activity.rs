@@ -6,7 +6,7 @@ use serde::Serialize;
 pub(crate) struct ToolActivity {
     /// A line of the first error after which Kafka's tool still exits with 0.
     pub error: Option<String>,
-    /// A simulated performance test has done less than it was told to.
+    /// A simulated performance test has used fewer records or less time than requested, to stay within its limits.
     pub is_reduced: bool,
     pub sent: u64,
     /// How many records the tool has received, if it is a consumer.

@@ -12,6 +12,7 @@ use crate::spelling::nearest_within;
 const FILE_FLAGS: [&str; 5] =
     ["command-config", "admin.config", "producer.config", "consumer.config", "consumer-config"];
 
+/// The flags that set one property as `key=value`.
 const PAIR_FLAGS: [&str; 4] = ["command-property", "producer-property", "consumer-property", "producer-props"];
 
 /// The keys that Kafka's tools replace with their own classes.
@@ -28,7 +29,8 @@ impl ToolKind {
 }
 
 impl Invocation {
-    /// The file's values for these keys, overridden by their `key=value` pairs of `pair_flags`.
+    /// The client settings among `keys`. They come from the file, and `key=value` arguments of `pair_flags` override
+    /// them.
     pub fn client_properties(&self, keys: &[KnownKey], pair_flags: &[&str]) -> Step<Properties> {
         let mut properties = self.properties(&FILE_FLAGS, pair_flags)?;
         let pairs = self.properties(&[], pair_flags)?;
@@ -39,7 +41,8 @@ impl Invocation {
         Ok(properties)
     }
 
-    /// Names the keys that have no effect, since one may be misspelled. A file may have those of any client.
+    /// Prints a hint for each key that has no effect, since it may be misspelled. A key on the command line must belong
+    /// to this tool's client. A key in the file may belong to any client.
     pub fn warn_of_unknown_keys(&self, kind: ToolKind, console: &mut Console) {
         for name in self.properties(&[], &PAIR_FLAGS).unwrap_or_default().keys() {
             let nearest = nearest_within(name, kind.client_keys().iter().map(|key| key.name), 2);

@@ -66,9 +66,12 @@ const SOURCES: [&str; 9] = [
 ];
 
 struct EntityType {
+    /// The value of `--entity-type`.
     name: &'static str,
+    /// The flag that names one entity of this type, such as `--topic`.
     flag: &'static str,
     resource_type: i8,
+    /// The source of a value that is set on the entity itself.
     source: ConfigSource,
 }
 
@@ -89,7 +92,7 @@ impl EntityType {
         self.name.trim_end_matches('s')
     }
 
-    /// The broker that must handle requests about this entity.
+    /// The broker that must handle requests about this entity. It is `None` if any broker can.
     fn broker(&self, name: &str) -> Option<i32> {
         if self.resource_type == BROKER { name.parse().ok() } else { None }
     }
@@ -121,6 +124,8 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
 /// The entity's type and name. An empty name stands for the default of all brokers.
 fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
+    // An entity is named either by a specific flag (`--topic t`) or by generic ones (`--entity-type topics
+    // --entity-name t`). Collect each as its type and its name.
     let mut entities: Vec<_> = ENTITY_TYPES
         .iter()
         .filter_map(|entity| Some((entity.name, Some(options.value(entity.flag)?))))
@@ -143,7 +148,7 @@ fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
 
     let (type_name, name) = match entities[..] {
         [] => return Err("At least one entity type must be specified".into()),
-        // The pair names a quota. Neither type is supported, so it is refused below.
+        // Kafka allows `users` with `clients`, which names a quota. steplog has neither type, and refuses it below.
         [entity] | [entity @ ("users", _), ("clients", _)] | [entity @ ("clients", _), ("users", _)] => entity,
         [(first, _), (second, _)] if first == second => {
             return Err(format!("Duplicate entity type(s) specified: {first}").into());
@@ -172,6 +177,7 @@ fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
 
 /// Parses `k1=v1,k2=[a,b]`.
 fn parse_additions(text: &str) -> Result<Properties, String> {
+    // Split at the commas that are not inside brackets.
     let mut in_brackets = false;
     let pairs = text.split_terminator(|c| {
         in_brackets = c == '[' || (in_brackets && c != ']');
@@ -179,6 +185,7 @@ fn parse_additions(text: &str) -> Result<Properties, String> {
     });
 
     let pairs = pairs.map(|pair| {
+        // A value may contain `=` only if it has brackets.
         let (key, value) = pair
             .split_once('=')
             .filter(|(_, value)| value.contains('[') || !value.contains('='))?;
@@ -239,6 +246,7 @@ fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
         _ => BTreeSet::new(),
     };
 
+    // Other types, and groups without members or offsets, exist as soon as they have a configuration.
     let configured: Vec<String> = admin.call("listConfigResources", |attempt| {
         let request = ListConfigResourcesRequest { resource_types: vec![resource_type], ..Default::default() };
         let response: ListConfigResourcesResponse = attempt.send_if_supported(None, request)?.unwrap_or_default();

@@ -1,4 +1,5 @@
-//! A tool's view of its process: arguments, files, standard streams and exit code.
+//! A tool's view of its process: arguments, files, standard streams and exit code. [`Console`] is the tool's output,
+//! and is unrelated to the page's console in `crate::console`.
 
 use std::fmt::Display;
 
@@ -17,7 +18,7 @@ pub const INTERRUPTED: i32 = 130;
 /// The path under which the environment has the text of redirected standard input.
 pub const STDIN: &str = "/dev/stdin";
 
-/// The typed form of one write to stderr, which a terminal can show in its reader's language.
+/// A write to stderr in steplog's own words. It keeps its translations, so a terminal can show the reader's language.
 #[derive(Debug, Clone)]
 pub enum Remark {
     /// Advice that Kafka's tool does not print. On stderr it follows `steplog: `.
@@ -41,6 +42,7 @@ pub enum Stop {
     Throw(Exception),
 }
 
+/// The result of a part of a tool's work.
 pub type Step<T> = Result<T, Stop>;
 
 impl Stop {
@@ -98,6 +100,7 @@ pub fn rethrow<T>(step: Step<T>, map: impl FnOnce(Exception) -> Stop) -> Step<T>
     catch(step)?.map_err(map)
 }
 
+/// What a tool was started with.
 #[derive(Debug, Clone)]
 pub struct Invocation {
     pub args: Vec<String>,
@@ -184,7 +187,7 @@ pub fn is_true(value: &str) -> bool {
     value.trim().eq_ignore_ascii_case("true")
 }
 
-/// Collects the output of one input.
+/// Collects what a tool prints while it handles one input.
 #[derive(Debug)]
 pub struct Console {
     pub wall_ms: i64,
@@ -195,6 +198,7 @@ pub struct Console {
     pub muted: bool,
     /// A line of the first error that does not change the exit code.
     pub error: Option<String>,
+    /// See [`Console::note_reduced_test`].
     pub is_reduced: bool,
 }
 
@@ -238,8 +242,8 @@ impl Console {
         self.remark(Remark::Hint(message));
     }
 
-    /// Says that a simulated test does less than it was told to.
-    pub fn reduce(&mut self, hint: Message) {
+    /// Records that a simulated performance test does less than was requested, and prints a hint that says so.
+    pub fn note_reduced_test(&mut self, hint: Message) {
         self.is_reduced = true;
         self.hint(hint);
     }

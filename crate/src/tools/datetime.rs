@@ -15,8 +15,10 @@ pub fn format(wall_ms: i64) -> String {
 
     // The algorithm's years begin in March, so that a leap day is the last day of its year.
     let day_of_era = days.rem_euclid(ERA_DAYS);
+    // The three terms remove the leap days: one in 4 years, except one in 100, except one in 400.
     let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
+    // From March on, every five months have 153 days.
     let months_since_march = (5 * day_of_year + 2) / 153;
     let day = day_of_year - (153 * months_since_march + 2) / 5 + 1;
     let month = (months_since_march + 2) % 12 + 1;
@@ -40,6 +42,7 @@ pub fn format_as(pattern: &str, wall_ms: i64) -> String {
 
 /// Parses `YYYY-MM-DDThh:mm:ss.sss` with an optional UTC offset (Utils.getDateTime).
 pub fn parse(text: &str) -> Option<i64> {
+    // Groups 1 to 7 are the date and the time. Groups 8 to 10 are the sign, hours and minutes of the offset.
     let pattern = r"^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)\.(\d{1,3})(?:Z|([+-])(\d\d):?(\d\d)?)?$";
     let captures = Regex::new(pattern).ok()?.captures(text)?;
     let number = |group| {
@@ -51,7 +54,7 @@ pub fn parse(text: &str) -> Option<i64> {
     let [year, month, day, hour, minute, second, ms] = [1, 2, 3, 4, 5, 6, 7].map(number);
     let local_ms = days_since_epoch(year, month, day) * DAY_MS + ((hour * 60 + minute) * 60 + second) * 1000 + ms;
 
-    // A field that is out of range formats as another date.
+    // Reject a date such as February 30. It overflows into another date, and so does not format back to the text.
     let up_to_seconds = "YYYY-MM-DDThh:mm:ss".len();
     if format(local_ms).replace(' ', "T").get(..up_to_seconds) != text.get(..up_to_seconds) {
         return None;
@@ -65,6 +68,7 @@ pub fn parse(text: &str) -> Option<i64> {
 fn days_since_epoch(year: i64, month: i64, day: i64) -> i64 {
     let march_year = if month <= 2 { year - 1 } else { year };
     let year_of_era = march_year.rem_euclid(400);
+    // `(month + 9) % 12` counts the months since March, as in `format`.
     let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
     let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
     march_year.div_euclid(400) * ERA_DAYS + day_of_era - EPOCH_DAYS

@@ -1,4 +1,7 @@
-//! A client inside a tool. Its replies go to the tool, and its other effects to the shell.
+//! A producer or consumer that a tool drives. The client's replies are queued for the tool, and its other effects, such
+//! as network writes, go to the tool's caller. This is unrelated to the top-level module `embedded`.
+//!
+//! It also emits *notes*, from which the page draws what the tool sends and receives.
 
 use std::collections::VecDeque;
 
@@ -13,7 +16,7 @@ const NOTED_RECORDS_MAX: usize = 64;
 #[derive(Debug, Clone)]
 pub struct Embedded {
     pub(super) client: Client,
-    /// The note about the client's creation, until its first input.
+    /// The note about the client's creation. It is emitted with the first input.
     creation: Option<ToolNote>,
     /// How many records have been acknowledged.
     pub sent: u64,

@@ -73,6 +73,7 @@ fn print_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         .collect();
     for (name, (TopicPartition { topic, partition }, offset)) in by_name {
         match offset {
+            // No record is as recent as the timestamp.
             Ok(-1) => {}
             Ok(offset) => admin.console.println(format!("{topic}:{partition}:{offset}")),
             Err(exception) => admin.console.eprintln(format!(

@@ -41,6 +41,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     for flag in ["consumer", "share", "streams"] {
         options.exclude(flag, &["group-type", "protocol", "consumer", "share", "streams"])?;
     }
+    // `--share` and `--streams` are short for `--group-type`.
     group_type = group_type.or(options.among(&["share", "streams"]).pop().and_then(type_name));
 
     let groups = admin.list_groups();
@@ -70,6 +71,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         .fold(COLUMN_WIDTH_MIN, usize::max);
     let width = Width::Fixed(longest_cell);
     let table = spaced(&[("GROUP", width), ("TYPE", width), ("PROTOCOL", width)], &rows);
+    // Kafka's tool ends every row but the header with a space.
     for (index, line) in table.lines().enumerate() {
         let is_header = index == 0;
         let ending = if is_header { "" } else { " " };

@@ -76,6 +76,7 @@ pub fn presized_hash_order<T, K: HashCode>(items: impl IntoIterator<Item = T>, k
     ordered(items.into_iter().collect(), 0, &|item| key(item).hash_code())
 }
 
+/// Sorts items by their bucket. The mask is the number of buckets minus one, and is at least `mask_min`.
 fn ordered<T>(items: Vec<T>, mask_min: u32, hash: &dyn Fn(&T) -> u32) -> Vec<T> {
     let mask = java_hash::mask(items.len()).max(mask_min);
     let mut buckets: Vec<Vec<T>> = (0..=mask).map(|_| Vec::new()).collect();

@@ -23,6 +23,7 @@ pub const USAGE: Usage = Usage {
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     options.subcommand.ok_or("Missing command: describe")?;
+    // `among` returns the given flags in the order of its argument, on which these patterns rely.
     match options.among(&["status", "replication", "human-readable"])[..] {
         [] | ["human-readable"] => {
             return Err("One of --status or --replication must be specified with describe sub-command".into());
@@ -76,6 +77,7 @@ fn status(cluster_id: &str, quorum: &PartitionData, leader: &ReplicaState, nodes
     let lag = leader.log_end_offset.saturating_sub(slowest.log_end_offset);
     let lag_ms = match (leader.last_caught_up_timestamp, slowest.last_caught_up_timestamp) {
         _ if slowest.replica_id == leader.replica_id => 0,
+        // A timestamp of −1 is unknown.
         (-1, _) | (_, -1) => -1,
         (leader, slowest) => leader.saturating_sub(slowest),
     };
@@ -121,7 +123,7 @@ fn replication(quorum: &PartitionData, leader: &ReplicaState, now_ms: Option<i64
         _ => timestamp.to_string(),
     };
 
-    let row = |replica: &ReplicaState, status: &str| {
+    let row_of = |replica: &ReplicaState, status: &str| {
         let ReplicaState { replica_id, replica_directory_id, log_end_offset, .. } = replica;
         let lag = leader.log_end_offset.saturating_sub(*log_end_offset);
         let fetched = time(replica.last_fetch_timestamp);
@@ -133,9 +135,9 @@ fn replication(quorum: &PartitionData, leader: &ReplicaState, now_ms: Option<i64
         .current_voters
         .iter()
         .filter(|voter| voter.replica_id != leader.replica_id);
-    let mut rows = vec![row(leader, "Leader")];
-    rows.extend(followers.map(|voter| row(voter, "Follower")));
-    rows.extend(quorum.observers.iter().map(|observer| row(observer, "Observer")));
+    let mut rows = vec![row_of(leader, "Leader")];
+    rows.extend(followers.map(|voter| row_of(voter, "Follower")));
+    rows.extend(quorum.observers.iter().map(|observer| row_of(observer, "Observer")));
 
     let headers =
         ["NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"];

@@ -2,7 +2,9 @@
 //!
 //! In: arguments, [`ConsoleInput`](crate::node::ConsoleInput)s and the brokers' bytes. Out: requests and
 //! [`ConsoleOutput`](crate::node::ConsoleOutput)s, with the flags, text and exit codes of Apache Kafka 4.3.0.
-//! The console producer and consumer and the performance tests drive a [`Client`](crate::client::Client); the other tools are `admin` scripts.
+//! The console producer and consumer and the performance tests drive a [`Client`](crate::client::Client). The other
+//! tools are `admin` scripts. A name in parentheses in a comment, such as (TopicCommand), is Kafka's Java class for the
+//! same job.
 
 mod absent;
 mod activity;

@@ -115,7 +115,8 @@ impl Usage {
             .all_flags()
             .filter(|flag| flag.name().starts_with(name))
             .collect();
-        // One letter is a short option of the tools that use argparse4j.
+        // A prefix is ambiguous if it also begins a flag that only Kafka's tool has. A single letter is exempt, because
+        // in the tools that use argparse4j it is a short option, such as `-b`.
         let is_ambiguous = name.len() > 1
             && self
                 .unsupported
@@ -159,6 +160,7 @@ impl Options {
         let mut args = args.iter().peekable();
         while let Some(arg) = args.next() {
             let word = arg.strip_prefix("--").or(arg.strip_prefix('-')).unwrap_or_default();
+            // An argument without a leading dash is a subcommand.
             if word.is_empty() {
                 options.set_subcommand(usage, arg)?;
                 continue;
@@ -221,6 +223,7 @@ impl Options {
         }
     }
 
+    /// The files that the flags name, so that the caller can read them before the tool starts.
     pub fn files(&self) -> Vec<(FileKind, String)> {
         let files = self
             .given
@@ -293,7 +296,8 @@ fn missing(name: &str) -> String {
     format!("Missing required argument \"[{name}]\"")
 }
 
-/// Whether a flag's value is JSON in place of its file's path. A playground may have no files.
+/// Whether a flag's value is JSON in place of a file's path. steplog accepts that, because a playground may have no
+/// files.
 pub fn is_inline_json(value: &str) -> bool {
     value.trim_start().starts_with('{')
 }

@@ -36,7 +36,8 @@ pub fn document(text: &str) -> Result<Value, Message> {
     }
 }
 
-/// Kafka's message, and the position as an editor shows it: serde_json counts columns in bytes.
+/// Kafka's error message, followed by the cause and its position. serde_json counts columns in bytes, so they are
+/// converted to characters, as an editor counts them.
 fn syntax_error(text: &str, error: &serde_json::Error) -> Message {
     let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
     let column = line

@@ -11,6 +11,7 @@ use crate::wire::{Message, WireError, decode};
 
 /// The size of the version in front of a coordinator record's value and of the consumer protocol's messages.
 pub const VERSION_BYTES: usize = 2;
+/// The ID of the record type that holds a classic group.
 pub const GROUP_METADATA: i16 = 2;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,6 +28,8 @@ pub struct RecordType {
 }
 
 impl Coordinator {
+    /// The record type with this ID. Some share group records reuse the structs of consumer groups, which have the same
+    /// fields.
     pub fn record_type(self, id: i16) -> Option<RecordType> {
         use Coordinator::{Group, Share, Transaction};
         Some(match (self, id) {

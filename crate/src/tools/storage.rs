@@ -1,4 +1,4 @@
-//! kafka-storage (StorageTool). The broker formats its directories itself, which leaves `random-uuid`.
+//! kafka-storage (StorageTool). It has only `random-uuid`, because steplog's broker formats its directories itself.
 
 use super::admin::Admin;
 use super::console::{Invocation, Step};

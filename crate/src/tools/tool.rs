@@ -1,4 +1,5 @@
-//! What all tools share as nodes: starting, warnings about unreachable brokers, interrupts and exiting.
+//! [`Tool`], the state machine that runs any of the tools. It starts the tool at its first input, and passes on later
+//! inputs. It also does what all tools share: warnings about unreachable brokers, Ctrl-C, and exiting.
 
 use super::admin::{Main, Script};
 use super::console::{Console, INTERRUPTED, Invocation, Remark, Step, Stop};
@@ -51,7 +52,7 @@ pub struct Tool {
 }
 
 impl Tool {
-    /// Errors in the arguments are printed when the tool starts.
+    /// Creates the tool without checking the arguments. Errors in them are printed when it starts.
     pub fn new(kind: ToolKind, args: &[String], environment: Environment) -> Tool {
         let note = note_on_arguments(args).or_else(|| note_on_files(&environment));
         let state = State::New { args: args.to_vec(), environment };
@@ -76,7 +77,8 @@ impl Tool {
         }
     }
 
-    /// Starts the tool without a cluster. If it fails at once, this returns our own messages among its output.
+    /// Tests whether the tool refuses its arguments, by starting it without a cluster. If it fails at once, this
+    /// returns the messages that it has printed as [`Remark`]s.
     pub(crate) fn refusal(mut self) -> Option<Vec<Message>> {
         let mut effects = Vec::new();
         let at = At { event: EventId::default(), now: Now { mono: Instant(0), wall_ms: 0 } };
@@ -132,7 +134,7 @@ impl Tool {
         }
     }
 
-    /// The typed form of an output of the latest input. `index` counts that input's [`Reply::Console`]s.
+    /// The [`Remark`] for an output of the latest input, if it is one. `index` counts that input's [`Reply::Console`]s.
     pub(crate) fn remark(&self, index: usize) -> Option<&Remark> {
         self.remarks
             .iter()
@@ -203,6 +205,7 @@ impl Tool {
             let version = concat!("4.3.0 (steplog ", env!("CARGO_PKG_VERSION"), ")");
             console.println(if options.has("help") { help.trim_end() } else { version });
             console.exit(0);
+            // `Pending` stops the start without an error.
             return Err(Stop::Pending);
         }
 
@@ -228,6 +231,7 @@ impl Tool {
         None
     }
 
+    /// Keeps track of the connections, and warns of a failed one. `unreachable` is the result of `track_input`.
     fn track_effect(&mut self, effect: &EffectKind, unreachable: Option<&Address>, console: &mut Console) {
         match (effect, unreachable) {
             (EffectKind::Connect { token, address }, _) => {
@@ -318,6 +322,7 @@ impl Node for Tool {
         }
 
         if let Some(code) = console.take_exit() {
+            // The exit was taken out of the output, so the note on pasted characters can be printed before it.
             if code == 1
                 && let Some(note) = self.note.take()
             {

@@ -1,4 +1,5 @@
-//! How each kind of fault begins, and what an operator does after it.
+//! Turns each kind of fault into controls of the simulator, and plans what an operator would do afterwards, such as
+//! restarting the process.
 
 use super::{RESTART_AFTER, Trial};
 use crate::checker::frame_faults::CONNECTION_CLOSES_AFTER;
@@ -38,6 +39,7 @@ impl Trial {
         let is_restarted = program.is_some_and(|program| !program.restart_after.is_empty());
         let recoveries: &[Recovery] = match point.fault {
             ExerciseFault::Shutdown => &[Recovery::Restart],
+            // A rejection outlasts one restart (see `FrameFaults::begin`), so the program may need two.
             ExerciseFault::Reject if is_restarted => &[Recovery::RestartIfUnfinished; 2],
             ExerciseFault::Throw => &[Recovery::RestartIfUnfinished, Recovery::Redeploy],
             ExerciseFault::Pause => &[Recovery::Resume],
@@ -46,7 +48,7 @@ impl Trial {
         self.recoveries
             .extend(recoveries.iter().map(|recovery| (*recovery, point.clone())));
 
-        // A fault acts within the `LEAD` before its point.
+        // The controls of a fault are applied within the `LEAD` before its point.
         let earliest = Instant(point.at.0 - LEAD.0);
         let latest = Instant(point.at.0 - 1);
         let command = |command| Control::Client { name: name.clone(), command };
@@ -94,6 +96,7 @@ impl Trial {
         self.plan(point.at + LONG_FAULT, Control::Client { name, command: ClientCommand::Crash });
     }
 
+    /// Starts a further instance of the program under test.
     fn plan_instance(&mut self, at: Instant) {
         let of = self.exercise.client.clone();
         self.plan(at, Control::AddInstance { name: self.unused_name(&of), of });
@@ -157,11 +160,12 @@ impl Trial {
             && servers(&self.lab).all(|(_, server)| min_isr(server.config()) > 1)
     }
 
+    /// Isolates the followers so that they fall behind. Then the leader loses power, and the followers reconnect.
     fn plan_failover(&mut self, at: Instant, point: &Point) {
         let Some((leader, replicas)) = self.leader_and_replicas(point) else { return };
         let lag = point.duration_max().max(FOLLOWERS_LAG_FOR);
 
-        // After a mere kill, its kernel would still deliver the Fetch responses that it has written.
+        // The leader loses power, because after a mere kill its kernel would still deliver the pending Fetch responses.
         self.plan(at + lag, Control::Node { node: leader, command: NodeCommand::CutPower });
         for node in replicas.into_iter().filter(|node| *node != leader) {
             self.plan(at, Control::Node { node, command: NodeCommand::Isolate });
@@ -169,12 +173,14 @@ impl Trial {
         }
     }
 
-    /// Plans the recoveries that are due.
+    /// Plans the recoveries that are due, and keeps the others for the next review.
     pub(super) fn recover(&mut self) {
         for (recovery, point) in std::mem::take(&mut self.recoveries) {
+            // The run does not count as idle while the group is still waiting for the paused process.
             if recovery == Recovery::Resume && self.is_awaited(point.owner) {
                 self.trace.active_at = self.reached;
             }
+            // A recovery waits until all planned controls have been applied.
             if !self.planned.is_empty() {
                 self.recoveries.push((recovery, point));
                 continue;

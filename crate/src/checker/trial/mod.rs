@@ -1,6 +1,6 @@
 //! One run of the program under test. It injects the faults, and decides when the run is over.
 //!
-//! Every intervention is one that a reader could make, so the run is an ordinary journal.
+//! The checker intervenes only in ways that a reader could on the page, so the run can be replayed from a share link.
 
 mod faults;
 
@@ -27,17 +27,20 @@ use crate::sim::{Event, Fault, Replayable};
 
 /// A run passes once it meets its requirements and the program has been idle for this long.
 const IDLE: Duration = Duration::from_ms(2_000);
+/// How often, in simulated time, the trial checks whether the run is over.
 const REVIEW_EVERY: Duration = Duration::from_ms(500);
-/// Longer than Kafka's defaults for a session, and for a transaction with the check of its timeout.
+/// How long a run may continue after its last fault. It is longer than Kafka's default session timeout, and than its
+/// default transaction timeout plus the interval at which that is checked.
 pub(super) const DURATION_MAX: Duration = Duration::from_ms(120_000);
-/// How many events a run may have. Each long fault allows twice as many again.
+/// How many events a run may have. Each long fault raises the limit by twice this number.
 const EVENTS_MAX: u64 = 100_000;
 
 const RESTART_AFTER: Duration = Duration::from_ms(500);
 
 /// A slower `handle` is shortened to this, so that a backlog adds little to the time of a check.
 const BACKLOG_PROCESSING_MAX: Duration = Duration::from_ms(300);
-/// After this idle time between the parts of a backlog, a commit once a minute is due at the next record.
+/// The idle time between the two parts of a backlog. A program that commits once a minute then does so at the next
+/// record.
 const BACKLOG_PAUSE: Duration = Duration::from_ms(65_000);
 
 pub(super) enum Status {
@@ -75,8 +78,9 @@ pub(super) struct Trial {
     pub trace: ProgramTrace,
     /// The run's faults, in order.
     pub points: Vec<Point>,
+    /// The interventions that have been made so far.
     pub taken: Vec<Taken>,
-    /// The last event before the last fault took effect, and its instant.
+    /// The ordinal of the last event before the last fault took effect, and its instant.
     pub before_fault: Option<(u64, Instant)>,
     exercise: Arc<Exercise>,
     /// How many of `points` have begun.
@@ -92,6 +96,7 @@ pub(super) struct Trial {
     next_review: Instant,
     /// When the last record of its backlog is sent.
     backlog_ends: Option<Instant>,
+    /// The ordinal of the run's first event, from which its events are counted.
     first_ordinal: u64,
 }
 
@@ -178,7 +183,8 @@ impl Trial {
         Trial { points, exercise, awaits_exit, ..self.clone() }
     }
 
-    /// Continues a run that has passed with a backlog, and without requirements. Also returns the backlog's exercise.
+    /// A copy of this run, which has passed, with a backlog of records planned. The copy has no requirements. The
+    /// exercise whose requirements include the backlog is returned with it.
     pub fn with_backlog(&self) -> Option<(Trial, Exercise)> {
         if self.has_exited() {
             return None;
@@ -220,6 +226,8 @@ impl Trial {
 
     /// Executes one event, or else does what is due before the next.
     pub fn advance(&mut self) -> Status {
+        // Run until the next fault begins, the next control is due or the next review, whichever is first. A control
+        // precedes the events of its instant, so the run stops one microsecond before it.
         let point_at = self.points.get(self.begun_points).map(Point::begins);
         let control_at = self.planned.first().map(|(at, _)| Instant(at.0 - 1));
         let limit = [point_at, control_at]
@@ -252,6 +260,7 @@ impl Trial {
         Status::Running
     }
 
+    /// Applies a planned control, and adds it to the history if it is an incident. A crash also plans the restart.
     fn take_control(&mut self, at: Instant, control: Control) {
         let (name, incident) = match &control {
             Control::Client { name, command: ClientCommand::Crash } => (name, Some(Incident::Crashed)),
@@ -299,6 +308,7 @@ impl Trial {
     }
 
     fn observe(&mut self, event: &Event) {
+        // Observe an instance of the program that the last control has added.
         if let Some(last) = self.taken.last()
             && let Intervention::Control(Control::AddInstance { name, .. }) = &last.intervention
             && let Some(owner) = self.client_named(name)

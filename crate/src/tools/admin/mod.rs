@@ -21,9 +21,10 @@ use crate::node::{At, CallId, Duration, Effect, Exception, Input, Instant, Rng};
 /// The `timeout_ms` of requests that have one: the default of `request.timeout.ms`.
 pub const REQUEST_TIMEOUT_MS: i32 = 30_000;
 
+/// The function that implements a tool.
 pub type Main = fn(&Invocation, &mut Admin<'_>) -> Step<()>;
 
-/// The result of a call of any type.
+/// The result of a call, with its type erased.
 type Value = Arc<dyn Any + Send + Sync>;
 
 #[derive(Debug, Clone, Default)]
@@ -41,11 +42,13 @@ pub struct Admin<'a> {
     invocation: &'a Invocation,
     progress: &'a mut Progress,
     at: At,
+    /// The index in [`Progress::results`] of the next call that this run of the function makes.
     next_result: usize,
 }
 
 impl Admin<'_> {
-    /// Makes a call that Kafka's admin client knows as `name`. Throws its exception.
+    /// Makes an admin call. `name` is what Kafka's admin client calls it in error messages. This returns the stored
+    /// result if the call has ended, and otherwise [`Stop::Pending`].
     pub fn call<T: Any + Clone + Send + Sync>(
         &mut self,
         name: &str,
@@ -58,13 +61,15 @@ impl Admin<'_> {
             .ok_or_else(|| Stop::error(format!("The call {name} is out of order.")))
     }
 
-    /// The wall clock when the script first got here.
+    /// The wall clock when the tool first reached this point. It is stored like a call's result, so reruns see the
+    /// same.
     pub fn wall_ms(&mut self) -> Step<i64> {
         let wall_ms = self.console.wall_ms;
         self.call("currentTimeMillis", |_| Ok(wall_ms))
     }
 
     fn call_erased(&mut self, name: &str, attempt: &dyn Fn(&mut Attempt<'_>) -> Attempted<Value>) -> Step<Value> {
+        // A call without a stored result is the one in progress.
         if self.next_result == self.progress.results.len() {
             let id = CallId(self.next_result as u64);
             let timeout = self.timeout_ms.map(Duration::from_ms);
@@ -74,6 +79,7 @@ impl Admin<'_> {
                 .poll(id, name, timeout, attempt, at)
                 .ok_or(Stop::Pending)?;
             self.progress.results.push(result);
+            // No earlier run has got past this call, so the output from here on is new.
             self.console.muted = false;
         }
 
@@ -84,16 +90,17 @@ impl Admin<'_> {
     fn client(&mut self) -> Step<&mut AdminClient> {
         match &mut self.progress.client {
             Some(client) => Ok(client),
-            none => {
+            empty_slot => {
                 let config = self.invocation.client_properties(&AdminConfig::known_keys(), &[])?;
                 let config = AdminConfig::parse(&self.invocation.client_config(config, "adminclient-1")?)?;
                 let rng = Rng::new(self.invocation.environment.seed);
-                Ok(none.insert(AdminClient::new(config.connection.client_id.clone(), &config, &rng)))
+                Ok(empty_slot.insert(AdminClient::new(config.connection.client_id.clone(), &config, &rng)))
             }
         }
     }
 }
 
+/// A running tool: its function, and the results of its calls so far.
 #[derive(Debug, Clone)]
 pub struct Script {
     main: Main,
@@ -117,6 +124,7 @@ impl Script {
                 }
             }
 
+            // Run the function again. If that queues requests, loop so that the client sends them.
             self.run(at, console);
             if !self.progress.client.as_ref().is_some_and(AdminClient::has_unsent) {
                 return;

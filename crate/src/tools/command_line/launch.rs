@@ -37,7 +37,7 @@ pub(crate) enum ContainerInput {
 }
 
 impl ContainerInput {
-    /// `wrapper` is the words from the name of the program for containers up to the command that it runs.
+    /// `wrapper` is the words before the command in the container, such as `docker exec -it kafka`.
     fn of(wrapper: &[String]) -> ContainerInput {
         let has_flag = |letter: char, long_names: &[&str]| {
             wrapper.iter().any(|word| match word.strip_prefix("--") {
@@ -60,13 +60,15 @@ impl ContainerInput {
     }
 }
 
+/// The program that a command runs. For `sudo docker exec kafka bin/kafka-topics.sh --list`, the container is `kafka`,
+/// the name is `kafka-topics`, and the only argument is `--list`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Launch<'a> {
     /// The name after `docker exec`.
     pub container: Option<&'a str>,
     pub container_input: ContainerInput,
-    /// The program's name without directory and extension. Every program for containers is `docker`, and its arguments
-    /// begin with the verb.
+    /// The program's name without directory and extension. A container command that runs no program, such as
+    /// `podman ps`, has the name `docker`, and its arguments begin with the verb.
     pub name: String,
     /// The index of the word that names the program.
     pub first: usize,
@@ -85,6 +87,7 @@ impl Launch<'_> {
             words = match (base_name(word), args) {
                 ("sudo", [flag, _, rest @ ..]) if flag == "-u" => rest,
                 (name, [next, ..]) if WRAPPERS.contains(&name) && !next.starts_with('-') => args,
+                // An assignment before a command: `NAME=value command`.
                 (_, [_, ..]) if word.split_once('=').is_some_and(|(name, _)| is_name(name)) => args,
                 (name, _) if CONTAINER_PROGRAMS.contains(&name) => {
                     let args = after_options(args);
@@ -116,6 +119,7 @@ fn command_in_container(args: &[String]) -> Option<(Option<&str>, &[String])> {
     }
 }
 
+/// Skips the options of a container command, and the words `compose` and `container`.
 fn after_options(mut words: &[String]) -> &[String] {
     while let [word, rest @ ..] = words
         && (word.starts_with('-') || word == "compose" || word == "container")
@@ -136,6 +140,7 @@ fn tool_of_image(words: &[String]) -> Option<&[String]> {
     let is_tool = |name: &str| is_kcat(name) || (name.starts_with("kafka-") && ToolKind::from_name(name).is_some());
     let begins_command = |index: &usize| {
         let is_container_name = *index > 0 && words[index - 1] == "--name";
+        // In `docker run edenhill/kcat kcat -L`, the command begins at the second `kcat`.
         let is_image_before_kcat = words.get(index + 1).is_some_and(|next| is_kcat(next));
         is_tool(base_name(&words[*index])) && !is_container_name && !is_image_before_kcat
     };

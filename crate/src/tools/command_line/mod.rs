@@ -11,7 +11,8 @@ use super::ToolKind;
 use crate::message::{Message, message};
 use crate::sh::FILTERS;
 
-/// Each section has its heading as a constant and as a message, and its commands.
+/// Defines the help text as an English constant and as a translated message. A section has three parts: its English
+/// heading, its translated heading, and its commands.
 macro_rules! help {
     ($($english:literal, $heading:expr, $commands:literal;)*) => {
         pub const HELP: &str = concat!($($english, $commands, "\n"),*);

@@ -116,6 +116,7 @@ pub fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Proper
     let Some(flag) = invocation.options.value("group") else { return Ok(config) };
 
     let replaced = config.insert("group.id".into(), flag.into());
+    // `--group` conflicts with a different `group.id` in the properties.
     if let Some(property) = replaced
         && property != flag
     {
@@ -132,6 +133,7 @@ pub fn config(invocation: &Invocation) -> Step<Properties> {
     let options = &invocation.options;
     let mut config = given_config(invocation, "consumer.config")?;
 
+    // Without a group, the tool invents one, and by default commits no offsets for it.
     if !config.contains_key("group.id") {
         config
             .entry("enable.auto.commit".into())

@@ -42,6 +42,7 @@ impl Formatter {
             .and_then(|class| class.rsplit(['.', '$']).next())
             .unwrap_or("DefaultMessageFormatter");
 
+        // The ranges are the IDs of the record types that each of Kafka's formatters prints.
         let records = |coordinator, types| Formatter::Coordinator(CoordinatorRecords(coordinator, types));
         let formatter = match name {
             "DefaultMessageFormatter" => Formatter::Default(Box::new(DefaultFormatter::new(properties, console)?)),
@@ -54,6 +55,7 @@ impl Formatter {
             _ => return Err(message!("tool-unsupported-formatter", class = class.unwrap_or(name)).into()),
         };
 
+        // The formatter was chosen by its simple name. A class in another package, as in older tutorials, is refused.
         let subpackage = if name == SHARE_STATE_FORMATTER { ".group.share" } else { "" };
         let current = format!("{PACKAGE}{subpackage}.{name}");
         match class.filter(|class| *class != current) {
@@ -116,7 +118,7 @@ impl Deserializer {
         match integers.into_iter().find(|(class, _)| *class == name) {
             Some((class, size)) => Ok(Deserializer::Integer { class, size }),
             None if name == "StringDeserializer" => Ok(Deserializer::String),
-            // Every deserializer of that package has this suffix.
+            // Every deserializer in Kafka's package has this suffix, so this class does not exist in Kafka either.
             None if !name.is_empty() && !name.ends_with("Deserializer") => Err(message!("tool-no-deserializer", class)),
             None => Err(message!("tool-unsupported-deserializer", class)),
         }
@@ -127,6 +129,7 @@ impl Deserializer {
             Deserializer::Raw => out.extend_from_slice(bytes),
             Deserializer::String => out.extend_from_slice(String::from_utf8_lossy(bytes).as_bytes()),
             Deserializer::Integer { size, .. } if bytes.len() == size => {
+                // Starting from −1, which has all bits set, extends the sign of a negative number.
                 let sign = if bytes[0] < 0x80 { 0 } else { -1 };
                 let number = bytes
                     .iter()
@@ -183,8 +186,10 @@ impl DefaultFormatter {
             headers: headers?,
         };
 
+        // The properties that remain are not the formatter's own.
         for name in properties.keys() {
-            // Kafka passes these on to the deserializer, so they do change its output.
+            // Kafka passes such a property on to the deserializer. Ignoring it could change the output, so it is
+            // refused.
             if name.contains(".deserializer.") {
                 return Err(message!("tool-deserializer-property", name));
             }
@@ -234,6 +239,7 @@ impl DefaultFormatter {
     }
 }
 
+/// The timestamp type of the batch that contains the record.
 pub fn timestamp_type(record: &ConsumerRecord, batches: &[FetchedBatch]) -> &'static str {
     let batches = batches.iter().filter(|fetched| fetched.partition == record.partition);
     let batch = batches

@@ -1,4 +1,7 @@
 //! kafka-console-consumer (ConsoleConsumer) and kafka-console-share-consumer (ConsoleShareConsumer).
+//!
+//! The tool polls, prints the records, and polls again, until it has an exit code. Then it closes its client and exits.
+//! With flow control, it waits after each write until the terminal confirms it (`Environment::flow_control`).
 
 mod arguments;
 mod coordinator_records;
@@ -29,7 +32,8 @@ const CLOSE_TIMEOUT: Duration = Duration::from_ms(30_000);
 enum State {
     Ready,
     Polling,
-    /// `count` records are being written under flow control. Success leads to `acknowledgements`, failure to `rewind`.
+    /// The tool waits until the write of `count` records is confirmed. It then makes the calls in `acknowledgements`,
+    /// or those in `rewind` if the write has failed.
     Writing {
         acknowledgements: Vec<Command>,
         rewind: Vec<Command>,
@@ -41,7 +45,7 @@ enum State {
 #[derive(Debug, Clone)]
 pub struct ConsoleConsumer {
     pub client: Embedded,
-    /// How a share consumer acknowledges each record. Another consumer has none.
+    /// How a share consumer acknowledges each record. It is `None` for an ordinary consumer.
     acknowledge_type: Option<AcknowledgeType>,
     group: Option<String>,
     formatter: Formatter,
@@ -51,7 +55,8 @@ pub struct ConsoleConsumer {
     skip_errors: bool,
     prints_shutdown: bool,
     flow_control: bool,
-    /// Confirmations that are due for warnings on stdout, not for records.
+    /// How many warnings were printed to stdout at the start, and are not confirmed yet. Their confirmations must not
+    /// be mistaken for those of records.
     unconfirmed_warnings: usize,
     processed: u64,
     /// When the wait for the next record began.
@@ -241,7 +246,8 @@ impl ConsoleConsumer {
             self.processed += 1;
         }
 
-        // Closing commits the positions, which must not pass records that were not printed.
+        // `--max-messages` or an error may have left records unprinted. Seek back to them, because closing commits the
+        // positions.
         self.call_all(self.rewind(&records[count..]));
         if self.flow_control && !text.is_empty() {
             self.state = State::Writing { acknowledgements, rewind: self.rewind(records), count: count as u64 };
@@ -273,6 +279,7 @@ impl ConsoleConsumer {
         Ok(self.acknowledge_type.and(Some(AcknowledgeType::Reject)))
     }
 
+    /// Handles the terminal's confirmation of a write to stdout.
     fn on_written(&mut self, succeeded: bool, console: &mut Console) {
         if self.unconfirmed_warnings > 0 {
             self.unconfirmed_warnings -= 1;
@@ -330,10 +337,11 @@ impl ConsoleConsumer {
     }
 }
 
+/// The offset of each partition's first record.
 fn first_offsets(records: &[ConsumerRecord]) -> BTreeMap<TopicPartition, i64> {
-    let runs = records
-        // In reverse, so that a partition's earliest run is inserted last.
-        .chunk_by(|first, second| first.partition == second.partition)
-        .rev();
-    runs.map(|run| (run[0].partition.clone(), run[0].offset)).collect()
+    let runs = records.chunk_by(|first, second| first.partition == second.partition);
+    // A partition can have several runs of records. In reverse order its earliest is inserted last, and so is kept.
+    runs.rev()
+        .map(|run| (run[0].partition.clone(), run[0].offset))
+        .collect()
 }

@@ -94,11 +94,14 @@ impl LineReader {
         })
     }
 
+    /// Parses a line such as `h1:v1,h2:v2<TAB>key<TAB>value`. It has headers and a key only if their parsing is
+    /// enabled.
     pub fn read(&mut self, line: &[u8]) -> Result<ProducerRecord, Exception> {
         self.line_number += 1;
         let line = String::from_utf8_lossy(line);
 
         let mut rest = &*line;
+        // Takes the text before the delimiter `end` from `rest`. Without a delimiter, the line has no such field.
         let mut take_field = |end: &Option<String>, name: &str| {
             let Some(end) = end.as_deref() else { return Ok(None) };
             match rest.split_once(end) {

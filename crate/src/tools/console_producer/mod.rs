@@ -71,6 +71,7 @@ pub struct ConsoleProducer {
     pub client: Embedded,
     reader: LineReader,
     sync: bool,
+    /// The lines that have not been sent, each with the call that entered it. That call returns when the line is taken.
     lines: VecDeque<(CallId, Bytes)>,
     /// The send that the next line waits for.
     sending: Option<CallId>,
@@ -78,7 +79,9 @@ pub struct ConsoleProducer {
     unacknowledged: BTreeMap<CallId, [Option<usize>; 2]>,
     /// The exit code, which is set once input has ended.
     exit_code: Option<i32>,
+    /// When the grace period after Ctrl-C ends, and the remaining lines are dropped.
     close_at: Option<Instant>,
+    /// The call that closes the producer.
     closing: Option<CallId>,
 }
 
@@ -171,7 +174,8 @@ impl ConsoleProducer {
             return;
         }
 
-        // `send` returns first, and the record's result follows. With `--sync`, the next line waits for that.
+        // A send has two replies: `Returned` when the call returns, and later the record's result. The next line waits
+        // for the first, or with `--sync` for the second.
         let is_result = reply != Reply::Returned;
         let sizes = if is_result { self.unacknowledged.remove(&call) } else { None };
         if self.sending == Some(call) && (is_result || !self.sync) {
@@ -200,6 +204,7 @@ impl ConsoleProducer {
     fn fail(&mut self, exception: &Exception, console: &mut Console) {
         console.eprintln(java::stack_trace(exception));
         self.lines.clear();
+        // An earlier Ctrl-C keeps its higher exit code.
         self.exit_code = self.exit_code.max(Some(1));
     }
 

@@ -55,6 +55,7 @@ fn consumer_group(coordinator: &ClusterNode, group: consumer_group_describe::Des
         assignment: assigned_partitions(member.assignment),
         target_assignment: assigned_partitions(member.target_assignment),
         epoch: Some(member.member_epoch),
+        // The member type is −1 if unknown, 0 for the classic protocol, and 1 for the consumer protocol.
         upgraded: (member.member_type >= 0).then_some(member.member_type == 1),
     });
     Group {
@@ -118,7 +119,8 @@ pub fn describe_groups(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap<S
                 attempt.send(Some(&coordinator), DescribeGroupsRequest { groups: ids, ..Default::default() })?;
             for group in response.groups {
                 retry_if_possible(group.error_code)?;
-                // As in Kafka, the first message is kept: a share group "is not a consumer group".
+                // If neither API finds the group, Kafka reports the first one's message. For a share group, that says
+                // that it "is not a consumer group".
                 let message = match not_found.get(&group.group_id) {
                     Some(first) if ErrorCode(group.error_code) == ErrorCode::GROUP_ID_NOT_FOUND => Some(first.as_str()),
                     _ => group.error_message.as_deref(),

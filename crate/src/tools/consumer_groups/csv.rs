@@ -18,11 +18,14 @@ pub fn line(fields: &[String]) -> String {
     join(fields.iter().map(quoted), ",") + "\n"
 }
 
-/// The offsets of one group. Rows without a group apply only if the command names no other.
+/// Reads the offsets of `group` from a CSV file. Rows without a group column apply only if the command names just this
+/// group (`is_only_group`).
 ///
-/// Every row must have the columns of the first: `t,1,1,200` would otherwise pass as a row of the group `t`.
+/// Every row must have as many columns as the first. Otherwise the typo `t,1,1,200` would pass as a row of the group
+/// `t`.
 pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message> {
     let mut plan = Plan::new();
+    // The line number and the column count of the first row.
     let mut first = None;
     for (number, line) in (1_usize..).zip(with_line_feeds(csv).lines()) {
         let invalid = |why| Message::joined(vec![message!("tool-csv-line", number, line), why], "\n");
@@ -59,7 +62,7 @@ pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message
 
 /// The fields of a line, without the empty ones that spreadsheets add at the end. Returns `None` if a quote is open.
 fn fields(line: &str) -> Option<Vec<String>> {
-    // Joined files have a byte order mark in the middle.
+    // Concatenated files can have a byte order mark at the start of any line.
     let line = line.trim_start_matches('\u{feff}');
 
     let mut is_quoted = false;

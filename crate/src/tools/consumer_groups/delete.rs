@@ -75,6 +75,7 @@ pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             None => match catch(admin.describe_topics(&[topic]))? {
                 Ok(topics) => partitions.extend(topics.iter().flat_map(|topic| topic.topic_partitions())),
                 Err(exception) => {
+                    // The partitions of a missing topic are unknown. −1 is printed as a dash.
                     results.insert(TopicPartition { topic: topic.to_owned(), partition: -1 }, Err(exception));
                 }
             },
@@ -114,6 +115,7 @@ pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         rows.push(row![topic, partition, status]);
     }
 
+    // Rows are sorted as text, by the topic followed by the partition.
     rows.shared_sort_by_key(|row| row[..2].concat());
     let columns = [("TOPIC", Width::AtLeast(15)), ("PARTITION", Width::Fixed(10)), ("STATUS", Width::Fixed(15))];
     admin.console.println(format!("\n{}", spaced(&columns, &rows)));

@@ -176,7 +176,7 @@ pub fn print_error(console: &mut Console, message: &str) {
     console.println(format!("\nError: {message}"));
 }
 
-/// What Kafka's tool throws when a call fails inside a stream.
+/// Wraps an admin call's exception as Kafka's tool does when it rethrows it as a `RuntimeException`.
 pub fn unchecked(exception: Exception) -> Stop {
     Stop::Throw(java::wrap("RuntimeException", java::execution(exception)))
 }
@@ -198,7 +198,7 @@ fn canonical(known: &[&'static str], name: &str) -> Option<&'static str> {
         .find(|known| known.eq_ignore_ascii_case(name.trim()))
 }
 
-/// The states or types that a flag lists.
+/// The states or types that a flag lists, as in `--state stable,empty`. `label` is their name in the error message.
 pub fn name_filter(
     options: &Options,
     flag: &str,

@@ -13,10 +13,12 @@ use crate::tools::java::hash_order;
 use crate::tools::options::Options;
 use crate::tools::table::{Width, join, row, spaced};
 
+/// The flags that say where the offsets are reset to. Kafka calls each a scenario.
 pub const SCENARIOS: [&str; 8] =
     ["to-offset", "to-datetime", "by-duration", "to-earliest", "to-latest", "to-current", "shift-by", "from-file"];
 pub const BOTH_MODES: &str = "Option [reset-offsets] only accepts one of [execute] and [dry-run]";
 
+/// The new offset of each partition.
 pub type Plan = BTreeMap<TopicPartition, i64>;
 
 pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
@@ -47,7 +49,7 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     }
 
     if options.has("export") || ids.is_empty() {
-        // The CSV of a single group has no column for it.
+        // If the command names only one group, the CSV leaves out the group, which is the first column.
         let first_column = if options.values("group").len() == 1 { 1 } else { 0 };
         admin
             .console
@@ -167,6 +169,7 @@ pub fn plan_from_log(
         "to-latest" => offsets(partitions, LATEST, admin),
         _ => {
             let timestamp = timestamp(options, scenario, admin)?;
+            // A negative timestamp would be taken for a special value such as `LATEST`.
             at_time(partitions, timestamp.max(0), admin)
         }
     }
@@ -225,6 +228,7 @@ pub fn scope(
         }
     }
 
+    // A partition that does not exist has no entry in `leaders`, and one without a leader has −1.
     for (leader, class, problem) in [
         (None, "UnknownTopicOrPartitionException", "do not exist"),
         (Some(&-1), "LeaderNotAvailableException", "have no leader"),
@@ -246,6 +250,7 @@ fn offsets(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>)
         .collect()
 }
 
+/// The offset of each partition's first record from `timestamp` on, or else its log end offset.
 fn at_time(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
     let mut plan = offsets(partitions, timestamp, admin)?;
     let without_record = partitions.iter().filter(|partition| plan.get(partition) == Some(&-1));

@@ -59,8 +59,9 @@ fn bytes(slice: Option<&[u8]>) -> Bytes {
 
 pub(super) fn control_record(record: &Record<'_>) -> String {
     let value = bytes(record.value);
+    // The value of a transaction marker is a version of two bytes, and then the coordinator's epoch.
     let marker = |end| format!("endTxnMarker: {end} coordinatorEpoch: {}", i32::from_be_bytes(field(&value, 2)));
-    // The first field of each of these messages is its version.
+    // These messages have their version as their first field, so no prefix is skipped (the 0).
     let (label, json) = match ControlRecordType::of(record) {
         Some(ControlRecordType::Abort) => return marker("ABORT"),
         Some(ControlRecordType::Commit) => return marker("COMMIT"),
@@ -70,6 +71,7 @@ pub(super) fn control_record(record: &Record<'_>) -> String {
         Some(ControlRecordType::KraftVersion) => ("KRaftVersion", versioned::<KRaftVersionRecord>(&value, 0)),
         Some(ControlRecordType::KraftVoters) => ("KRaftVoters", versioned::<VotersRecord>(&value, 0)),
         None => {
+            // The key is a version of two bytes, and then the type.
             let id = i16::from_be_bytes(field(record.key.unwrap_or_default(), 2));
             return format!("controlType: UNKNOWN({id})");
         }

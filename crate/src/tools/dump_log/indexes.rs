@@ -1,4 +1,4 @@
-//! The files beside a segment: its three indexes and the producer snapshots.
+//! Dumps a segment's offset index, time index and transaction index, and the producer snapshots.
 
 use super::Failure;
 use super::batches::{OptionalLong, for_each_record};
@@ -8,7 +8,9 @@ use super::output::{Finding, Output};
 use crate::log::{AbortedTxn, decode_producer_snapshot};
 use crate::record::NO_TIMESTAMP;
 
+/// An entry of the offset index is a relative offset and a position in the segment, of four bytes each.
 const OFFSET_ENTRY_BYTES: usize = 8;
+/// An entry of the time index is a timestamp of eight bytes, and a relative offset of four.
 const TIME_ENTRY_BYTES: usize = 12;
 const TXN_ENTRY_BYTES: usize = 34;
 
@@ -28,7 +30,8 @@ impl Index {
 
     /// Checks the index as a starting broker does, to decide whether to rebuild it.
     ///
-    /// `offset_at` is the position of the relative offset in an entry. What precedes it is a timestamp.
+    /// `N` is the size of an entry, and `offset_at` the position of the relative offset in it. The bytes before that
+    /// are the timestamp. An offset index has none, so its timestamps all read as 0.
     fn check_sanity<const N: usize>(&mut self, offset_at: usize, out: &mut Output<'_, '_>) -> Result<(), Failure> {
         let entries = self.file.len / N as u64;
         let extra = self.file.len % N as u64;
@@ -72,7 +75,8 @@ impl Index {
             let Some(entry) = self.file.entry::<OFFSET_ENTRY_BYTES>(slot)? else { break };
             let offset = self.offset(&entry, 0);
             let position = u32::from_be_bytes(field(&entry, 4));
-            // The index of an active segment is preallocated with zeros.
+            // The index of an active segment is preallocated with zeros, so a later entry with the base offset is its
+            // end.
             if offset == self.base_offset && slot > 0 {
                 break;
             }
@@ -108,6 +112,7 @@ impl Index {
             let Some(entry) = self.file.entry::<TIME_ENTRY_BYTES>(slot)? else { break };
             let timestamp = i64::from_be_bytes(field(&entry, 0));
             let offset = self.offset(&entry, 8);
+            // The preallocated zeros begin here, as in the offset index.
             if offset == self.base_offset && slot > 0 {
                 break;
             }

@@ -76,6 +76,7 @@ impl Input {
 
     /// The batch at a position; `None` if the file ends before it does (`FileLogInputStream.nextBatch`).
     pub fn batch(&mut self, position: u64) -> Result<Option<Batch<&[u8]>>, Failure> {
+        // A batch begins with its base offset (8 bytes) and its length (4). Kafka requires a byte after the magic too.
         let Ok(header) = <[u8; MAGIC_POSITION + 2]>::try_from(self.read(position, MAGIC_POSITION as u64 + 2)?) else {
             return Ok(None);
         };

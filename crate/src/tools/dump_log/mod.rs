@@ -63,7 +63,7 @@ pub(crate) fn try_run(arguments: &[String], files: &mut dyn Files, sink: &mut Si
     let given = options::parse(arguments)?;
 
     let mut out = Output::new(sink);
-    // The only failure that is left here is a sink that has had enough.
+    // Errors have been reported by now. The result can only say that the sink wants no more text.
     let _ = if given.has("help") {
         out.text += &options::USAGE.help();
         out.flush()

@@ -55,6 +55,7 @@ pub(super) fn parse(arguments: &[String]) -> Result<options::Options, Message> {
         let is_flag = name != argument;
         with_flags.push(if is_flag || expects_value { argument.clone() } else { format!("--files={argument}") });
 
+        // The next argument is a value, and not a path, if this flag takes one. The flag may be abbreviated.
         let takes_value = |Flag(flag, value, _): &Flag| flag.starts_with(name) && !value.is_empty();
         expects_value = is_flag && USAGE.flags.iter().any(takes_value);
     }

@@ -47,6 +47,7 @@ pub(super) struct Output<'a, 'b> {
     sink: &'a mut Sink<'b>,
     /// Standard output that has not been passed on.
     pub text: String,
+    /// The lines of each kind of finding, for each path.
     findings: BTreeMap<(Finding, String), Vec<String>>,
     pub has_failed: bool,
 }

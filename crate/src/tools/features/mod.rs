@@ -100,6 +100,7 @@ fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     Ok(())
 }
 
+/// A level as Kafka prints it. Those of `metadata.version` have names: level 23 is `4.0-IV1`.
 fn level_name(feature: &str, level: i16) -> String {
     if feature != METADATA_VERSION {
         return level.to_string();

@@ -22,6 +22,7 @@ pub fn update(verb: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> 
         Ok(response.results)
     }))?;
 
+    // The words of the result lines, as in "group.version was upgraded to 1." and "Could not upgrade group.version".
     let (success, failure) = if validate_only { ("can be", "Can not") } else { ("was", "Could not") };
     let mut failures = 0;
     for FeatureUpdateKey { feature, max_version_level, .. } in &updates {

@@ -25,6 +25,7 @@ Usage: kcat -b BROKERS [-X KEY=VALUE]... [-q] MODE
 OFFSET: beginning, end, stored, N, -N or s@MS
 FORMAT: %t topic, %p partition, %o offset, %T timestamp, %h headers, %k key, %s value, %K and %S their sizes";
 
+/// The letters of the options without a value, and of those with one.
 const SWITCHES: &str = "PCLQJZlequVh";
 const WITH_VALUE: &str = "GbtpKDHkzcofX";
 
@@ -49,6 +50,7 @@ impl Arguments {
         let mut parsed = Arguments::default();
         let mut args = args.iter();
         while let Some(arg) = args.next() {
+            // One leading dash is removed here, so the first two arms are for `--help` and `--`.
             let mut letters = match arg.strip_prefix('-') {
                 Some("-help") => "h".chars(),
                 Some("-") => {
@@ -63,6 +65,7 @@ impl Arguments {
                 }
             };
 
+            // Options can be joined, and a value can be attached: `-Cqtorders` is `-C -q -t orders`.
             while let Some(letter) = letters.next() {
                 if WITH_VALUE.contains(letter) {
                     let attached = letters.as_str();
@@ -106,6 +109,7 @@ impl Arguments {
         self.value(letter).map(parse).transpose()
     }
 
+    /// The value of -p. As in kcat, −1 means no particular partition.
     pub fn partition(&self) -> Step<Option<i32>> {
         Ok(self.number('p')?.filter(|partition| *partition != -1))
     }

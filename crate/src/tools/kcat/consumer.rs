@@ -1,4 +1,8 @@
-//! kcat -C and -G.
+//! kcat -C and -G: consumes assigned partitions, or consumes as a member of a group.
+//!
+//! The consumer first fetches the cluster's metadata with an admin script (the *lookup*). Then it assigns or
+//! subscribes, gets the end offsets, seeks as -o says, and polls. The calls between two polls are kept on a stack,
+//! `planned`.
 
 use super::arguments::{Arguments, Mode};
 use super::config::set_default;
@@ -70,11 +74,12 @@ pub struct Consumer {
     start: Start,
     records_left: u64,
     assigned: Vec<Assigned>,
-    /// The calls to make before the next poll, one at a time and the last one first.
+    /// The calls to make before the next poll. It is a stack: the call that is pushed last is made first.
     planned: Vec<Command>,
     /// The planned call that has no reply yet.
     current: Option<(CallId, Command)>,
-    /// The end of the "rebalanced" line, which waits for the member id.
+    /// The end of the "Group … rebalanced" line, such as `assigned: orders [0]`. It is printed once the member ID is
+    /// known.
     rebalance: String,
     is_polling: bool,
     closing: Option<CallId>,
@@ -163,7 +168,7 @@ impl Consumer {
                 lookup.handle(at, input, console, out);
                 let Some(metadata) = lookup.last_result::<MetadataResponse>() else { return Ok(()) };
 
-                // The lookup has ended, but the tool continues.
+                // The lookup script has ended with an exit. Remove that, because kcat continues.
                 console.take_exit();
                 self.metadata = metadata.clone();
                 self.lookup = None;
@@ -186,6 +191,7 @@ impl Consumer {
 
             if let Some(command) = self.planned.pop() {
                 let call = self.client.call(command.clone());
+                // `ListenerReturned` has no reply to wait for.
                 if !matches!(command, Command::ListenerReturned) {
                     self.current = Some((call, command));
                 }
@@ -219,7 +225,8 @@ impl Consumer {
         let mut partitions = Vec::new();
         for topic in &self.topics {
             let last = self.partitions_of(topic).len() as i32 - 1;
-            if last < 0 {
+            let is_missing = last < 0;
+            if is_missing {
                 let why = metadata::error_text(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
                 return Err(error(match self.group {
                     Some(_) => format!("Topic {topic} [0] error: Subscribed topic not available: {topic}: {why}"),
@@ -232,6 +239,7 @@ impl Consumer {
                     "Topic {topic} (with partitions 0..{last}): partition {index} does not exist"
                 )));
             }
+            // The partition of -p, or else all.
             for partition in wanted.unwrap_or(0)..=wanted.unwrap_or(last) {
                 partitions.push(TopicPartition { topic: topic.clone(), partition });
             }
@@ -296,6 +304,7 @@ impl Consumer {
         let is_assigned = event == RebalanceEvent::Assigned;
         self.rebalance = format!("{}: {}", if is_assigned { "assigned" } else { "revoked" }, names.join(", "));
 
+        // The calls run in reverse order: get the member ID, get the end offsets and seek, and then end the listener.
         self.assigned.clear();
         self.planned = vec![Command::ListenerReturned];
         if is_assigned && !partitions.is_empty() {
@@ -314,12 +323,14 @@ impl Consumer {
                 Start::Beginning => SeekTo::Beginning,
                 Start::Offset(offset) => SeekTo::Offset(offset),
                 Start::BeforeEnd(0) => SeekTo::Offset(end),
+                // The seek follows the reply, so that it does not go before the start of the log.
                 Start::BeforeEnd(_) => {
                     self.planned
                         .push(Command::BeginningOffsets { partitions: vec![partition] });
                     continue;
                 }
                 Start::Time(time) => {
+                    // The seek to the end runs first. It stands if no record is as recent as `time`.
                     self.planned
                         .push(Command::OffsetsForTimes { timestamps: vec![(partition.clone(), time)] });
                     SeekTo::Offset(end)
@@ -352,6 +363,7 @@ impl Consumer {
             return Ok(());
         }
 
+        // Get each position, from which `report_end` decides whether the partition is at its end.
         for assigned in self.assigned.iter_mut().rev() {
             assigned.has_records = records.iter().any(|record| record.partition == assigned.partition);
             self.planned
@@ -373,8 +385,8 @@ impl Consumer {
         Ok(format::json(&self.arguments, record, batches, entry.map_or(-1, |entry| entry.leader_id)))
     }
 
-    /// Prints "Reached end", once for each offset. Past its first end offset, a partition is at its end when a poll
-    /// returns none of its records.
+    /// Prints "Reached end" if the position `offset` is at the partition's end, but only once for each offset. With -e,
+    /// the consumer is done when all partitions have reached their end.
     fn report_end(&mut self, partition: &TopicPartition, offset: i64, console: &mut Console) {
         let exits = self.arguments.has('e');
         let Some(assigned) = self
@@ -385,7 +397,10 @@ impl Consumer {
             return;
         };
 
-        let is_at_end = offset == assigned.end || (offset > assigned.end && (exits || !assigned.has_records));
+        // `assigned.end` is the end at the time of the assignment. Beyond it, records have arrived since. -e does not
+        // wait for more of those. Without -e, the new end is reached when a poll returns none.
+        let is_at_later_end = offset > assigned.end && (exits || !assigned.has_records);
+        let is_at_end = offset == assigned.end || is_at_later_end;
         if self.is_done || !is_at_end || assigned.reported == Some(offset) {
             return;
         }

@@ -1,4 +1,4 @@
-//! The admin scripts: -L, -Q, and the consumer's first look at the cluster.
+//! The parts of kcat that run as admin scripts: -L, -Q, and the consumer's initial fetch of the metadata.
 
 use super::arguments::{Arguments, missing};
 use super::error;
@@ -15,9 +15,10 @@ use crate::wire::messages::metadata::{MetadataResponse, MetadataResponsePartitio
 
 const TIMEOUT_MS: u64 = 5000;
 
-/// Passes the configuration to a script as Kafka's tools do, with `--command-config`.
+/// Creates an admin script with this configuration. A script expects the flags of a Kafka tool, so the configuration is
+/// passed as an invented properties file named `-X`, with the flags of kafka-get-offsets.
 pub fn script(main: Main, args: &[String], mut config: Properties, mut environment: Environment) -> Step<Box<Script>> {
-    // Scripts never create a topic.
+    // A script never creates a topic, so this setting is not needed.
     if config
         .get("allow.auto.create.topics")
         .is_some_and(|allow| allow == "false")

@@ -20,11 +20,13 @@ pub struct Producer {
     /// What ends a record. It is empty if each file is one record.
     delimiter: Vec<u8>,
     empty_is_null: bool,
+    /// Whether a key's partition is chosen by its CRC-32, as librdkafka does by default.
     hashes_with_crc: bool,
     /// Input that has not been sent. It is a single record if there is no delimiter.
     input: Bytes,
     has_input_ended: bool,
     records_left: u64,
+    /// The topic's partition count, once it is known.
     partitions: Option<i32>,
     /// The call that the next one waits for.
     waiting: Option<CallId>,
@@ -56,7 +58,8 @@ impl Producer {
         let is_split = arguments.operands.is_empty() || arguments.has('l');
 
         let partitioner = config.remove("partitioner");
-        // With librdkafka's default, `record` hashes the key itself.
+        // librdkafka's default hashes a key with CRC-32, which the Java client cannot. So `record` chooses the
+        // partition, and the client ignores keys. Only `murmur2_random` is the Java client's own hash.
         let hashes_with_crc = matches!(partitioner.as_deref(), None | Some("consistent_random"));
         let ignores_keys = match partitioner.as_deref() {
             None | Some("consistent_random" | "random") => "true",
@@ -116,6 +119,7 @@ impl Producer {
                 Reply::Failed(exception) | Reply::Threw(exception) => {
                     let is_timeout = exception.class == "TimeoutException";
                     self.fail(if is_timeout { "Local: Message timed out" } else { &exception.message }, console);
+                    // If even the lookup of the partition count has failed, no record can be sent.
                     if self.partitions.is_none() {
                         self.records_left = 0;
                     }
@@ -125,6 +129,8 @@ impl Producer {
         }
     }
 
+    /// The next call: the lookup of the partition count, a send, or the shutdown. Returns `None` to wait for more
+    /// input.
     fn next_command(&mut self, console: &mut Console) -> Option<Command> {
         while self.records_left > 0 && !self.input.is_empty() {
             let Some(count) = self.partitions else {

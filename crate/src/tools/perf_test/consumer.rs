@@ -62,11 +62,13 @@ pub struct ConsumerPerfTest {
     reporting_interval: Option<Duration>,
     date_format: String,
     start_wall_ms: i64,
+    /// The counts since the start, and those since the last report.
     total: Counts,
     window: Counts,
     last_record_at: Instant,
     assigned_partitions: usize,
-    /// When the consumer last had no partitions left.
+    /// When the rebalance listener was last called. The time until the next assignment counts as rebalancing, if the
+    /// consumer has no partitions meanwhile.
     rebalance_start: Instant,
     closing: Option<CallId>,
 }
@@ -91,6 +93,7 @@ impl ConsumerPerfTest {
         }
         let timeout = Duration::from_ms(options.number("timeout")?.unwrap_or(DEFAULT_TIMEOUT_MS));
         let date_format = options.value("date-format").unwrap_or(DEFAULT_DATE_FORMAT).to_owned();
+        // A letter that remains after formatting belongs to an unsupported field.
         if datetime::format_as(&date_format, 0).contains(|c: char| c.is_ascii_alphabetic()) {
             return Err("--date-format supports only the fields yyyy, MM, dd, HH, mm, ss and SSS.".into());
         }
@@ -101,7 +104,11 @@ impl ConsumerPerfTest {
         }
 
         if environment.is_simulated && records_wanted > SIMULATED_RECORDS_MAX {
-            console.reduce(message!("tool-perf-fewer-consumed", records_wanted, max = SIMULATED_RECORDS_MAX));
+            console.note_reduced_test(message!(
+                "tool-perf-fewer-consumed",
+                records_wanted,
+                max = SIMULATED_RECORDS_MAX
+            ));
             records_wanted = SIMULATED_RECORDS_MAX;
         }
         print_hints(invocation, console);
@@ -216,6 +223,7 @@ impl ConsumerPerfTest {
     fn columns(&self, counts: &Counts, now: Instant) -> String {
         let elapsed_ms = now.since(counts.start).as_ms();
         let fetch_ms = elapsed_ms.saturating_sub(counts.rebalance_ms);
+        // Without any fetch time, the report of an interval prints a rate of 0, and the total prints NaN or Infinity.
         let fetch_rate = |amount, unit| match fetch_ms {
             0 if self.reporting_interval.is_some() => decimal(0, 1, 4),
             _ => rate(amount, unit, fetch_ms, 4),

@@ -13,7 +13,7 @@ const SIMULATED_RECORDS_MAX: u64 = 2000;
 const DEFAULT_REPORTING_INTERVAL_MS: u64 = 5000;
 const MEGABYTE: u64 = 1024 * 1024;
 
-/// Formats a quotient as Java's `%.Nf` does.
+/// Formats `dividend / divisor` with this many decimals, as Java's `%.Nf` does: `decimal(1, 8, 2)` is `0.13`.
 fn decimal(dividend: u128, divisor: u128, digits: u32) -> String {
     let scale = 10_u128.pow(digits);
     match (dividend * scale + divisor / 2).checked_div(divisor) {
@@ -26,7 +26,7 @@ fn decimal(dividend: u128, divisor: u128, digits: u32) -> String {
     }
 }
 
-/// How many `unit`s of `amount` passed per second.
+/// Formats `amount / unit` per second. For example, bytes with the unit `MEGABYTE` give MB/sec.
 fn rate(amount: u64, unit: u64, elapsed_ms: u64, digits: u32) -> String {
     decimal(u128::from(amount) * 1000, u128::from(unit) * u128::from(elapsed_ms), digits)
 }

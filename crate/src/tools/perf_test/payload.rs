@@ -43,7 +43,7 @@ impl Payloads {
         Ok(Payloads { source, seed: 0 })
     }
 
-    /// Shortens values to `bytes_max`. Returns the length of the longest one before that.
+    /// Shortens the values to `bytes_max`. Returns the length that the longest one had before it was shortened.
     pub fn truncate(&mut self, bytes_max: usize) -> usize {
         match &mut self.source {
             Source::Letters(size) => std::mem::replace(size, bytes_max.min(*size)),
@@ -77,6 +77,7 @@ fn read_file(invocation: &Invocation, console: &mut Console) -> Step<Vec<Bytes>>
     console.println(format!("Reading payloads from: {}", options.required("payload-file")?));
     let text = invocation.text_file("payload-file")?;
 
+    // Kafka's default is the pattern `\n`, written with a backslash, which matches a line break.
     let delimiter = options
         .value("payload-delimiter")
         .filter(|delimiter| *delimiter != "\\n")
@@ -103,7 +104,8 @@ fn next_int(seed: &mut u64, bound: u32) -> u32 {
         if bound.is_power_of_two() {
             return bits % bound;
         }
-        // The last, incomplete multiple of the bound would bias the result.
+        // As in Java, draw again if the candidate is in the last, incomplete multiple of the bound, which would bias
+        // the result.
         let candidate = bits >> 1;
         if candidate - candidate % bound + bound <= 1 << 31 {
             return candidate % bound;

@@ -32,7 +32,7 @@ impl Statistics {
         format!("{} records sent, {}.", self.records, self.averages(now, 1, 1))
     }
 
-    /// The final line. `label` qualifies the records.
+    /// The final line. `label` is inserted after the count, as in "500 steady state records sent".
     pub fn summary(&self, label: &str, now: Instant) -> String {
         let mut line = format!("{}{label} records sent, {}", self.records, self.averages(now, 6, 2));
         for (per_mille, name) in [(500, "50"), (950, "95"), (990, "99"), (999, "99.9")] {

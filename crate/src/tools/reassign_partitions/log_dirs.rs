@@ -33,7 +33,7 @@ fn replica_name(topic: &str, partition: i32, broker: i32) -> String {
     format!("{topic}-{partition}-{broker}")
 }
 
-/// The replicas for which a plan names a directory, sorted by broker and partition.
+/// The replicas for which a plan names a directory. They are sorted by broker, and then by partition, as the plan is.
 pub fn moves(plan: &[Assignment]) -> Vec<Move> {
     let mut moves: Vec<Move> = Vec::new();
     for Assignment { partition, replicas, log_dirs } in plan {
@@ -50,7 +50,7 @@ pub fn moves(plan: &[Assignment]) -> Vec<Move> {
 
 pub fn brokers(moves: &[Move]) -> BTreeSet<i32> {
     let mut brokers = BTreeSet::new();
-    brokers.extend(moves.iter().map(|target| target.broker));
+    brokers.extend(moves.iter().map(|planned| planned.broker));
     brokers
 }
 
@@ -79,9 +79,9 @@ impl Locations {
     }
 
     /// The line of `--verify`.
-    pub fn status(&self, target: &Move) -> String {
-        let Move { broker, partition, log_dir } = target;
-        let replica = target.replica();
+    pub fn status(&self, planned: &Move) -> String {
+        let Move { broker, partition, log_dir } = planned;
+        let replica = planned.replica();
         let partition = display(partition);
         match (self.current.get(&replica), self.future.get(&replica)) {
             (None, _) => format!(
@@ -108,19 +108,19 @@ impl Locations {
     }
 
     /// Whether the replica exists and is not being moved.
-    pub fn is_settled(&self, target: &Move) -> bool {
-        self.current.contains_key(&target.replica()) && !self.future.contains_key(&target.replica())
+    pub fn is_settled(&self, planned: &Move) -> bool {
+        self.current.contains_key(&planned.replica()) && !self.future.contains_key(&planned.replica())
     }
 
     /// The moves that cancel those of `moves` that are in progress.
     pub fn reversals(&self, moves: &[Move]) -> Vec<Move> {
         let mut reversals = Vec::new();
-        for target in moves {
-            let replica = target.replica();
+        for planned in moves {
+            let replica = planned.replica();
             if self.future.contains_key(&replica)
                 && let Some(log_dir) = self.current.get(&replica).cloned()
             {
-                reversals.push(Move { broker: target.broker, partition: target.partition.clone(), log_dir });
+                reversals.push(Move { broker: planned.broker, partition: planned.partition.clone(), log_dir });
             }
         }
         reversals
@@ -146,7 +146,8 @@ pub fn fill_in(current: &mut [Assignment], admin: &mut Admin<'_>) -> Step<()> {
     Ok(())
 }
 
-/// Starts the moves, one broker at a time. A broker rejects a move until it has the replica.
+/// Starts the moves, one broker at a time. A broker rejects a move until it has the replica, so the request is retried
+/// until the timeout.
 pub fn start(moves: &[Move], timeout_ms: Option<u64>, admin: &mut Admin<'_>) -> Step<()> {
     admin.timeout_ms = timeout_ms.or(Some(DEFAULT_TIMEOUT_MS));
 

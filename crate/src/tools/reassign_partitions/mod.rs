@@ -80,7 +80,8 @@ static ACTIONS: [Action; 5] = [
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let outcome = (action(&invocation.options)?.run)(invocation, admin);
     rethrow(outcome, |exception| {
-        // Exceptions of the admin client reach Kafka's tool through a future.
+        // Kafka's tool throws exceptions with these prefixes itself. Any other comes from the admin client through a
+        // future, and so is wrapped in an ExecutionException.
         let is_from_call = !["Admin", "NumberFormat", "InvalidReplicationFactor"]
             .iter()
             .any(|prefix| exception.class.starts_with(prefix));
@@ -112,7 +113,7 @@ fn action(options: &Options) -> Step<&'static Action> {
     Ok(action)
 }
 
-/// Kafka's tool prints its errors on stdout.
+/// Prints an error on stdout, as Kafka's tool does, and returns the `Stop` for it.
 fn fail(message: String, admin: &mut Admin<'_>) -> Stop {
     admin.console.println(message);
     Stop::Reported
@@ -183,6 +184,7 @@ fn list(_: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
 fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
+    // A negative rate means no throttle.
     let rate = |flag| options.number::<i64>(flag).map(|rate| rate.filter(|rate| *rate >= 0));
     let broker_rate = rate("throttle")?;
     let log_dir_rate = rate(LOG_DIR_THROTTLE)?;
@@ -253,7 +255,8 @@ fn rollback_plan(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<Vec<Assignm
     Ok(current)
 }
 
-/// Starts each reassignment, or cancels it if it has no replicas. Returns a line for each rejected partition.
+/// Starts each reassignment, or cancels it if its list of replicas is empty. Returns a line for each rejected
+/// partition.
 fn alter(plan: &[Assignment], allow_replication_factor_change: bool, admin: &mut Admin<'_>) -> Step<Vec<String>> {
     let targets = plan
         .iter()
@@ -304,9 +307,9 @@ fn verify(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let locations = Locations::describe(&log_dirs::brokers(&moves), admin)?;
     admin
         .console
-        .println(join(moves.iter().map(|target| locations.status(target)), "\n"));
+        .println(join(moves.iter().map(|planned| locations.status(planned)), "\n"));
 
-    let is_done = active.is_empty() && moves.iter().all(|target| locations.is_settled(target));
+    let is_done = active.is_empty() && moves.iter().all(|planned| locations.is_settled(planned));
     if is_done && !invocation.options.has("preserve-throttles") {
         throttles::clear(&plan, admin)?;
     }
@@ -329,7 +332,8 @@ fn cancel(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             .console
             .println("None of the specified partition reassignments are active.");
     } else {
-        let errors = alter(&cancelled, true, admin)?;
+        let allow_replication_factor_change = true;
+        let errors = alter(&cancelled, allow_replication_factor_change, admin)?;
         if !errors.is_empty() {
             let ending = plural(errors.len());
             let errors = errors.join("\n");

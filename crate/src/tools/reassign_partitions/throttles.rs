@@ -33,6 +33,7 @@ pub fn set_between_brokers(
     admin: &mut Admin<'_>,
 ) -> Step<()> {
     let mut transfers = Vec::new();
+    // For an active reassignment, the plan may name new target replicas.
     for ((topic, partition), entry) in active {
         let mut sources = entry.replicas.clone();
         sources.retain(|id| !entry.adding_replicas.contains(id));
@@ -43,6 +44,7 @@ pub fn set_between_brokers(
         transfers.push(Transfer { topic, partition: *partition, sources, replicas });
     }
 
+    // The partitions that only the plan moves.
     for (Assignment { partition, replicas, .. }, current) in plan.iter().zip(current) {
         if ongoing(active, partition).is_none() {
             let sources = current.replicas.clone();
@@ -50,6 +52,8 @@ pub fn set_between_brokers(
         }
     }
 
+    // Each topic lists its throttled replicas as `PARTITION:BROKER`: the sources as leaders, and the new ones as
+    // followers.
     let mut topics = plan::topics(plan);
     topics.extend(active.keys().map(|(topic, _)| topic.clone()));
     let mut brokers = BTreeSet::new();

@@ -61,6 +61,7 @@ fn offsets_table(id: &str, offsets: &[ShareOffset], verbose: bool) -> String {
     let rows = offsets
         .iter()
         .map(|&ShareOffset { ref partition, start_offset, leader_epoch, lag }| {
+            // A negative value is unknown. Without a start offset, the other columns are unknown too.
             let known = |value: i64| cell((start_offset >= 0 && value >= 0).then_some(value));
             row![id, partition.topic, partition.partition, known(leader_epoch.into()), known(start_offset), known(lag)]
         });
@@ -105,6 +106,7 @@ fn members_table(group: DescribedGroup, verbose: bool) -> String {
             member.member_epoch,
             assignment_text(&partitions).unwrap_or_default(),
         ];
+        // Keep the rows sorted.
         rows.insert(rows.partition_point(|other| *other < row), row);
     }
     table(&columns, rows)

@@ -125,7 +125,8 @@ fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     Ok(())
 }
 
-/// Deletes the empty share groups among the selected ones. DeleteGroups takes groups of any type, so the tool checks.
+/// Deletes the selected groups that are empty share groups. The DeleteGroups request would delete a group of any type,
+/// so the tool refuses the others itself.
 fn delete_groups(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let selected = selected_groups(GroupKind::Share, options, admin)?;
     let groups = GroupKind::Share.list(admin)?;

@@ -19,9 +19,10 @@ pub fn reset(options: &Options, scenario: &str, admin: &mut Admin<'_>) -> Step<(
         _ => {}
     }
 
-    let current = if options.has("topic") { Vec::new() } else { calls::list_offsets(admin, id)? };
-    let current = current.into_iter().map(|offset| offset.partition).collect();
-    let partitions = reset::scope(current, &options.values("topic"), admin)?;
+    // Without `--topic`, the reset covers the partitions for which the group has offsets.
+    let offsets = if options.has("topic") { Vec::new() } else { calls::list_offsets(admin, id)? };
+    let with_offsets = offsets.into_iter().map(|offset| offset.partition).collect();
+    let partitions = reset::scope(with_offsets, &options.values("topic"), admin)?;
     let plan = reset::plan_from_log(options, scenario, &partitions, admin)?;
 
     if options.has("execute") {

@@ -21,7 +21,9 @@ use crate::wire::messages::reassignments::OngoingPartitionReassignment;
 pub const FILTERS: [&str; 4] =
     ["under-replicated-partitions", "unavailable-partitions", "under-min-isr-partitions", "at-min-isr-partitions"];
 
-/// Keys that share a HashMap bucket with a key that Kafka's LogConfig defines later.
+/// Kafka prints a topic's configuration in HashMap order, in which the keys of one bucket keep their order of
+/// insertion. Each of these keys shares its bucket with a key that Kafka's LogConfig defines later, so it must come
+/// first.
 const FIRST_IN_BUCKET: [&str; 5] =
     ["segment.bytes", "flush.messages", "retention.bytes", "retention.ms", "max.compaction.lag.ms"];
 
@@ -37,8 +39,10 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
 
     let names: Vec<String> = topics.iter().map(|topic| topic.name.clone()).collect();
     let limit = options.number("partition-size-limit-per-response")?.unwrap_or(2000);
+    // DescribeTopicPartitions takes only names. With `--topic-id`, the partitions come from the Metadata response.
     let mut described = if topic_id.is_none() { describe_partitions(&names, limit, admin)? } else { BTreeMap::new() };
-    let mut configs = admin.describe_configs(None, TOPIC, &names, false)?;
+    let include_synonyms = false;
+    let mut configs = admin.describe_configs(None, TOPIC, &names, include_synonyms)?;
     let brokers = admin.brokers()?;
     let reassignments = admin.list_reassignments()?;
     let filters = options.among(&FILTERS);

@@ -182,7 +182,8 @@ fn topic_configs(options: &Options) -> Result<Vec<(String, String)>, Exception> 
     Ok(configs.into_iter().collect())
 }
 
-/// Checks the controller's result. It is final even if its error is retriable, because it may have been carried out.
+/// Checks the controller's result for a topic. Only NOT_CONTROLLER is retried. Any other error is final even if it is
+/// retriable, because the controller may have carried out the request.
 fn decision(error_code: i16, message: Option<&str>) -> Attempted<()> {
     if ErrorCode(error_code) == ErrorCode::NOT_CONTROLLER {
         retry_if_possible(error_code)?;
@@ -202,6 +203,7 @@ fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         );
     }
 
+    // −1 asks for the broker's default.
     let replication_factor = match options.number::<i32>("replication-factor")?.map(i16::try_from) {
         None => -1,
         Some(Ok(factor @ 1..)) => factor,
@@ -235,6 +237,7 @@ fn alter(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let assignment = replica_assignment(options)?;
 
     let topics = existing(options, admin)?.into_iter().map(|topic| {
+        // `--replica-assignment` lists all partitions, but the request has only the new ones.
         let new = assignment.iter().skip(topic.partitions.len());
         let new = new.map(|brokers| CreatePartitionsAssignment { broker_ids: brokers.clone(), ..Default::default() });
         let assignments = (!assignment.is_empty()).then(|| new.collect());

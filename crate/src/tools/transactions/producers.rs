@@ -163,6 +163,7 @@ fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -
     rethrow(aborted, |cause| failed_to(&format!("abort the transaction at offset {start_offset} of {name}"), &cause))
 }
 
+/// The partitions that `find-hanging` examines.
 fn search_scope(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -> Step<Vec<TopicPartition>> {
     let topics = match (options.value("topic"), options.number("partition")?) {
         (None, _) if broker.is_none() => {
@@ -185,7 +186,8 @@ fn search_scope(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
     Ok(hosted.map(|(partition, _)| partition).collect())
 }
 
-/// Lists the transactions that hang: they are open on a partition that their coordinator does not list.
+/// Lists the hanging transactions: those that are open on a partition, although their coordinator does not have that
+/// partition in the transaction.
 fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -> Step<()> {
     let min_age_ms = i64::from(options.number::<i32>("max-transaction-timeout")?.unwrap_or(15)) * MINUTE_MS;
     let scope = search_scope(options, broker, admin)?;
@@ -194,6 +196,8 @@ fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
     let now_ms = admin.wall_ms()?;
     let age_ms = |state: &ProducerState| now_ms.saturating_sub(state.last_timestamp);
     open.retain(|(_, state)| state.current_txn_start_offset >= 0 && age_ms(state) > min_age_ms);
+
+    // Drop the open transactions that their coordinator knows. The remaining ones hang.
     if !open.is_empty() {
         let producer_id_filters = open.iter().map(|(_, state)| state.producer_id).collect();
         let request = ListTransactionsRequest { producer_id_filters, ..Default::default() };

@@ -95,7 +95,7 @@ pub fn parse(invocation: &Invocation, console: &mut Console) -> Step<(Workload, 
         transaction_duration: transaction_ms.map(Duration::from_ms),
     };
     if invocation.environment.is_simulated {
-        workload.reduce(console);
+        workload.apply_simulation_limits(console);
     }
     Ok((workload, config))
 }
@@ -157,22 +157,22 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
 }
 
 impl Workload {
-    /// Applies the limits of a simulated test.
-    fn reduce(&mut self, console: &mut Console) {
+    /// Limits the bytes, records and duration of a simulated test, and prints a hint for each reduction.
+    fn apply_simulation_limits(&mut self, console: &mut Console) {
+        // `truncate` returns the size that was requested, before it is shortened.
         let record_bytes = self.payloads.truncate(SIMULATED_BYTES_MAX as usize) as u64;
         if record_bytes > SIMULATED_BYTES_MAX {
-            console.reduce(message!("tool-perf-smaller-records", record_bytes, max = SIMULATED_BYTES_MAX));
+            console.note_reduced_test(message!("tool-perf-smaller-records", record_bytes, max = SIMULATED_BYTES_MAX));
         }
 
-        let duration_ns = SIMULATED_DURATION_MAX.0 * 1000;
+        let duration_ns = SIMULATED_DURATION_MAX.as_ms() * 1_000_000;
         self.interval_ns = self.interval_ns.min(duration_ns);
-        let by_size = SIMULATED_BYTES_MAX / record_bytes.clamp(1, SIMULATED_BYTES_MAX);
-        let records_max = SIMULATED_RECORDS_MAX
-            .min(by_size)
-            .min(duration_ns / self.interval_ns.max(1));
+        let records_by_size = SIMULATED_BYTES_MAX / record_bytes.clamp(1, SIMULATED_BYTES_MAX);
+        let records_by_time = duration_ns / self.interval_ns.max(1);
+        let records_max = SIMULATED_RECORDS_MAX.min(records_by_size).min(records_by_time);
 
         if self.records > records_max {
-            console.reduce(message!(
+            console.note_reduced_test(message!(
                 "tool-perf-fewer-produced",
                 wanted = self.records,
                 records_max,
@@ -185,7 +185,7 @@ impl Workload {
 
         if self.warmup_records >= self.records {
             self.warmup_records = self.records / 2;
-            console.reduce(message!("tool-perf-shorter-warmup", records = self.warmup_records));
+            console.note_reduced_test(message!("tool-perf-shorter-warmup", records = self.warmup_records));
         }
     }
 }

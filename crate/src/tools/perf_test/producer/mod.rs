@@ -19,14 +19,15 @@ use crate::tools::console::{Console, Invocation, Step};
 use crate::tools::embedded::Embedded;
 use crate::tools::java;
 
-/// One input sends about this much. Responses are then handled before the next slice.
+/// The test sends in slices of about this many bytes. After each, it yields to its caller with `EffectKind::Slice`, so
+/// that responses are handled in between.
 const SLICE_BYTES: usize = 64 * 1024;
-/// What a record counts towards a slice besides its value.
+/// How many bytes each record counts towards a slice, in addition to its value.
 const RECORD_COST_BYTES: usize = 128;
 /// How long a simulated test may wait for the cluster after its last record was due.
 const SIMULATED_GRACE: Duration = Duration::from_ms(5000);
 
-/// A record whose callback has not fired, or has fired before that of an earlier record.
+/// A record that has been sent. It is kept until it and all earlier records have a result.
 #[derive(Debug, Clone)]
 struct Sent {
     call: CallId,
@@ -47,13 +48,16 @@ pub struct ProducerPerfTest {
     blocked_on: Option<CallId>,
     /// When the next record is due, while the test waits for that.
     wake_at: Option<Instant>,
+    /// The test has yielded after a slice, and waits for the `Input::Slice` that resumes it.
     awaits_slice: bool,
     transaction_start: Option<Instant>,
     /// When a simulated test gives up.
     deadline: Option<Instant>,
     closing: Option<CallId>,
     total: Statistics,
+    /// The records since the last progress line.
     window: Statistics,
+    /// The records after the warmup, once that is over.
     steady_state: Option<Statistics>,
 }
 
@@ -106,7 +110,7 @@ impl ProducerPerfTest {
         self.wake_at = None;
 
         if self.deadline.take_if(|deadline| *deadline <= now).is_some() {
-            console.reduce(message!("tool-perf-time-limit"));
+            console.note_reduced_test(message!("tool-perf-time-limit"));
             self.print_summary(now, console);
             console.exit(0);
             return;
@@ -126,7 +130,8 @@ impl ProducerPerfTest {
                 return;
             }
 
-            let due = self.total.start + Duration(self.sent_records.saturating_mul(self.workload.interval_ns) / 1000);
+            let due_after_us = self.sent_records.saturating_mul(self.workload.interval_ns) / 1000;
+            let due = self.total.start + Duration(due_after_us);
             if now < due {
                 self.wake_at = Some(due);
                 return;
@@ -135,7 +140,8 @@ impl ProducerPerfTest {
         }
     }
 
-    /// Makes the test's next call. Returns what it counts towards the slice.
+    /// Makes the test's next call: a commit, the shutdown, the beginning of a transaction, or a send. Returns how many
+    /// bytes that counts towards the slice.
     fn call_next(&mut self, now: Instant) -> usize {
         let is_done = self.sent_records == self.workload.records;
         let command = match (self.workload.transaction_duration, self.transaction_start) {
@@ -218,7 +224,7 @@ impl ProducerPerfTest {
         self.total.record(latency_ms, sent.bytes);
 
         if let Some(steady_state) = &mut self.steady_state {
-            // Progress is no longer reported for the warmup.
+            // Once the warmup is over, its late acknowledgements count only towards the total.
             if !sent.is_steady_state {
                 return;
             }
