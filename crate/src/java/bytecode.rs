@@ -1,5 +1,8 @@
-//! A compiled program: what the compiler writes and the machine runs. It includes the library methods that it can
+//! A compiled program, which the compiler writes and the machine runs. It includes the library methods that it can
 //! reach.
+//!
+//! Classes, functions, strings and static fields are referred to by their `u32` index in a table of [`Bytecode`]. A
+//! selector is the number of a virtual method, which each class maps to its own function.
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Bytecode {
@@ -56,11 +59,12 @@ pub(super) struct Class {
     pub fields: Vec<Value>,
     /// Pairs of a selector and the function that implements it, sorted by selector.
     pub methods: Vec<(u32, u32)>,
+    /// The type of the elements, if this is an array type.
     pub element: Option<Element>,
     pub initializer: Option<u32>,
     /// A function that creates an instance, or returns null. Only a class that can be created by its name has one.
     pub factory: Option<u32>,
-    /// What a debugger calls its instances, if they have the `toString` of `Object`.
+    /// The name that a debugger shows for an instance. It is `None` if the class overrides `toString`.
     pub label: Option<String>,
     /// The fields that a debugger shows. Only a program's classes have any.
     pub variables: Vec<DebugVariable>,
@@ -75,7 +79,8 @@ pub(super) struct DebugVariable {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Address {
-    /// `previous` is the local that was last in scope at its declaration.
+    /// A local variable. `previous` links to the variable declared before it that is still in scope, as an index into
+    /// [`Origin::variables`].
     Local {
         slot: u16,
         previous: Option<u16>,
@@ -210,9 +215,10 @@ pub(super) enum Operator {
     GreaterOrEqual,
 }
 
-/// An instruction of a stack machine. A jump skips that many of the following instructions, so code can be moved and
-/// copied.
-/// Every call leaves one value, which is null for a `void` method.
+/// An instruction of a stack machine.
+///
+/// The `i32` of a jump counts from the next instruction. Jumps are relative so that code can be moved and copied. Every
+/// call leaves one value on the stack, which is null for a `void` method.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Op {
     Push(Value),
@@ -263,11 +269,12 @@ pub(super) enum Op {
     Try(i32),
     EndTry,
     Jump(i32),
+    /// Pops a condition, and jumps if it equals the `bool`.
     JumpIf(bool, i32),
     /// Jumps like `JumpIf`, but leaves the condition on the stack if it jumps.
     ShortCircuit(bool, i32),
     Line(Line),
-    /// A debugger may stop on the current line again.
+    /// Marks the end of a loop's iteration, after which a debugger may stop on the current line again.
     EndIteration,
 }
 

@@ -1,4 +1,7 @@
-//! Completion for an editor. It puts a call of [`CURSOR`] at the cursor, repairs the code around it, and compiles that.
+//! Code completion for the editor.
+//!
+//! It replaces the word at the cursor by a call of the method [`CURSOR`], repairs the unfinished code after it, and
+//! compiles the result. When the compiler reaches that call, it collects the names that could stand there.
 
 use serde::Serialize;
 
@@ -45,13 +48,25 @@ impl Library {
 
         let head = format!("{before}{CURSOR}{}", if after.starts_with('(') { "" } else { "()" });
         let Some(closers) = syntax::closers(&head, CURSOR) else { return Vec::new() };
-        let (line, rest) = after.split_at(after.find('\n').unwrap_or(after.len()));
-        let statement = closers.split(';').next().unwrap_or_default();
+        let (rest_of_line, later_lines) = after.split_at(after.find('\n').unwrap_or(after.len()));
+        let statement_closers = closers.split(';').next().unwrap_or_default();
+
+        // The text after the cursor may be unfinished. Each of these tails replaces more of it than the one before, and
+        // the first that parses is used.
+        let tails = [
+            // Keep the text as it is.
+            after.into(),
+            // Add a semicolon to the cursor's line.
+            format!("{rest_of_line};{later_lines}"),
+            // Replace the rest of that line by the brackets that close its statement.
+            format!("{statement_closers};{later_lines}"),
+            // Replace all the rest by the brackets that close the file.
+            format!("{closers};"),
+        ];
 
         let mut sources = sources.to_vec();
         let mut found = Vec::new();
-        // The text after the cursor may be incomplete, so ever more of it is replaced until the syntax is accepted.
-        for tail in [after.into(), format!("{line};{rest}"), format!("{statement};{rest}"), format!("{closers};")] {
+        for tail in tails {
             sources[0].text = head.clone() + &tail;
             if let Ok(listings) = self.read(&sources) {
                 let mut contexts = vec![Context::default(); sources.len()];
@@ -65,6 +80,7 @@ impl Library {
             }
         }
 
+        // Unless a member is being completed, every class of the library is a candidate too.
         if !before.trim_end().ends_with('.') {
             let class = |(package, name): (&str, &str)| Completion {
                 label: name.into(),

@@ -22,7 +22,10 @@ pub(crate) struct Correction {
     pub needs_edit: bool,
 }
 
-/// The whole corrected text, and the new form of each call. The calls are in the order of the text.
+/// Rewrites the calls of a removed method by the template `replacement`, in which `$1` is the first argument.
+///
+/// `calls` are their positions, in the order of the text. Returns the whole corrected text, and for each call its new
+/// code, or `None` if it could not be rewritten.
 pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Position]) -> (String, Vec<Option<String>>) {
     let mut text = listing.source.text.clone();
     let mut codes = Vec::new();
@@ -31,6 +34,7 @@ pub(super) fn correct(listing: &Listing<'_>, replacement: &str, calls: &[Positio
         codes.push(replace_call(&mut text, *at, replacement));
     }
 
+    // A listing that lacks imports gets them when it is compiled. A whole file needs them in its text.
     if !listing.outline.lacks_imports() {
         insert_imports(listing, words(replacement).collect(), &mut text);
     }
@@ -46,7 +50,7 @@ fn replace_call(text: &mut String, at: Position, replacement: &str) -> Option<St
     Some(code)
 }
 
-/// A correction that adds all missing imports, if the name at `at` is among those that lack one.
+/// A correction that adds all missing imports to a whole file, if the name at `at` is a class that needs an import.
 pub(super) fn add_imports(listing: &Listing<'_>, at: Position) -> Option<Correction> {
     let line = listing
         .source
@@ -78,12 +82,14 @@ fn fill(replacement: &str, arguments: &[Argument<'_>]) -> Option<String> {
     let mut pieces = replacement.split('$');
     let mut code = pieces.next()?.to_string();
     for piece in pieces {
+        // Each piece begins with the argument's number, which is one digit and counts from 1.
         let (number, rest) = piece.split_at_checked(1)?;
         let (argument, text) = arguments.get(number.parse::<usize>().ok()?.checked_sub(1)?)?;
         if replacement.matches(&format!("${number}")).count() > 1 && has_effect(argument) {
             return None;
         }
 
+        // `$1.size()` with the argument `a + b` must become `(a + b).size()`.
         let needs_parentheses = rest.starts_with('.') && argument.path().is_none();
         if needs_parentheses {
             code.extend(["(", text, ")"]);

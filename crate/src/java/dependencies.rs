@@ -1,9 +1,13 @@
-//! Finds the blocks of a page whose classes another block uses, and reduces them to those classes.
+//! Lets a Java listing use the classes that other listings on the same page declare.
+//!
+//! The listing that is run is called the program here. This module finds the other listings that the program needs, and
+//! reduces them to their classes, so that all can be compiled together.
 
 use super::syntax::{Outline, PartKind};
 use super::{Library, Source};
 use crate::sorting::SharedSort;
 
+/// The listings of a page from which a program may take classes.
 pub(crate) struct OtherListings<'a> {
     pub sources: &'a [Source],
     outlines: Vec<Outline<'a>>,
@@ -29,29 +33,34 @@ impl<'a> OtherListings<'a> {
     }
 }
 
-/// The indexes of those `others` that declare a class which `first` needs, directly or through another: by
-/// identifier, or by its name in a string literal. The earliest of several with one class name wins.
-fn needed_sources(first: &Source, others: &[Outline<'_>]) -> Vec<usize> {
-    let Ok(first) = Outline::of(first) else { return Vec::new() };
+/// The indexes of the listings among `others` that declare a class which the program needs, directly or indirectly.
+///
+/// A listing needs a class if it has the class's name as an identifier, or at the end of a string such as
+/// `"com.example.MyPartitioner"`. If several listings declare the same name, the earliest is used.
+fn needed_sources(program: &Source, others: &[Outline<'_>]) -> Vec<usize> {
+    let Ok(program) = Outline::of(program) else { return Vec::new() };
     let mut needed = Vec::new();
-    let mut pending = vec![&first];
-    let mut known = Vec::from_iter(first.classes());
-    while let Some(user) = pending.pop() {
-        let mut words: Vec<&str> = user
+    let mut unsearched = vec![&program];
+    let mut known_classes = Vec::from_iter(program.classes());
+    while let Some(searched) = unsearched.pop() {
+        let mut used_names: Vec<&str> = searched
             .tokens
             .iter()
             .filter_map(|token| token.trim_matches('"').rsplit('.').next())
             .collect();
-        words.shared_sort();
+        used_names.shared_sort();
 
         for (index, other) in others.iter().enumerate() {
             for class in other.classes() {
-                if words.binary_search(&class).is_ok() && !known.contains(&class) && !user.declares(class) {
-                    known.push(class);
-                    if !needed.contains(&index) {
-                        needed.push(index);
-                        pending.push(other);
-                    }
+                let is_used = used_names.binary_search(&class).is_ok();
+                if !is_used || known_classes.contains(&class) || searched.declares(class) {
+                    continue;
+                }
+
+                known_classes.push(class);
+                if !needed.contains(&index) {
+                    needed.push(index);
+                    unsearched.push(other);
                 }
             }
         }
@@ -61,69 +70,93 @@ fn needed_sources(first: &Source, others: &[Outline<'_>]) -> Vec<usize> {
     needed
 }
 
-/// Whether a set-up has only classes. Such a set-up is a file of its own, with its own imports.
+/// Whether a listing's hidden set-up code has only classes. Such a set-up is compiled as a separate file.
 pub(crate) fn is_only_classes(setup: &str) -> bool {
     let source = Source::new(String::new(), setup, "");
     Outline::of(&source).is_ok_and(|outline| !outline.is_fragment() && outline.classes().next().is_some())
 }
 
-/// Leaves the listings after the first with only their classes, and without those that would hide another.
-pub(super) fn keep_classes(outlines: &mut [Outline<'_>], library: &Library) {
+/// Reduces each listing after the first, which is the program, to a file that only provides classes.
+///
+/// Its statements, methods and fields are removed, and so is each class whose name already means another class. If it
+/// has no package, it is put in the package where the program expects its classes.
+pub(super) fn reduce_to_classes(outlines: &mut [Outline<'_>], library: &Library) {
     for index in 1..outlines.len() {
         let (earlier, [outline, ..]) = outlines.split_at_mut(index) else { continue };
-        let first = &earlier[0];
+        let program = &earlier[0];
         let is_excerpt = outline.lacks_imports() && outline.package.is_none();
-        // A text may quote Kafka's `Partitioner`, or have an example class that is called `Producer`.
-        let hides = |name: &str, text: &str| {
+
+        // A chapter may quote the source of Kafka's `Partitioner`, or have an example class that is called `Producer`.
+        // Neither may replace the library's class.
+        let is_name_taken = |name: &str, declaration: &str| {
             let is_declared_earlier = earlier.iter().any(|other| other.classes().any(|class| class == name));
             let is_in_library_package = library
                 .packages_with(name)
                 .any(|package| outline.package.as_deref() == Some(package));
-            is_declared_earlier || is_in_library_package || means_library_class(first, library, name, text, is_excerpt)
+            let class = OtherClass { name, is_interface: declaration.starts_with("interface"), is_excerpt };
+            is_declared_earlier || is_in_library_package || means_library_class(program, library, &class)
         };
 
+        // What remains of a fragment counts as set-up. Its imports then do not make it look like a whole file, so
+        // missing imports are still supplied.
         if outline.is_fragment() {
             outline.parts.iter_mut().for_each(|part| part.is_setup = true);
         }
         outline.parts.retain(|part| match part.kind {
-            PartKind::Class { name, head, .. } => !hides(name, &part.text[head.len()..]),
+            PartKind::Class { name, head, .. } => !is_name_taken(name, &part.text[head.len()..]),
             kind => matches!(kind, PartKind::Package | PartKind::Import),
         });
+        // The items of depth 1 are the top-level variables, methods and statements that have just been removed.
         outline.items.retain(|item| item.depth > 1);
 
         if outline.package.is_none() {
-            let expected = outline.classes().find_map(|class| expected_package(first, class));
-            outline.package = expected.or_else(|| first.package.clone());
+            let expected = outline.classes().find_map(|class| expected_package(program, class));
+            outline.package = expected.or_else(|| program.package.clone());
         }
     }
 }
 
-/// Whether the listing `first` means the library's class by `name`, and not the one that another listing declares.
+/// A class that a listing other than the program declares.
+struct OtherClass<'a> {
+    name: &'a str,
+    is_interface: bool,
+    /// Whether its listing has no package, and is not a whole file with imports.
+    is_excerpt: bool,
+}
+
+/// Guesses whether the program means the library's class of the same name, and not `class`.
 ///
-/// `text` is that declaration from its keyword on. The other listing `is_excerpt` if it has no imports and no package.
-fn means_library_class(first: &Outline<'_>, library: &Library, name: &str, text: &str, is_excerpt: bool) -> bool {
+/// Type arguments are the main evidence: `Producer<String, String>` is Kafka's interface, whereas an example class
+/// called `Producer` rarely has type parameters.
+fn means_library_class(program: &Outline<'_>, library: &Library, class: &OtherClass<'_>) -> bool {
+    let name = class.name;
     if library.packages_with(name).next().is_none() {
         return false;
     }
 
-    let is_used_as_generic = first.has(&[name, "<"]);
-    if first.lacks_imports() && (is_used_as_generic || text.starts_with("interface")) {
+    // A program whose imports are supplied needs no further evidence. An interface with the name of a library class,
+    // such as `Partitioner`, is taken to be a quotation of that class.
+    let has_type_arguments = program.has(&[name, "<"]);
+    if program.lacks_imports() && (has_type_arguments || class.is_interface) {
         return true;
     }
 
+    // A program with imports of its own must also import from the library class's package, and `class` must come from
+    // an excerpt.
     let is_imported = |package: &str| {
-        first
+        program
             .imports
             .iter()
             .any(|import| import.path.join(".").starts_with(package))
     };
-    is_excerpt && is_used_as_generic && library.packages_with(name).any(is_imported)
+    class.is_excerpt && has_type_arguments && library.packages_with(name).any(is_imported)
 }
 
-/// The package in which `user` expects `class`, by an import or a string. Listings often leave out their package.
-fn expected_package(user: &Outline<'_>, class: &str) -> Option<String> {
-    let imported = user.imports.iter().map(|import| import.path.join("."));
-    let quoted = user
+/// The package in which the program expects `class`: `com.example`, if it imports `com.example.Order` or has that name
+/// as a string.
+fn expected_package(program: &Outline<'_>, class: &str) -> Option<String> {
+    let imported = program.imports.iter().map(|import| import.path.join("."));
+    let quoted = program
         .tokens
         .iter()
         .filter_map(|token| token.strip_prefix('"')?.strip_suffix('"'))

@@ -1,4 +1,7 @@
-//! The steps from listings to programs: completion, parsing and compilation.
+//! Drives a compilation from listings to a program.
+//!
+//! [`Library::read`] outlines the listings. [`Listings`] then completes each to a whole file, parses the files, and
+//! passes them to the compiler. Errors are mapped back to the listings, with a correction where one is known.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -47,6 +50,7 @@ impl CompileError {
 
 /// The class library, parsed and resolved once for every compilation.
 pub(crate) struct Library {
+    /// The names of the library's files. In the compiler these are the first units, and the sources follow them.
     names: Vec<String>,
     declarations: Rc<Declarations>,
     /// The code that all programs need. It is shared only once it is complete.
@@ -68,6 +72,7 @@ pub(crate) struct Listings<'a> {
     pub outlines: Vec<Outline<'a>>,
 }
 
+/// The step that takes the parsed files: it checks them, generates their code, or finds completions.
 type Backend<'a, T> = dyn FnMut(&Declarations, Vec<Unit>) -> Result<T, Vec<Error>> + 'a;
 
 impl LibraryBuilder {
@@ -122,7 +127,7 @@ impl Library {
             return Err(CompileError::at_start(message!("java-too-complex")));
         }
 
-        dependencies::keep_classes(&mut outlines, self);
+        dependencies::reduce_to_classes(&mut outlines, self);
         Ok(Listings { library: self, sources, outlines })
     }
 
@@ -131,11 +136,12 @@ impl Library {
         Rc::get_mut(&mut self.common.borrow_mut()).is_some_and(CommonCode::advance)
     }
 
-    /// Generates the rest. `None` if the program has neither a `main` nor statements of its own.
+    /// Generates the functions that are still missing. Returns `None` if the program has no `main` and no statements.
     pub fn finish(&self, generation: Generation) -> Result<Option<Bytecode>, Vec<CompileError>> {
         generation.finish().map_err(|errors| self.report(errors, &[]))
     }
 
+    /// Converts the compiler's errors to those that the user sees: sorted, one for each position, with corrections.
     fn report(&self, mut errors: Vec<Error>, listings: &[Listing<'_>]) -> Vec<CompileError> {
         errors.shared_sort_by_key(|error| (error.unit, error.at));
         errors.dedup_by_key(|error| (error.unit, error.at));
@@ -144,9 +150,12 @@ impl Library {
             .take(ERRORS_MAX)
             .map(|error| self.locate(error))
             .collect();
-        for first in 0..reported.len() {
-            offer_replacement(&errors, first, listings, &mut reported);
+
+        for index in 0..reported.len() {
+            offer_replacement(&errors, index, listings, &mut reported);
         }
+
+        // The first error may be due to missing imports.
         if let Some(listing) = listings.first()
             && let Some(error) = reported.first_mut()
             && error.source == 0
@@ -157,7 +166,7 @@ impl Library {
         reported
     }
 
-    /// Converts an error's unit to a source. An error in the library is reported at the start of the first source.
+    /// Finds an error's position in the sources. An error in the library is reported at the start of the first source.
     fn locate(&self, Error { unit, at: Position { line, column }, message, unresolved, .. }: &Error) -> CompileError {
         let (source, line, column, message) = match self.names.get(*unit) {
             Some(file) => (0, 1, 1, message!("java-library-error", file, line, message)),
@@ -167,14 +176,17 @@ impl Library {
     }
 }
 
-/// If `errors[first]` is a source's first call of a removed method, gives all its calls one shared correction.
-fn offer_replacement(errors: &[Error], first: usize, listings: &[Listing<'_>], reported: &mut [CompileError]) {
-    let Error { unit, replacement: Some(replacement), .. } = &errors[first] else { return };
-    let Some(listing) = listings.get(reported[first].source) else { return };
+/// Offers a correction for the calls of a method that the library has removed.
+///
+/// It acts only if `errors[current]` is the first such call in its source. The errors of all calls of that method then
+/// get the same correction, which rewrites them all. `reported[i]` is the user's form of `errors[i]`.
+fn offer_replacement(errors: &[Error], current: usize, listings: &[Listing<'_>], reported: &mut [CompileError]) {
+    let Error { unit, replacement: Some(replacement), .. } = &errors[current] else { return };
+    let Some(listing) = listings.get(reported[current].source) else { return };
     let is_alike =
         |index: &usize| errors[*index].unit == *unit && errors[*index].replacement.as_ref() == Some(replacement);
     let alike: Vec<usize> = (0..errors.len()).filter(is_alike).collect();
-    if alike[0] != first {
+    if alike[0] != current {
         return;
     }
 
@@ -184,13 +196,14 @@ fn offer_replacement(errors: &[Error], first: usize, listings: &[Listing<'_>], r
         let Some(error) = reported.get_mut(index) else { continue };
         let label = code.as_ref().map(|code| message!("fragment-change-to", code));
         error.correction = label.map(|label| Correction { label, text: text.clone(), needs_edit: false });
+        // For a call that could not be rewritten, the message shows the template, with `arg1` in place of `$1`.
         let code = code.unwrap_or_else(|| replacement.replace('$', "arg"));
         error.message = message!("java-write-instead", message = error.message, code);
     }
 }
 
 impl Listings<'_> {
-    /// The name of the class around the first source, if that is completed as a fragment.
+    /// The name of the class that wraps the first source if it is a fragment.
     pub fn fragment_class(&self) -> Option<String> {
         let Listings { library, sources, outlines } = self;
         Some(Listing { source: sources.first()?, outline: outlines.first()?, outlines, library }.class_name())
@@ -220,7 +233,7 @@ impl Listings<'_> {
             .collect())
     }
 
-    /// Completes the sources to files, and returns those with what `compile` makes of their trees.
+    /// Completes the sources to whole files, parses them, and calls `compile`. Returns the files and its result.
     pub(super) fn translate<T>(
         &self,
         contexts: &[Context],
@@ -261,7 +274,7 @@ pub(crate) fn offer_repair(sources: &[Source], mut errors: Vec<CompileError>) ->
     errors
 }
 
-/// Every result, or every error. The first result is that of the unit `first`.
+/// Collects the results of consecutive units, starting at unit number `first`. If any has failed, returns all errors.
 fn collect_results<T>(
     first: usize,
     results: impl Iterator<Item = Result<T, SyntaxError>>,

@@ -1,4 +1,8 @@
-//! Turns a listing into a file that javac accepts. Most listings in a text lack their imports, a class and a `main`.
+//! Turns a listing into a file that javac accepts.
+//!
+//! Most listings in a tutorial are fragments: statements and members without imports, a class or a `main`. This module
+//! writes those around the listing, and records which line of the listing each line of the file comes from. Code that
+//! it adds is called supplied.
 
 use super::syntax::{LineOrigin, Outline, Part, PartKind};
 use super::{Library, Source};
@@ -16,7 +20,7 @@ pub(crate) struct Context {
     pub members: Vec<String>,
     /// The fields among the members that `main` closes at its end.
     pub resources: Vec<String>,
-    /// The indexes of the parts that the members replace.
+    /// The indexes of the listing's parts that are left out, because `members` replace them.
     pub replaced: Vec<usize>,
     /// Code to run before the part with this index. An index past the end means after the last statement.
     pub inserted: Vec<(usize, Inserted)>,
@@ -98,7 +102,7 @@ impl Listing<'_> {
             .map_or_else(|| self.class_name(), String::from)
     }
 
-    /// Whether the parts are exactly the listing's text, with nothing left out or added.
+    /// Whether the outline's parts are exactly the listing's text, with nothing left out or added.
     fn is_used_verbatim(&self) -> bool {
         let parts = &self.outline.parts;
         let length: usize = parts.iter().map(|part| part.text.len()).sum();
@@ -152,7 +156,9 @@ impl Listing<'_> {
         Some(format!("import {class};\n"))
     }
 
-    /// The name of the supplied class. It follows the file's name, if Java allows that and it hides no other name.
+    /// The name of the supplied class: the file's name without characters that Java forbids.
+    ///
+    /// If another class or variable has that name already, `Main` is appended.
     pub fn class_name(&self) -> String {
         let stem = self.source.name.trim_end_matches(".java");
         let mut name: String = stem
@@ -205,7 +211,9 @@ impl Listing<'_> {
     /// Writes the statements, and then a call of the listing's own `main` if it has one, so that set-up precedes it.
     fn add_statements(&self, file: &mut Completed, context: &Context) {
         let parts = &self.outline.parts;
+        // The statements are inside the class and its method.
         let mut depth = 2;
+        // The extra last index is for the code that is inserted after all parts.
         for index in 0..=parts.len() {
             for (_, inserted) in context
                 .inserted
@@ -238,6 +246,7 @@ impl Listing<'_> {
         }
     }
 
+    /// Appends the wanted parts of the listing to `file`, indented by `depth`.
     fn copy(&self, file: &mut Completed, depth: usize, is_wanted: fn(&Part<'_>) -> bool) {
         for part in self.outline.parts.iter().filter(|part| is_wanted(part)) {
             file.copy(depth, part);
@@ -286,6 +295,7 @@ impl Completed {
             PartKind::Class { head, lacks_static: true, .. } if depth > 0 => {
                 format!("{head}static {}", &text[head.len()..])
             }
+            // A top-level class can be neither static nor private.
             PartKind::Class { head, .. } if depth == 0 => {
                 head.replace("static ", "").replace("private ", "") + &text[head.len()..]
             }
@@ -299,6 +309,7 @@ impl Completed {
                 continue;
             }
 
+            // `shift` converts a column in the file back to the column in the listing.
             let indent = INDENT.repeat(if text.is_empty() { 0 } else { depth });
             let start_column = if index == 0 { at.column as i32 - 1 } else { 0 };
             let shift = start_column - indent.len() as i32;
@@ -310,7 +321,7 @@ impl Completed {
         self.add(depth, ending);
     }
 
-    /// Appends supplied lines. Each counts as the listing's line before it.
+    /// Appends supplied lines. In errors, each has the number of the last listing line before it.
     fn add(&mut self, depth: usize, lines: &str) {
         for text in lines.split_inclusive('\n').map(str::trim_end) {
             self.origins

@@ -71,6 +71,7 @@ fn calls(receiver: &str, methods: &[&str]) -> String {
 
 /// The reason why a listing's tests cannot be started, or could pass here and fail under JUnit.
 pub(crate) fn test_refusal(outline: &Outline<'_>) -> Option<Message> {
+    // Arguments, as in `@Test(expected = …)`, are not supported. `assert` statements are never run here.
     if outline.has(&["@", "Test", "("]) || outline.has(&[".", "Test", "("]) {
         Some(message!("fragment-test-arguments"))
     } else if outline.has(&["assert"]) {

@@ -64,7 +64,8 @@ impl Source {
         Source { name, text: text.into(), setup: setup.into(), ..Source::default() }
     }
 
-    /// The number of `line` counted from 1 in `setup`, if it comes after `text`.
+    /// Converts a line number after the end of `text` to a line of `setup`, counted from 1. `None` for a line of
+    /// `text`.
     pub(crate) fn line_in_setup(&self, line: u32) -> Option<u32> {
         line.checked_sub(self.last_line()).filter(|line| *line > 0)
     }

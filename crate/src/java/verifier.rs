@@ -107,6 +107,7 @@ impl Verifier<'_> {
         require(self.function(function)?.parameters == parameters, Defect::WrongArity)
     }
 
+    /// Checks that all uses of a selector have the same number of parameters, which includes the receiver.
     fn check_selector(&mut self, selector: u32, parameters: u16) -> Verified {
         require(parameters > 0 && *self.arities.entry(selector).or_insert(parameters) == parameters, Defect::WrongArity)
     }
@@ -198,6 +199,7 @@ impl Verifier<'_> {
     }
 }
 
+/// The index of the instruction that the jump at `index` leads to. Its offset counts from the next instruction.
 fn target(index: usize, offset: i32) -> usize {
     (index + 1).wrapping_add_signed(offset as isize)
 }
@@ -229,6 +231,7 @@ struct Paths {
 }
 
 impl Paths {
+    /// Records that a path reaches the instruction at `index`. A later path must arrive in the same state as the first.
     fn reach(&mut self, index: usize, state: State) -> Verified {
         let slot = self.states.get_mut(index).ok_or(Defect::FallsOffTheEnd)?;
         let Some(known) = slot.replace(state) else {
@@ -239,8 +242,10 @@ impl Paths {
         require(known.handler == state.handler, Defect::HandlersDiffer)
     }
 
+    /// Checks the instruction at `index`, and passes the resulting state on to each instruction that can follow it.
     fn follow(&mut self, index: usize, before: State, op: Op, (pops, pushes): (usize, usize)) -> Verified {
-        // An exception cuts the stack back to its depth at the `Try`, so the operands below must still be there.
+        // `outside` is the state before the innermost open `Try`. An exception cuts the stack back to that depth, so no
+        // instruction in the `Try` may pop below it.
         let outside = before.handler.and_then(|start| self.states[start]);
         require(before.depth >= outside.map_or(0, |state| state.depth) + pops, Defect::StackUnderflow)?;
 
@@ -253,6 +258,7 @@ impl Paths {
             Op::JumpIf(_, offset) => self.reach(target(index, offset), after)?,
             Op::ShortCircuit(_, offset) => self.reach(target(index, offset), before)?,
             Op::Try(offset) => {
+                // The handler starts with the exception on the stack.
                 self.reach(target(index, offset), State { depth: before.depth + 1, ..before })?;
                 after.handler = Some(index);
             }

@@ -1,4 +1,5 @@
-//! Brace expansion: `a{b,c}` and `{1..10}`. As in bash, it works on a word as it is written, before any other expansion.
+//! Brace expansion: `a{b,c}` and `{1..10}`. As in bash, it works on a word as it is written, before any other
+//! expansion.
 
 use super::{check_length, unsupported};
 use crate::message::{Message, message};
@@ -6,14 +7,15 @@ use crate::message::{Message, message};
 /// How many braces one word may open. It bounds the search for a closing brace, and the depth of nested lists.
 const BRACES_MAX: usize = 100;
 
-/// Stands for each byte in `Spelling::syntax` that cannot be syntax.
+/// Replaces each byte in `Spelling::syntax` that has no special meaning, for example because it is quoted.
 const HIDDEN: char = '\'';
 
 /// A word as it is written, without line continuations.
 #[derive(Debug, Default)]
 pub(super) struct Spelling {
     pub text: String,
-    /// A copy of `text`, of the same length, that hides all but the ASCII outside of quotes, escapes and expansions.
+    /// A copy of `text` in which to search for syntax. It has the same length, but `HIDDEN` replaces each byte of a
+    /// quoted string, an escape, an expansion or a character outside of ASCII. For `{a,"b,c"}` it is `{a,'''''}`.
     pub syntax: String,
 }
 
@@ -43,7 +45,8 @@ impl Spelling {
             return Ok(None);
         }
 
-        // Bash does not read these in the new words as it would in written ones.
+        // Bash treats a literal `$`, and the `~` of an assignment, differently in a word that comes from braces than in
+        // a written word. The console does not reproduce that.
         if self.syntax.contains('$') || (self.syntax.contains('~') && self.syntax.contains('=')) {
             return Err(self.refusal());
         }
@@ -65,11 +68,13 @@ impl Spelling {
         product(&words, &self.text[start..end], &[String::new()])
     }
 
-    /// The position of the first `{` that begins a list or a range, and those of its commas and its `}`.
+    /// Finds the first list or range between `start` and `end`.
+    ///
+    /// Returns the position of its `{`, and the positions of its commas followed by that of its `}`.
     fn next_group(&self, start: usize, end: usize) -> Option<(usize, Vec<usize>)> {
         let syntax = &self.syntax.as_bytes()[..end];
         for open in start..end {
-            // `{}` is the file name of `find -exec`.
+            // As in bash, `{}` at the start of a word opens no group. It is the placeholder of `find -exec`.
             let is_empty_pair =
                 syntax[open..].starts_with(b"{}") && (open == start || self.text.as_bytes()[open - 1] == b' ');
             if syntax[open] != b'{' || is_empty_pair {
@@ -99,12 +104,13 @@ impl Spelling {
 
     /// The words that one group stands for. The arguments are the result of [`Spelling::next_group`].
     fn alternatives(&self, open: usize, separators: &[usize]) -> Result<Vec<String>, Message> {
+        // A group without commas of its own is a range such as `{1..3}`, or else plain text.
         if let [close] = *separators {
             let inner = &self.text[open + 1..close];
             return match Sequence::parse(inner) {
                 Some(sequence) if sequence.has_both_cases() => Err(self.refusal()),
                 Some(sequence) => sequence.words(),
-                // Bash takes a nested or quoted comma for that of a list here.
+                // Bash would expand `{a..{b,c}}` as a list because of its nested comma. The console does not.
                 None if inner.contains(',') => Err(self.refusal()),
                 None => Ok(vec![self.text[open..=close].to_owned()]),
             };
@@ -164,6 +170,7 @@ impl Sequence {
             return Some(Sequence { first: first.into(), last: last.into(), step, width: None });
         }
 
+        // A leading zero, as in `{01..10}`, pads all numbers to the same width.
         let is_padded = |number: &str| matches!(number.trim_start_matches('-').as_bytes(), [b'0', _, ..]);
         let width = if is_padded(first) || is_padded(last) { first.len().max(last.len()) } else { 0 };
         // `format!` panics above this width.
@@ -171,7 +178,9 @@ impl Sequence {
         Some(Sequence { first: first.parse().ok()?, last: last.parse().ok()?, step, width: Some(width) })
     }
 
-    /// Whether the letters run from one case to the other. A backslash and a backtick, which are syntax, lie between.
+    /// Whether the range has letters of both cases, as in `{A..z}`.
+    ///
+    /// Such a range includes the backslash and the backtick, which would be read as syntax.
     fn has_both_cases(&self) -> bool {
         self.width.is_none() && (self.first < 'a' as i64) != (self.last < 'a' as i64)
     }

@@ -19,7 +19,7 @@ const VALUES: &[u8] = b"\n\r\t\\\x07\x08\x1b\x1b\x0c\x0b'\"?";
 
 /// The digits of a numeric escape.
 struct Digits {
-    /// Where they begin, after the backslash.
+    /// The index of the first digit in the text after the backslash: 1 in `\x41`, and 0 in `\101`.
     start: usize,
     count_max: usize,
     radix: u32,
@@ -48,7 +48,9 @@ impl Escapes {
         }
     }
 
-    /// Appends the value of the escape that `text` begins with, after its backslash, and returns the escape's length.
+    /// Appends the value of one escape to `bytes`. `text` is all that follows the escape's backslash.
+    ///
+    /// Returns how many bytes of `text` belong to the escape, or `None` if the console does not support it.
     fn read(self, text: &str, bytes: &mut Vec<u8>) -> Option<usize> {
         let first = text.chars().next().unwrap_or_default();
         if let Some(index) = self.letters().find(first) {
@@ -80,6 +82,7 @@ impl Escapes {
             }
         }
 
+        // The backslash begins no escape, so it is plain text.
         bytes.push(b'\\');
         Some(0)
     }
@@ -97,7 +100,9 @@ impl Escapes {
         Some(bytes)
     }
 
-    /// Replaces the escapes, and refuses a result that is not UTF-8, or an argument with a zero byte.
+    /// Replaces the escapes, and refuses a result that is not UTF-8.
+    ///
+    /// It also refuses a zero byte in `$'…'`, because an argument cannot contain one.
     pub(super) fn text(self, text: &str) -> Result<String, Message> {
         match self.bytes(text).map(String::from_utf8) {
             Some(Ok(value)) if self != Escapes::AnsiQuotes || !value.contains('\0') => Ok(value),

@@ -1,4 +1,6 @@
-//! The commands that can read a pipe. Each takes its input in pieces, so it can follow a consumer that never ends.
+//! Filters: the commands that can read a pipe, such as `grep`, `head` and `sort`.
+//!
+//! A filter takes its input in pieces, so it can process the output of a consumer that never ends.
 
 use std::collections::VecDeque;
 
@@ -29,23 +31,21 @@ enum Kind {
     Grep {
         pattern: Regex,
         matches: usize,
-        /// One more than the lines of context that are still to be printed. At 0, a line has been left out.
+        /// Set to the value of `-A` plus one at a match, and counted down at each other line. A line is printed while
+        /// this is above 0.
         context: usize,
     },
+    /// `head`, with the number of lines to print.
     Head(usize),
-    /// `tail -n +N`.
+    /// `tail -n +N`, with the number of the first line to print.
     From(usize),
+    /// `tail`, with the number of lines to print.
     Tail(usize),
-    Count {
-        words: usize,
-        bytes: usize,
-    },
+    /// `wc`.
+    Count { words: usize, bytes: usize },
     /// The key consists of the fields `first` to `last`, counted from 1.
-    Sort {
-        first: usize,
-        last: usize,
-    },
-    /// `uniq`, with how often the held line has come.
+    Sort { first: usize, last: usize },
+    /// `uniq`, with the number of times that the current line has occurred in a row.
     Unique(usize),
 }
 
@@ -56,6 +56,7 @@ pub struct Filter {
     options: BTreeMap<char, String>,
     /// The start of a line that has no line break yet.
     partial: String,
+    /// The number of lines read so far.
     lines: usize,
     /// The lines that `tail`, `sort` or `uniq` has not printed yet.
     held: VecDeque<String>,
@@ -127,8 +128,10 @@ impl Filter {
         (output, status)
     }
 
-    /// The line of `wc`, from each option's count. Without options it has them all.
+    /// Formats the output of `wc`. `counts` pairs each option's letter with its count. Without options, all are
+    /// printed.
     fn counts(&self, counts: [(char, usize); 3]) -> String {
+        // `wc` pads its columns unless it prints only one.
         let width = if self.options.len() == 1 { 0 } else { 7 };
 
         let mut columns = Vec::new();
@@ -182,17 +185,18 @@ impl Filter {
         let only_matches = self.has('o');
         let has_numbers = self.has('n');
         let is_quiet = self.has('c') || self.has('q');
-        let after = self.options.get(&'A').and_then(|count| count.parse::<usize>().ok());
+        let lines_after = self.options.get(&'A').and_then(|count| count.parse::<usize>().ok());
         let Kind::Grep { pattern, matches, context } = &mut self.kind else { return };
 
         let is_match = pattern.is_match(text) != inverts;
         if is_match {
+            // With `-A`, a line of `--` separates two groups of lines that are not adjacent.
             let follows_gap = *matches > 0 && *context == 0;
-            if follows_gap && after.is_some() && !is_quiet {
+            if follows_gap && lines_after.is_some() && !is_quiet {
                 *output += "--\n";
             }
             *matches += 1;
-            *context = after.unwrap_or(0).saturating_add(1);
+            *context = lines_after.unwrap_or(0).saturating_add(1);
         } else {
             *context = context.saturating_sub(1);
         }
@@ -234,7 +238,7 @@ impl Filter {
             let key = Vec::from_iter(fields.into_iter().take(last).skip(first - 1)).join(" ");
             let key = if is_numeric { (leading_number(&key), String::new()) } else { (0, key) };
 
-            // Lines with equal keys are ordered by their whole text.
+            // Lines with equal keys are ordered by their whole text. With `-u`, only the first of them is kept.
             let equal = by_key.entry(key).or_default();
             if equal.is_empty() || !self.has('u') {
                 equal.insert(equal.partition_point(|other| *other <= line.as_str()), line);
@@ -314,6 +318,7 @@ impl Kind {
 fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(BTreeMap<char, String>, Vec<String>)> {
     let mut options = BTreeMap::new();
     let mut operands = Vec::new();
+    // Options for color and buffering are ignored, and so is `-`, which names standard input.
     let mut args = args
         .iter()
         .filter(|arg| !arg.starts_with("--color") && *arg != "--line-buffered" && *arg != "-");
@@ -323,7 +328,7 @@ fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(B
             operands.push(arg.clone());
             continue;
         };
-        // `head -5`.
+        // `head -5` means `head -n5`.
         let letters = if letters.parse::<usize>().is_ok() { format!("n{letters}") } else { letters.to_owned() };
 
         for (index, letter) in letters.char_indices() {
@@ -347,7 +352,9 @@ fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(B
     Some((options, operands))
 }
 
-/// A basic regular expression as an extended one, in which the backslash has the opposite meaning for some characters.
+/// Converts a basic regular expression to an extended one: `a\|b+` becomes `a|b\+`.
+///
+/// The characters `+?(){}|` are operators with a backslash in a basic expression, and without one in an extended one.
 fn extended(basic: &str) -> String {
     let mut pattern = String::new();
     let mut chars = basic.chars().peekable();

@@ -1,7 +1,7 @@
 //! The subset of the POSIX shell that the page's console reads, and the commands of it that only work on text.
 //!
-//! In: a command line as a tutorial prints it, with its prompt, typographic quotes and Windows paths. Out: a [`Script`],
-//! which is a flat list of operations, so that a keyframe can hold a position in it.
+//! In: a command line as a tutorial prints it, with its prompt, typographic quotes and Windows paths. Out: a
+//! [`Script`], which is a flat list of operations, so that a keyframe can hold a position in it.
 
 mod braces;
 mod escapes;
@@ -42,6 +42,7 @@ pub fn unsupported(syntax: &str, advice: Message) -> Message {
     message!("sh-unsupported", what, advice)
 }
 
+/// A parsed command line.
 #[derive(Debug)]
 pub struct Line {
     pub script: Script,
@@ -57,7 +58,7 @@ pub type Script = Vec<Operation>;
 pub enum Operation {
     Statement(Statement),
     Pipeline(Vec<Command>),
-    /// Jumps if the last command has failed (`&&`), or if it has not (`||`).
+    /// Jumps to `to` if the last command's failure equals `has_failed`, which is true for `&&` and false for `||`.
     SkipIf {
         has_failed: bool,
         to: usize,
@@ -65,7 +66,7 @@ pub enum Operation {
     Jump(usize),
     /// Collects standard output until the matching `EndCapture`.
     Capture,
-    /// Keeps the output for the words that name the `Capture`.
+    /// Ends the `Capture` at this index, and keeps its output for the words that refer to it.
     EndCapture(usize),
     BeginLoop(Vec<Word>),
     /// Assigns the innermost loop's next value, or leaves the loop.
@@ -75,7 +76,7 @@ pub enum Operation {
     },
 }
 
-/// The next pipeline, and what `&&` or `||` join to it.
+/// Marks the start of a top-level pipeline. It covers that pipeline, and those that `&&` or `||` join after it.
 #[derive(Debug, Clone, Default)]
 pub struct Statement {
     /// The command line that runs the statement again.
@@ -85,7 +86,7 @@ pub struct Statement {
 }
 
 impl Statement {
-    /// Its text before and after a range of the line.
+    /// The statement's text before and after `range`, which is a position in the whole line.
     pub fn split_around(&self, range: std::ops::Range<usize>) -> Option<(&str, &str)> {
         let start = range.start.checked_sub(self.range.start)?;
         let end = range.end - self.range.start;

@@ -1,4 +1,6 @@
-//! What the parser accepts and bash does not, and the line as bash needs it.
+//! Repairs: the differences between a line that the console accepts and the line that bash would need.
+//!
+//! The parser records the kind of each difference and, where it can, an edit that removes it.
 
 use std::ops::Range;
 
@@ -8,17 +10,23 @@ use serde::Serialize;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub enum Repair {
+    /// A command continues on the next line without a backslash.
     MissingBackslash,
+    /// A backslash that should continue the line is not its last character.
     TextAfterBackslash,
     /// `^` or a backtick at the end of a line, in a command that runs no `.bat` file.
     WindowsContinuation,
+    /// A typographic dash in place of a hyphen.
     Dash,
+    /// Typographic quotes.
     Quotes,
+    /// A space outside of ASCII, such as a no-break space.
     Space,
+    /// A comment that begins with `//`.
     Comment,
     /// White space around the line that ends a here-document.
     EndMarker,
-    // The others have no corrected form.
+    // The following kinds have no edit that corrects them.
     Parenthesis,
     Placeholder,
     UnsetVariable,

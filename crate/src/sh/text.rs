@@ -41,21 +41,25 @@ pub fn printf(args: &[String]) -> Result<String, Message> {
         print_format(format, &mut values, &mut text)?;
         check_length(text.len())?;
 
-        if values.len() == 0 || values.len() == unused {
+        // A format without conversions takes no value, so repeating it would never end.
+        let has_taken_none = values.len() == unused;
+        if values.len() == 0 || has_taken_none {
             return Ok(text);
         }
     }
 }
 
-/// Appends the format once to `text`, and takes a value for each conversion. A `%` that begins none is text.
+/// Appends the format once to `text`, and takes the next of `values` for each conversion: `%s`, `%d` or `%i`.
 fn print_format(format: &str, values: &mut std::slice::Iter<'_, String>, text: &mut String) -> Result<(), Message> {
     let mut rest = format;
     while let Some((before, after)) = rest.split_once('%') {
         *text += &Escapes::Printf.text(before)?;
 
+        // In `%-5s`, the width is `-5`.
         let width_len = after.find(|c: char| !c.is_ascii_digit() && c != '-').unwrap_or(0);
         let (width, conversion) = after.split_at(width_len);
         if !conversion.starts_with(['s', 'd', 'i']) {
+            // `%%` prints a percent sign. So does any other `%`, unless a value is left that it might be meant for.
             if values.len() > 0 && !after.starts_with('%') {
                 return Err(message!("sh-printf-conversions"));
             }
@@ -75,7 +79,8 @@ fn print_format(format: &str, values: &mut std::slice::Iter<'_, String>, text: &
         check_length(text.len().saturating_add(columns))?;
         let filler = if is_number && width.starts_with('0') { "0" } else { " " };
         let padding = filler.repeat(columns.saturating_sub(value.chars().count()));
-        text.extend(if width.starts_with('-') { [value, &padding] } else { [&padding, value] });
+        let is_left_aligned = width.starts_with('-');
+        text.extend(if is_left_aligned { [value, &padding] } else { [&padding, value] });
         rest = &conversion[1..];
     }
 

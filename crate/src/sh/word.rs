@@ -22,7 +22,7 @@ pub(super) enum Part {
     Text(String),
     /// Text of a variable's default, which is split as the variable's value would be.
     Unquoted(String),
-    /// A variable, which stays as it is `written` if it is not set and has no default.
+    /// A variable. If it is not set and has no default, it expands to `written`, its spelling in the command.
     Variable {
         name: String,
         written: String,
@@ -36,7 +36,7 @@ pub(super) enum Part {
     },
 }
 
-/// An argument.
+/// One argument of a command, which results from expanding a word. POSIX calls it a field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Field {
     pub value: String,
@@ -80,7 +80,9 @@ impl Word {
             .unwrap_or_default()
     }
 
-    /// Turns its dashes into hyphens, up to the first quote. A dash that is a property's whole value stays.
+    /// Turns the word's typographic dashes into hyphens, up to the first quote: `–topic` becomes `--topic`.
+    ///
+    /// A dash that is the whole value of a property, as in `key.separator=—`, stays.
     pub(super) fn with_hyphens(&self) -> Word {
         let mut word = self.clone();
         for (index, part) in word.parts.iter_mut().enumerate() {
@@ -112,7 +114,9 @@ impl Word {
         Some(text)
     }
 
-    /// The word itself if it is a path such as `$KAFKA_BIN/kafka-topics.sh`, of which only the end matters.
+    /// The word without expansion, if it is a path such as `$KAFKA_BIN/kafka-topics.sh`.
+    ///
+    /// Only the end of such a path selects the program, so its variable needs no value.
     pub fn path_of_program(&self) -> Option<Field> {
         match self.parts.as_slice() {
             [_, .., Part::Text(end)] if end.contains(['/', '\\']) => {
@@ -137,6 +141,7 @@ impl Word {
         expansion.end_field();
 
         let mut fields = expansion.fields;
+        // A word that gives exactly one field keeps its original spelling.
         if let [field] = fields.as_mut_slice() {
             field.source.clone_from(&self.source);
         }
@@ -173,10 +178,12 @@ impl Part {
 /// The fields of a word, while it is expanded.
 #[derive(Default)]
 struct Expansion {
+    /// Whether unquoted values are split at white space.
     splits: bool,
     fields: Vec<Field>,
     /// The field that is being built, or `None` between two fields. Quotes begin a field even if they are empty.
     current: Option<String>,
+    /// The length of all text so far, which is limited.
     bytes: usize,
 }
 
@@ -226,6 +233,7 @@ impl Expansion {
     }
 }
 
+/// Whether the text is a valid name for a variable.
 pub fn is_name(name: &str) -> bool {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '_';
     name.starts_with(|c: char| !c.is_ascii_digit()) && name.chars().all(is_allowed)
@@ -237,7 +245,7 @@ pub fn split_name(text: &str) -> (&str, &str) {
     text.split_at(end.unwrap_or(text.len()))
 }
 
-/// The word that stands for exactly this text.
+/// Quotes the text, if necessary, so that a shell reads it as one word with exactly this value.
 pub fn quote(text: &str) -> String {
     if !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "-_./:,=@+".contains(c)) {
         return text.to_owned();

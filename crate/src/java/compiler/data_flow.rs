@@ -1,7 +1,12 @@
-//! A graph of where a program's values come from. It tells which members can decide a branch, and which constants
-//! reach a call.
+//! A graph of where a program's values come from. It tells which members can influence a branch, and which constants
+//! can reach a call.
 //!
-//! The graph ignores the order of statements, and treats all methods of the same name as one, so it may find too many.
+//! A vertex is a variable or the value of an expression, and an edge leads from a value's source to its user. The
+//! compiler builds the graph with a stack of operands: each expression pushes the vertices that it reads, and the code
+//! that uses the expression takes them off and links them.
+//!
+//! The graph ignores the order of statements, and treats all methods of the same name as one. So it may report a flow
+//! that cannot happen.
 
 use serde::Serialize;
 
@@ -33,8 +38,10 @@ pub(super) enum Value {
     Computed,
 }
 
-/// The constants that a value may be, or may contain. Only a string can be a name: the number in
-/// `new ArrayList<>(4)` is a capacity.
+/// The constants that a value may be, or may contain.
+///
+/// Strings and numbers are kept apart, because a number is often not an element: in `new ArrayList<>(4)` it is a
+/// capacity.
 #[derive(Debug, Clone, Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(crate) struct Constants {
@@ -46,7 +53,7 @@ pub(crate) struct Constants {
 struct Vertex {
     sources: Vec<Node>,
     users: Vec<Node>,
-    /// What is stored into the object that it refers to.
+    /// The values that are stored into the object that this vertex refers to, as by `list.add(value)`.
     contents: Vec<Node>,
     is_immutable: bool,
     is_read: bool,
@@ -76,6 +83,7 @@ pub(crate) struct DataFlow {
 }
 
 impl DataFlow {
+    /// An empty graph that records. It starts with one unused vertex, because having vertices is the sign of recording.
     pub(super) fn recording() -> DataFlow {
         DataFlow { vertices: vec![Vertex::default()], ..DataFlow::default() }
     }
@@ -148,6 +156,7 @@ impl DataFlow {
         self.operands[self.operands.len().saturating_sub(count)..].to_vec()
     }
 
+    /// The constants that can reach `node` without being computed on.
     pub fn constants(&self, node: Node) -> Constants {
         let mut constants = Constants::default();
         let mut seen = vec![false; self.vertices.len()];
@@ -176,6 +185,7 @@ impl DataFlow {
         }
     }
 
+    /// Records that an expression reads `holder`, and pushes it as an operand.
     pub(super) fn read(&mut self, holder: Holder, is_immutable: bool) {
         let node = self.node_of(holder);
         self.push(node);
@@ -220,7 +230,9 @@ impl DataFlow {
         self.conditions.extend(operands.into_iter().map(|node| (node, line)));
     }
 
-    /// The lines of the first file's members whose values can reach a condition, other than one in an ignored line.
+    /// The lines that define a value which can influence a branch, in the program's first file.
+    ///
+    /// It searches backwards from every condition, except those on a line for which `is_ignored` is true.
     pub fn deciding_lines(&self, is_ignored: &dyn Fn(u32) -> bool) -> Vec<u32> {
         let mut pending = Vec::new();
         for (node, line) in &self.conditions {
@@ -229,6 +241,7 @@ impl DataFlow {
             }
         }
 
+        // Each vertex is visited at most once for each of the two relations.
         let mut seen = vec![[false; 2]; self.vertices.len()];
         let mut lines = Vec::new();
         while let Some((node, relation)) = pending.pop() {

@@ -1,7 +1,8 @@
 //! Generates the code of a program and of the library's functions that it reaches, one function at a time.
 //!
-//! Each program starts from a copy of the code that `steplog.Common` reaches. That copy does not depend on which
-//! programs were compiled before. So neither do the numbers of a program's classes, on which a trace depends.
+//! Each program starts from a copy of the common code, which is the code that `steplog.Common` reaches. The copy is the
+//! same whichever programs were compiled before. That keeps the numbers of a program's classes deterministic, which
+//! matters because a trace depends on them.
 
 use std::rc::Rc;
 

@@ -9,7 +9,8 @@
 //! | [`data_flow`] | where values come from | |
 //! | [`translate`] | the walk over a function's syntax tree | all of them |
 //!
-//! [`Compiler`] has what outlasts a function. An error ends its function, and the others are still checked.
+//! [`Compiler`] holds the state that is shared between functions. An error ends the compilation of its function, and
+//! the other functions are still checked.
 
 mod data_flow;
 mod emitter;
@@ -72,7 +73,7 @@ pub(super) fn check(
 
     let symbols = &compiler.symbols;
     let mut references = std::mem::take(&mut compiler.findings.references);
-    // A lambda is compiled once for each overload that might take it.
+    // A lambda is compiled once for each overload that might take it, so its references can be duplicated.
     references.shared_sort_by_key(|reference| (reference.source, reference.at));
     references.dedup_by_key(|reference| (reference.source, reference.at, reference.kind));
 
@@ -164,7 +165,7 @@ impl<'a> Compiler<'a> {
     fn with_program(mut self, units: &'a [Unit], files: &[Source]) -> Result<Self, Vec<Error>> {
         self.symbols.add_program(units).map_err(|error| vec![error])?;
 
-        // Without a program it checks the whole library.
+        // Normally only the program's classes are checked. Without any files, as in a test, the whole library is.
         let is_checked = |class: &ClassId| {
             !self.symbols.class(*class).is_local && (files.is_empty() || !self.symbols.is_library_class(*class))
         };
@@ -204,23 +205,32 @@ impl<'a> Compiler<'a> {
 
         match translate::function(&mut self.translator(), body) {
             Ok(function) => self.emitter.define(number, function),
-            // An error counts against the limit of work, because finding a suggestion for it takes long.
-            Err(error) if !self.inference.spend(CLASS_STEPS) => self.findings.errors.push(error),
-            Err(Error { unit, at, .. }) => {
-                let (unit, at) = if self.symbols.is_library(unit) {
-                    (self.symbols.main_unit(), Position { line: 1, column: 1 })
-                } else {
-                    (unit, at)
-                };
-                self.findings
-                    .errors
-                    .push(Error::new(unit, at, message!("java-too-complex")));
-                return false;
+            Err(error) => {
+                // An error counts against the limit on work, because finding a suggestion for it takes long.
+                let is_over_limit = self.inference.spend(CLASS_STEPS);
+                if is_over_limit {
+                    self.report_too_complex(&error);
+                    return false;
+                }
+                self.findings.errors.push(error);
             }
         }
 
         // The search for completions ends as soon as it has found some.
         self.findings.completions.as_ref().is_none_or(Vec::is_empty)
+    }
+
+    /// Reports that the limit on work is reached, at the position of `error`, or at the program's start if that
+    /// position is in the library.
+    fn report_too_complex(&mut self, error: &Error) {
+        let (unit, at) = if self.symbols.is_library(error.unit) {
+            (self.symbols.main_unit(), Position { line: 1, column: 1 })
+        } else {
+            (error.unit, error.at)
+        };
+        self.findings
+            .errors
+            .push(Error::new(unit, at, message!("java-too-complex")));
     }
 }
 

@@ -1,4 +1,5 @@
-//! What checking a program finds besides errors: the members that it refers to, and how it uses a name that it lacks.
+//! What the check of a program reports besides errors: the classes that it declares, the members that it refers to, and
+//! how it uses each name that nothing declares.
 
 use super::data_flow::{DataFlow, Node};
 use super::symbols::{ClassId, Symbols, Type};
@@ -58,7 +59,7 @@ impl Reference {
         self.name == CONSTRUCTOR
     }
 
-    /// Whether its target is among the members of a fragment's [`crate::java::Context`].
+    /// Whether the member is one that a fragment's [`crate::java::Context`] supplies. Supplied code has column 0.
     pub fn is_to_context(&self) -> bool {
         self.declared_at.is_some_and(|at| at.column == 0)
     }
@@ -68,11 +69,12 @@ impl Reference {
 pub(crate) struct DeclaredClass {
     /// The class's name as code writes it.
     pub name: String,
-    /// The full name of each supertype that is raw, or whose type arguments all accept a string.
+    /// The full name of each supertype that is raw, or whose type arguments all accept a string, such as
+    /// `Serializer<String>`.
     pub string_supertypes: Vec<String>,
     /// The full names of the class's annotations.
     pub annotations: Vec<String>,
-    /// Each annotation of its methods with the method's name, the inherited ones first.
+    /// Pairs of an annotation's full name and the name of a method that has it. Inherited methods come first.
     pub annotated: Vec<(String, String)>,
 }
 
@@ -129,7 +131,7 @@ impl DeclaredClass {
     }
 }
 
-/// A name that nothing declares, and what its use demands. Types are written as in code.
+/// A name that nothing declares, and what its use requires of a declaration. Types are spelled as in Java code.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Unresolved {
     pub name: String,
@@ -139,7 +141,7 @@ pub(crate) struct Unresolved {
     pub role: Role,
     /// The types that would fit. Empty if that is not known.
     pub wanted: Vec<String>,
-    /// The first argument of the call that it belongs to, if that is a constant.
+    /// The first argument of the call in which the name is used, if that argument is a constant.
     pub key: Option<String>,
 }
 

@@ -27,7 +27,7 @@ pub(crate) struct ThreadState {
     pub line: Option<Location>,
     /// Whether the thread made the last stop.
     pub is_current: bool,
-    /// Whether the thread has used up its stops, until it next waits.
+    /// Whether the thread has made `STOPS_MAX` stops, so that it does not stop at lines until it next waits.
     pub skips_lines: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wait: Option<BlockedCall>,
@@ -64,12 +64,14 @@ impl Host for NoHost {
     }
 }
 
+/// Formats the values of variables.
 struct Inspector<'a> {
     machine: &'a Machine,
     /// The clone on which Java code runs.
     clone: Machine,
     /// The thread on whose behalf that code runs, so that it can enter the thread's monitors.
     number: usize,
+    /// The number of instructions that have run on the clone so far.
     instructions: u64,
 }
 
@@ -117,7 +119,9 @@ impl Machine {
         live.filter_map(state).collect()
     }
 
-    /// The call in which a parked thread waits: the outermost named library function above the program's own code.
+    /// The call in which a parked thread waits: the library method that the program's own code has called.
+    ///
+    /// If the program has called none, the thread waits to enter a monitor.
     fn wait(&self, thread: &Thread) -> BlockedCall {
         let functions = thread
             .frames
@@ -142,6 +146,7 @@ impl Inspector<'_> {
         let (frame, function) = thread.visible_frame(code)?;
         let origin = function.origin.as_ref()?;
 
+        // The locals in scope form a linked list, from the newest to the oldest.
         let mut declared = Vec::new();
         let mut next = frame.line.variable;
         while let Some(local) = next.and_then(|index| origin.variables.get(usize::from(index))) {
@@ -156,7 +161,8 @@ impl Inspector<'_> {
             Address::Local { slot, .. } => slot_value(slot),
             Address::Field(slot) => heap.get(slot_value(origin.this?)?).ok()?.content.get(slot.into()),
             Address::Static(index) => {
-                // A static initializer has probably not reached a field that still has its initial value.
+                // While a static initializer runs, a field that still has its default value has probably not been
+                // initialized yet, so it is not shown.
                 let value = statics.get(index as usize)?;
                 let is_unreached = function.initializes.is_some() && code.statics.get(index as usize) == Some(value);
                 if is_unreached { None } else { Some(*value) }
@@ -243,8 +249,9 @@ impl Inspector<'_> {
         Some(text + close)
     }
 
-    /// The string that a function of `steplog.Debugger` returns. `None` for null, and if it blocks, throws or takes
-    /// long.
+    /// Calls a function of `steplog.Debugger` on the clone, and returns the string that it returns.
+    ///
+    /// Returns `None` if the function returns null, blocks, throws or runs for too long.
     fn call(&mut self, function: u32, argument: Value) -> Option<String> {
         let code = &self.machine.code;
         let object = self.machine.threads.get(self.number)?.object;
@@ -256,6 +263,7 @@ impl Inspector<'_> {
         self.clone.heap.keep_garbage();
 
         while !thread.frames.is_empty() {
+            // Only `object_text` is limited, since it runs the program's `toString` methods.
             let is_over_limit = self.instructions >= limit && function == code.known.object_text;
             if thread.is_parked || self.clone.exit.take().is_some() || is_over_limit {
                 return None;

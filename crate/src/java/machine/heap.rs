@@ -20,7 +20,7 @@ pub(super) struct Object {
 
 #[derive(Debug, Clone)]
 pub(super) enum Content {
-    /// The fields of an object, or the elements of any other array.
+    /// The fields of an object, or the elements of an array other than `byte[]` and `char[]`.
     Values(Vec<Value>),
     Bytes(Vec<u8>),
     /// A `char[]` or a string.
@@ -152,16 +152,17 @@ impl Heap {
         self.bytes
     }
 
-    /// Postpones the next collection as long as memory allows.
+    /// Postpones the next collection as long as memory allows, by pretending that the heap is full of live objects.
     pub fn keep_garbage(&mut self) {
         self.live_bytes = HEAP_BYTES_MAX;
     }
 
+    /// Whether the heap has doubled since the last collection, and grown by at least `COLLECTION_BYTES_MIN`.
     pub fn needs_collection(&self) -> bool {
         self.bytes > self.live_bytes + self.live_bytes.max(COLLECTION_BYTES_MIN)
     }
 
-    /// Frees every object that the roots in `pending` do not reach. It fails if the others exceed the limit.
+    /// Frees every object that the roots in `pending` do not reach. It fails if the live objects exceed the limit.
     pub fn collect(&mut self, mut pending: Vec<Value>) -> Outcome<()> {
         let mut marked = vec![false; self.objects.len()];
         let allocated = std::mem::take(&mut self.bytes);

@@ -18,7 +18,8 @@ pub(crate) trait Host {
     fn call(&mut self, method: &str, arguments: Vec<Data>, caller: Caller) -> Data;
 }
 
-/// A primitive or its box, a string, a `byte[]`, or an array of references. Any other object is `Null`.
+/// A value that passes to or from the host: a primitive or its box, a string, a `byte[]`, or an array of references.
+/// Any other object becomes `Null`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Data {
     Null,
@@ -86,6 +87,7 @@ impl Slice<'_> {
         let known = &self.code.known;
         let class = object.class;
         let bytes = object.content.bytes();
+        // A box has its value in its first field.
         let data = match (&object.content, object.content.get(0)) {
             _ if class == known.string => Data::Text(self.machine.heap.text(value)?),
             (Content::Bytes(bytes), _) => Data::Bytes(bytes.clone()),

@@ -1,4 +1,7 @@
 //! Executes the instructions of one thread for one time slice.
+//!
+//! Time is virtual: each instruction counts as `INSTRUCTION_NS` of work. The library can mark a thread as hot, to model
+//! code that a JVM has compiled. The same work then takes less elapsed time.
 
 use super::heap::{Content, HEAP_BYTES_MAX};
 use super::{Clock, Fault, Frame, Handler, Host, Initialization, Machine, OrInvalid, Outcome, STOPS_MAX, Thread};
@@ -24,16 +27,18 @@ pub(super) struct Slice<'a> {
     pub machine: &'a mut Machine,
     pub code: &'a Bytecode,
     pub thread: &'a mut Thread,
+    /// The thread's number.
     pub number: u32,
     pub host: &'a mut dyn Host,
     /// When the slice began.
     pub start: Clock,
     pub instructions: u64,
-    /// Virtual time that cost no instructions.
+    /// Work that was added without executing instructions, such as a system call.
     waited_ns: u64,
     /// The work and the elapsed time at the last change of speed, in nanoseconds.
     speed_changed_at: (u64, u64),
-    /// The count of instructions at which [`Slice::may_continue`] is next asked.
+    /// The instruction count at which [`Slice::may_continue`] is called next. Setting it to 0 forces that call after
+    /// the current instruction.
     pub checks_at: u64,
     /// Whether the thread has reached a line at which the slice ends.
     pub is_at_stop: bool,
@@ -96,7 +101,7 @@ impl<'a> Slice<'a> {
         self.start.us + self.elapsed_ns().div_ceil(1_000)
     }
 
-    /// Whether no other thread may run before this one continues.
+    /// Whether no other thread may run before this one continues: it is in the library, or in a static initializer.
     pub fn is_atomic(&self) -> bool {
         let mut functions = self
             .thread
@@ -140,15 +145,18 @@ impl<'a> Slice<'a> {
         let used = self.work_ns() / INSTRUCTION_NS;
         self.checks_at = self.instructions + SLICE_INSTRUCTIONS.saturating_sub(used);
 
-        // A slice may overrun to get out of the library, or a loop that is mostly in there would starve other threads.
+        // Inside the library a slice may run twice as long, in order to end in the program's code. A thread that stops
+        // in the library must run again next, so a loop that is mostly there would starve the other threads.
         let function = self
             .code
             .functions
             .get(self.frame()?.function as usize)
             .or_invalid()?;
-        Ok(used < SLICE_INSTRUCTIONS || (used < 2 * SLICE_INSTRUCTIONS && function.origin.is_none()))
+        let is_in_library = function.origin.is_none();
+        Ok(used < SLICE_INSTRUCTIONS || (is_in_library && used < 2 * SLICE_INSTRUCTIONS))
     }
 
+    /// The NullPointerException message of the instruction that has just run, which is the one before `next`.
     fn null_message(&self) -> Option<&'a str> {
         let Frame { function, next, .. } = *self.thread.frames.last()?;
         let messages = &self.code.functions.get(function as usize)?.null_messages;
@@ -250,6 +258,7 @@ impl<'a> Slice<'a> {
             Op::Call(function) => return self.call(function),
             Op::CallOn(function) => {
                 let parameters = code.functions.get(function as usize).or_invalid()?.parameters;
+                // Looking the receiver up is the null check.
                 self.machine.heap.get(self.peek(parameters.into())?)?;
                 return self.call(function);
             }
@@ -291,6 +300,7 @@ impl<'a> Slice<'a> {
         Ok(())
     }
 
+    /// Records the current line, and ends the slice if a debugger should stop before this statement.
     fn enter_line(&mut self, line: Line) -> Outcome<()> {
         let may_stop = self.machine.stops_at_lines && self.thread.stops < STOPS_MAX && line.is_visible;
         let frame = self.frame()?;
@@ -362,6 +372,7 @@ impl<'a> Slice<'a> {
         );
 
         self.thread.stack.truncate(frame.base as usize);
+        // A static initializer is not called by an expression, so it leaves no result.
         if !self.end_initializer(frame, Initialization::Done) {
             self.thread.stack.push(result);
         }
@@ -416,7 +427,7 @@ impl<'a> Slice<'a> {
         Ok(())
     }
 
-    /// Records the outcome of a static initializer, and returns whether the frame is that of one.
+    /// If `frame` belongs to a static initializer, records its outcome and returns true.
     fn end_initializer(&mut self, frame: Frame, outcome: Initialization) -> bool {
         let class = self
             .code
@@ -443,7 +454,7 @@ impl<'a> Slice<'a> {
         Ok(self.class(class)?.supertypes.binary_search(&of).is_ok())
     }
 
-    /// The number of the value's class, if it is neither null nor an instance of `to`.
+    /// Checks that a value can be assigned to the class `to`. If it cannot, returns the number of its actual class.
     pub fn class_unless_assignable(&self, value: Value, to: u32) -> Outcome<Option<Value>> {
         let Value::Object(_) = value else { return Ok(None) };
         let class = self.machine.heap.get(value)?.class;
@@ -464,8 +475,7 @@ impl<'a> Slice<'a> {
         object
     }
 
-    /// The object of a string literal. Equal literals are one object, which is the one that `intern` returns (JLS
-    /// 3.10.5).
+    /// The object of a string literal. Equal literals share the object that `intern` returns (JLS 3.10.5).
     fn literal(&mut self, index: usize) -> Outcome<Value> {
         if self.machine.literals.get(index) == Some(&Value::Null) {
             let string = self.string_of(self.code.strings.get(index).or_invalid()?.clone());
@@ -484,10 +494,12 @@ impl<'a> Slice<'a> {
             return Err(Fault::Invalid);
         };
         let mut content = Content::array(element, *length as usize)?;
+        // An array of several dimensions gets a new array for each row.
         if let (Content::Values(rows), Element::Class(row_class), [_, ..]) = (&mut content, element, inner) {
             for row in rows {
                 *row = self.new_array(row_class, inner)?;
-                // No collection can run within an instruction.
+                // No collection can run within an instruction, so the heap may still hold garbage. The limit leaves
+                // room for that.
                 if self.machine.heap.bytes() > 3 * HEAP_BYTES_MAX {
                     return Err(Fault::OutOfMemory);
                 }

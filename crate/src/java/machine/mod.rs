@@ -1,4 +1,7 @@
-//! Runs bytecode on green threads and a virtual clock. All of its state is plain data, so a keyframe can clone it.
+//! The virtual machine, which runs bytecode on green threads and a virtual clock.
+//!
+//! Each call of [`Machine::run`] executes one time slice of one thread. All state is plain data, so that the simulator
+//! can clone the machine for a keyframe.
 
 mod debugger;
 mod heap;
@@ -21,12 +24,13 @@ use crate::message::{Message, message};
 use crate::node::Rng;
 use crate::ordered::BTreeMap;
 
-/// What a program may execute without ever waiting. It takes a few seconds.
+/// The most instructions that a program may execute without ever waiting. They take a few seconds.
 const BUSY_INSTRUCTIONS_MAX: u64 = 200_000_000;
-/// The count from which a notice says that the program is busy. The page takes many seconds to reach the limit.
+/// After this many such instructions, a notice says that the program is busy, since the page is slow to reach the
+/// limit.
 const BUSY_INSTRUCTIONS_NOTICED: u64 = 10_000_000;
 const THREADS_MAX: usize = 1_000;
-/// How often a thread stops at a line without waiting in between. Each stop is an event in the trace.
+/// The most times that a thread stops at a line without waiting in between. Each stop is an event in the trace.
 const STOPS_MAX: u32 = 1_000;
 /// The longest random delay of a thread that has just started or waited.
 const WAKE_DELAY_US_MAX: u64 = 20_000;
@@ -47,7 +51,7 @@ pub(crate) struct Machine {
     initializations: Vec<Initialization>,
     /// The threads by number. The slot of a thread that has ended is used again.
     threads: Vec<Thread>,
-    /// A thread whose slice ended inside the library, whose code must stay atomic.
+    /// The thread that must run next, because its slice ended in the library or in a static initializer.
     pinned: Option<usize>,
     rng: Rng,
     /// The end of the last slice.
@@ -109,7 +113,8 @@ struct Frame {
     /// Where its locals begin in the stack.
     base: u32,
     line: Line,
-    /// The line on which it has stopped and not begun another iteration, or 0.
+    /// The line on which the frame last stopped, so that it does not stop there twice. It is 0 before the first stop,
+    /// and after each iteration of a loop.
     stopped_on: u32,
 }
 
@@ -225,6 +230,7 @@ impl Machine {
     pub fn run(&mut self, now: Clock, host: &mut dyn Host) -> Option<Location> {
         let number = self.next_thread(now.us)?;
         let code = Arc::clone(&self.code);
+        // The thread is taken out of the machine, so that the slice can borrow both.
         let mut thread = std::mem::take(&mut self.threads[number]);
         debug_assert!(!thread.frames.is_empty(), "a thread that has ended is scheduled");
         debug_assert!(thread.runs_at_us.is_some_and(|us| us <= now.us), "a thread runs before it is due");
@@ -265,6 +271,7 @@ impl Machine {
     /// Keeps the thread that has just stopped at a line from running for a random time.
     pub fn delay_current_thread(&mut self) {
         let Some(thread) = self.current.and_then(|number| self.threads.get_mut(number)) else { return };
+        // `stops` is reset when a thread waits, so 1 means the first stop since it started or woke up.
         let most = if thread.stops == 1 { WAKE_DELAY_US_MAX } else { LINE_DELAY_US_MAX };
         thread.runs_at_us = Some(self.busy_until_us + self.rng.below(most));
     }
@@ -329,7 +336,9 @@ impl Machine {
         }
     }
 
-    /// Starts a thread, and returns its number. The slot of the `running` thread only looks free, during its slice.
+    /// Starts a thread, and returns its number.
+    ///
+    /// `running` is the thread whose slice is in progress. Its slot is empty meanwhile, but must not be reused.
     fn spawn(&mut self, function: u32, object: Option<Value>, running: Option<usize>) -> Outcome<usize> {
         let mut thread =
             Thread { runs_at_us: Some(0), stack: object.into_iter().collect(), object, ..Thread::default() };

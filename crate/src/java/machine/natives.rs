@@ -23,6 +23,7 @@ impl Slice<'_> {
         arguments[..native.arguments()].copy_from_slice(&self.thread.stack[base..]);
         self.thread.stack.truncate(base);
 
+        // `Instantiate` calls the class's factory, which pushes the result when it returns.
         if let (Native::Instantiate, [Value::Int(class), ..]) = (native, arguments) {
             return self.call(self.class(class as u32)?.factory.or_invalid()?);
         }
@@ -34,6 +35,7 @@ impl Slice<'_> {
 
     fn evaluate(&mut self, native: Native, arguments: [Value; ARGUMENTS_MAX]) -> Outcome<Value> {
         use Value::{Double, Float, Int, Long};
+        // The library expects -1 for "none".
         let number = |found: Option<u32>| Int(found.map_or(-1, |number| number as i32));
         Ok(match (native, arguments) {
             (Native::ClassOf, [object, ..]) => number(Some(self.machine.heap.get(object)?.class)),
@@ -131,8 +133,9 @@ impl Slice<'_> {
         })
     }
 
-    /// Returns the time since the slice began, in nanoseconds.
+    /// Returns the time since the slice began, in nanoseconds, and records whether the program itself has asked for it.
     fn read_clock(&mut self) -> u64 {
+        // The top frame is the library's method, such as `System.nanoTime`. The one below it is the caller.
         let caller = self
             .thread
             .frames

@@ -6,7 +6,10 @@ use regex_lite::Regex;
 
 use crate::java::bytecode::Value;
 
-/// A string as UTF-8, and where its last search began. Finding one match after another thus takes linear time.
+/// The state of searching one string: its text as UTF-8, and the position where the last search began.
+///
+/// Java counts UTF-16 units and the regex engine counts bytes. Keeping the position in both means that finding one
+/// match after another takes linear time.
 #[derive(Debug, Clone)]
 pub(super) struct Search {
     pub string: Value,
@@ -22,8 +25,8 @@ impl Search {
 
     /// Finds the first match from the UTF-16 index `from` on, or returns `None` if the pattern is invalid.
     ///
-    /// The result is the start and end of each group in UTF-16 units, which is empty without a match, and the number
-    /// of bytes that were read.
+    /// It returns the start and end of each group in UTF-16 units, and the number of bytes that were read. The list is
+    /// empty if nothing matches, and has -1 for a group that took no part in the match.
     pub fn find(&mut self, pattern: &str, from: usize) -> Option<(Vec<Value>, usize)> {
         let regex = Regex::new(pattern).ok()?;
         if from < self.start_unit {

@@ -8,9 +8,9 @@ use super::search::Search;
 use super::{Fault, OrInvalid, Outcome};
 use crate::java::bytecode::{Native, Value};
 
-/// What a regular expression costs for each byte that it reads, in UTF-16 units of copying.
+/// Matching one byte against a regular expression costs as much as copying this many UTF-16 units.
 const MATCH_COST: usize = 16;
-/// How many bytes of matching each byte of a pattern costs to compile.
+/// Compiling one byte of a pattern costs as much as matching this many bytes.
 const PATTERN_COST: usize = 64;
 
 impl Slice<'_> {
@@ -36,7 +36,9 @@ impl Slice<'_> {
             .or_invalid()
     }
 
-    /// Runs a native method on strings. Each arm gives its result, and how many UTF-16 units of work to charge.
+    /// Runs a native method on strings.
+    ///
+    /// Each arm gives its result, and the number of UTF-16 units to charge as work. Allocations are charged separately.
     pub(super) fn evaluate_on_text<const N: usize>(&mut self, native: Native, arguments: [Value; N]) -> Outcome<Value> {
         use Value::Int;
         let heap = &self.machine.heap;
@@ -63,7 +65,7 @@ impl Slice<'_> {
             }
             (Native::Concat, &[first, second, ..]) => {
                 let parts = [heap.chars(first)?, heap.chars(second)?];
-                if parts[0].len() + parts[1].len() > HEAP_BYTES_MAX / 2 {
+                if parts[0].len() + parts[1].len() > HEAP_BYTES_MAX / size_of::<u16>() {
                     return Err(Fault::OutOfMemory);
                 }
                 (self.string_of(parts.concat()), 0)
@@ -110,6 +112,7 @@ impl Slice<'_> {
             }
             (Native::Find, &[pattern, text, Int(from), ..]) => {
                 let pattern = heap.text(pattern)?;
+                // Repeated searches in the same string reuse its conversion to UTF-8.
                 let (mut search, converted) = match self.machine.search.take_if(|last| last.string == text) {
                     Some(last) => (last, 0),
                     None => (Search::new(text, self.machine.heap.text(text)?), self.machine.heap.chars(text)?.len()),
@@ -129,7 +132,7 @@ impl Slice<'_> {
             _ => return Err(Fault::Invalid),
         };
 
-        self.charge(2 * units_read);
+        self.charge(units_read * size_of::<u16>());
         Ok(result)
     }
 }
@@ -169,6 +172,7 @@ fn decode_utf8(mut bytes: &[u8]) -> String {
     while let Some(chunk) = bytes.utf8_chunks().next() {
         text += chunk.valid();
         bytes = &bytes[chunk.valid().len()..];
+        // These are an encoded surrogate, whole and truncated.
         let invalid = match bytes {
             [0xed, 0xa0..=0xbf, 0x80..=0xbf, ..] => 3,
             [0xed, 0xa0..=0xbf, ..] => 2,

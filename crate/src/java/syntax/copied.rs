@@ -3,8 +3,10 @@
 use super::lexer::{Ignored, closing, split};
 use crate::pasted::{ENTITIES, half_width, is_dash};
 
+/// The label "copy code", which some sites join to the code itself.
+const JOINED_LABEL: &str = "复制代码";
 /// The labels of the copy buttons that sites put beside a listing.
-const LABELS: [&str; 6] = ["复制代码", "代码解读", "一键复制", "复制", "Copy code", "Copy"];
+const LABELS: [&str; 6] = [JOINED_LABEL, "代码解读", "一键复制", "复制", "Copy code", "Copy"];
 /// Each opening quote, with those that can close it.
 const QUOTES: [(&str, &[&str]); 7] = [
     ("“", &["”", "“", "\""]),
@@ -16,7 +18,7 @@ const QUOTES: [(&str, &[&str]); 7] = [
     ("'", &["'"]),
 ];
 
-/// The text without what our lexer ignores and javac would not.
+/// Replaces what our lexer ignores but javac rejects: `...` becomes a comment, and unusual spaces become plain ones.
 pub(in crate::java) fn for_javac(text: &str) -> String {
     let mut plain = text.to_owned();
     let mut ignored = Vec::new();
@@ -28,7 +30,8 @@ pub(in crate::java) fn for_javac(text: &str) -> String {
     plain
 }
 
-/// The repaired listing, or `None` if it has no line numbers, fences, labels, entities or lookalike characters.
+/// Removes line numbers, Markdown fences and the labels of copy buttons, and replaces HTML entities and lookalike
+/// characters. Returns `None` if the listing has none of these.
 pub(in crate::java) fn repaired(text: &str) -> Option<String> {
     let mut lines: Vec<&str> = text.split('\n').collect();
     let first = lines.iter().position(|line| !is_frame(line))?;
@@ -50,10 +53,10 @@ fn is_frame(line: &str) -> bool {
     is_fence || is_label || is_number_or_blank
 }
 
-/// The first line without the language and the label, which some sites join to it.
+/// The first line without the language and the label that some sites join to it, as in `java复制代码int x;`.
 fn without_label(code: &str) -> Option<&str> {
     code.trim_start_matches(|c: char| c.is_ascii_alphabetic() || c == ' ')
-        .strip_prefix(LABELS[0])
+        .strip_prefix(JOINED_LABEL)
 }
 
 /// The code without its line numbers, if each line that is not blank begins with a number and these increase.
@@ -98,7 +101,7 @@ fn with_ascii(mut rest: &str) -> String {
         } else if let Some((entity, meaning)) = ENTITIES.into_iter().find(|(entity, _)| rest.starts_with(entity)) {
             fixed.push_str(meaning);
             rest = &rest[entity.len()..];
-        } else if let Some(after) = rest.strip_prefix(LABELS[0]) {
+        } else if let Some(after) = rest.strip_prefix(JOINED_LABEL) {
             rest = after;
         } else {
             fixed.push(if is_dash(first) { '-' } else { half_width(first) });
@@ -108,14 +111,17 @@ fn with_ascii(mut rest: &str) -> String {
     fixed
 }
 
-/// The literal with which `text` begins, and the text after it.
+/// Splits off the string or character literal with which `text` begins, and returns it with the text after it.
 ///
-/// The literal is its opening quote, content and closing quote, with Java's quotes. An unclosed one ends with its line.
+/// The literal is returned as its opening quote, content and closing quote, with plain quotes in place of typographic
+/// ones and entities. An unclosed literal ends with its line, and has an empty closing quote.
 fn literal(text: &str) -> Option<([&str; 3], &str)> {
     let (open, closers) = QUOTES.into_iter().find(|(open, _)| text.starts_with(open))?;
     let rest = &text[open.len()..];
     let quote = if open.starts_with(['"', '\'']) { open } else { "\"" };
-    let ends = if open == "\"\"\"" { closers.to_vec() } else { [closers, &["\n"]].concat() };
+    let is_text_block = open == "\"\"\"";
+    let ends = if is_text_block { closers.to_vec() } else { [closers, &["\n"]].concat() };
+
     let (content, rest) = rest.split_at(closing(rest, &ends).unwrap_or(rest.len()));
     Some(match closers.iter().find_map(|close| rest.strip_prefix(close)) {
         Some(after) => ([quote, content, quote], after),

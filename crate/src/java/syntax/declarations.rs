@@ -118,7 +118,7 @@ impl Parser<'_> {
         if class.members.len() > MEMBERS_MAX {
             return Err(self.error(message!("java-too-complex")));
         }
-        // Only a class inside code can capture variables.
+        // Only a class inside a method or initializer can capture variables, and such a class is nested this deeply.
         if self.depth > 1 {
             class.mentioned = self.names_since(start);
         }
@@ -159,6 +159,7 @@ impl Parser<'_> {
             modifiers.is_static |= in_interface;
             class.members.push(Member::Class(self.class(modifiers)?));
         } else if self.peek(0) == &*class.name && self.peek(1) == "{" && class.kind == ClassKind::Record {
+            // A record's compact constructor has no parameter list.
             let at = self.at();
             self.next += 1;
             let constructor = implied::canonical_constructor(at, modifiers, components, self.statements()?);
@@ -202,10 +203,12 @@ impl Parser<'_> {
         if self.eat("throws") {
             method.throws = self.separated(",", Self::type_name)?;
         }
+        // An element of an annotation type may have a default value, which is ignored.
         if in_interface && self.eat("default") {
             self.variable_value()?;
         }
 
+        // An interface's method without a body is implicitly abstract.
         method.modifiers.is_abstract |= in_interface && self.peek(0) != "{";
         // Nothing could override a static method or a constructor, so they need a body.
         method.modifiers.is_abstract &= !method.modifiers.is_static && method.result.is_some();
@@ -247,18 +250,22 @@ impl Parser<'_> {
         Ok(Variable { at, modifiers: modifiers.clone(), declared, name, value: None })
     }
 
-    /// Parses the variables of one declaration, whose type began at the token `of`.
+    /// Parses the variables of one declaration, such as `a = 1, b` after `int`.
     ///
-    /// `depth` is that of their items, or `None` in the parentheses of a `for`.
+    /// `type_start` is the index of the type's first token. `depth` is the [`super::Item::depth`] of the variables, or
+    /// `None` in the parentheses of a `for`.
     pub(super) fn declarators(
         &mut self,
         modifiers: &Modifiers,
         declared: Option<TypeName>,
-        of: usize,
+        type_start: usize,
         depth: Option<usize>,
     ) -> Parsed<Vec<Variable>> {
         let mut variables = Vec::new();
-        let of = self.source.get(self.token(of).start..self.end()).unwrap_or_default();
+        let type_text = self
+            .source
+            .get(self.token(type_start).start..self.end())
+            .unwrap_or_default();
 
         while variables.is_empty() || self.eat(",") {
             let name = self.next;
@@ -267,7 +274,11 @@ impl Parser<'_> {
             let has_value = value
                 .as_ref()
                 .is_some_and(|value| !matches!(value.kind, ExpressionKind::Null));
-            let kind = if depth.is_some() { ItemKind::Variable { of, has_value } } else { ItemKind::HeaderVariable };
+            let kind = if depth.is_some() {
+                ItemKind::Variable { of: type_text, has_value }
+            } else {
+                ItemKind::HeaderVariable
+            };
             self.add_item(name, name, kind, depth.unwrap_or(self.depth));
             variables.push(Variable { value, ..variable });
         }

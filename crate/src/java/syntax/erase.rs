@@ -1,4 +1,6 @@
-//! Removes known members from a class however they are formatted, and redirects the references to them.
+//! Removes given members from a class's source, and redirects the references to them.
+//!
+//! Members are found by their tokens, so their formatting and comments do not matter.
 
 use super::lexer::tokens;
 use super::{Outline, PartKind};
@@ -22,12 +24,14 @@ pub(crate) fn erase_members(text: &str, members: &str) -> String {
             .position(|window| window.iter().map(|token| &token.text).eq(wanted));
         let Some(first) = found else { continue };
 
-        // A nested class is made static, and a user makes a member public for another package.
+        // In `text` the member may have further modifiers, which are erased with it: `static` is added to a nested
+        // class, and a user may add `public`.
         let added = all[..first]
             .iter()
             .rev()
             .take_while(|token| matches!(token.text, "static" | "public"));
         let start = added.last().unwrap_or(&all[first]).start;
+        // The range ends at the first byte of the last token, which is a `;` or `}`.
         erased.push(start..=all[first + wanted.len() - 1].start);
     }
 
@@ -37,7 +41,10 @@ pub(crate) fn erase_members(text: &str, members: &str) -> String {
         .collect()
 }
 
-/// Rewrites `text` for a `program` whose classes are now nested in the class `outer`, which has their erased members.
+/// Rewrites the references in `text` to the classes of `program`, after these have been nested in the class `outer`.
+///
+/// A class `Shop` becomes `Outer.Shop`. `Shop.member` becomes `Outer.member` if the member is erased, since `outer` has
+/// the erased members.
 pub(crate) fn redirect_references(
     text: &str,
     program: &Outline<'_>,

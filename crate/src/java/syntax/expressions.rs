@@ -25,19 +25,24 @@ impl Parser<'_> {
         self.enclosed("(", ")", Self::expression)
     }
 
-    /// The next operator, and the number of its tokens: one that begins with `>` has one for each character.
+    /// The next operator, and the number of its tokens.
+    ///
+    /// The lexer makes each `>` a token of its own. So `>=`, `>>`, `>>=`, `>>>` and `>>>=` are joined here, from tokens
+    /// with no space between them.
     fn operator(&self) -> (&str, usize) {
-        let follows = |ahead: usize| self.token(self.next + ahead).start == self.token(self.next).start + ahead;
+        let is_adjacent = |ahead: usize| self.token(self.next + ahead).start == self.token(self.next).start + ahead;
         let angles = (0..3)
-            .take_while(|ahead| self.peek(*ahead) == ">" && follows(*ahead))
+            .take_while(|ahead| self.peek(*ahead) == ">" && is_adjacent(*ahead))
             .count();
+        let ends_in_equals = self.peek(angles) == "=" && is_adjacent(angles);
         match angles {
             0 => (self.peek(0), 1),
-            _ if self.peek(angles) == "=" && follows(angles) => (&">>>="[3 - angles..], angles + 1),
-            _ => (&">>>"[3 - angles..], angles),
+            _ if ends_in_equals => ([">=", ">>=", ">>>="][angles - 1], angles + 1),
+            _ => ([">", ">>", ">>>"][angles - 1], angles),
         }
     }
 
+    /// Parses an expression that may be an assignment or a conditional, which have the lowest precedence.
     fn assignment(&mut self) -> Parsed<Expression> {
         let left = self.binary(0)?;
         let at = self.at();
@@ -48,6 +53,7 @@ impl Parser<'_> {
             self.expect(":")?;
             Kind::Conditional([left, then, self.expression()?].into())
         } else if let Some(operator) = text.strip_suffix('=') {
+            // `+=` has the operator `+`, and a plain `=` has none.
             let operator = OPERATORS
                 .iter()
                 .find(|(_, text, _)| *text == operator)
@@ -263,6 +269,7 @@ impl Parser<'_> {
         Ok(if lengths.is_empty() { self.elements(Some(of))?.kind } else { Kind::NewArray { of, lengths } })
     }
 
+    /// Parses an array initializer such as `{ 1, 2 }`, which may end with a comma.
     fn elements(&mut self, of: Option<TypeName>) -> Parsed<Expression> {
         let at = self.at();
         let mut items = Vec::new();
@@ -311,7 +318,9 @@ impl Parser<'_> {
     }
 }
 
-/// The common cases of a statement that cannot complete normally.
+/// Whether a statement cannot complete normally. It recognizes only `throw` and endless loops.
+///
+/// `has_break` tells whether the lambda has a `break` anywhere, in which case no loop counts as endless.
 fn never_ends(statement: &Statement, has_break: bool) -> bool {
     let check = |inner: &Statement| never_ends(inner, has_break);
     match &statement.kind {

@@ -1,4 +1,6 @@
-//! Finds the variables that conditions test, and which of their values keeps a loop running.
+//! Finds flags, which are the variables that conditions test, and which value of a flag keeps a loop running.
+//!
+//! For example, `while (!closed.get())` has the flag `closed`, and continues while that is false.
 
 use super::tree::{Constant, Expression, ExpressionKind, Statement, StatementKind, Unary};
 use super::{Item, ItemKind, Parser};
@@ -27,6 +29,7 @@ impl Parser<'_> {
                 if let Some(condition) = condition {
                     self.add_flags_of(condition, Some(true));
                 }
+                // `if (condition) break;` in the body continues the loop when its condition is false.
                 for inner in statements_of(body) {
                     if let StatementKind::If { condition, then, .. } = &inner.kind
                         && leaves_loop(then)
@@ -39,7 +42,9 @@ impl Parser<'_> {
         }
     }
 
-    /// `continues_with` is the value of the condition with which a loop continues.
+    /// Adds an item for each flag in a condition.
+    ///
+    /// `continues_with` is the value of `condition` that keeps a loop running, or `None` if it controls no loop.
     fn add_flags_of(&mut self, condition: &Expression, continues_with: Option<bool>) {
         match &condition.kind {
             ExpressionKind::Name(_) => {
@@ -65,8 +70,10 @@ impl Parser<'_> {
             ExpressionKind::Binary(operator @ (Operator::Equal | Operator::NotEqual), left, right) => {
                 if let ExpressionKind::Constant(Constant::Number(Primitive::Boolean, constant)) = &right.kind {
                     // `x == false` and `x != true` both mean `!x`.
-                    let negates = *constant != (*operator == Operator::Equal).into();
-                    self.add_flags_of(left, continues_with.map(|value| value != negates));
+                    let is_equality = *operator == Operator::Equal;
+                    let negates = *constant != is_equality.into();
+                    let left_continues_with = continues_with.map(|value| if negates { !value } else { value });
+                    self.add_flags_of(left, left_continues_with);
                 }
             }
             _ => {}

@@ -3,6 +3,9 @@
 use super::tree::*;
 use crate::java::bytecode::{Operator, Primitive, Value};
 
+/// Adds the implied members that the class does not declare itself.
+///
+/// `components` are those of a record, and `is_variadic` tells whether the last of them is variadic.
 pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable], is_variadic: bool) {
     let build = Builder(class.at);
     let this_type = TypeName::simple(class.at, &[&class.name]);
@@ -30,6 +33,7 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
         }
     }
 
+    // A record's declared canonical constructor is variadic if the record is. A compact one cannot say so itself.
     let is_record = class.kind == ClassKind::Record;
     let is_canonical = |method: &MethodDeclaration| have_same_types(&method.parameters, components);
     for member in &mut class.members {
@@ -66,6 +70,7 @@ pub(super) fn add_constant(
     body: Option<ClassDeclaration>,
 ) {
     let this_type = TypeName::simple(at, &[&class.name]);
+    // The constants are the first members, so their number so far is the ordinal.
     let constant = Some((name.clone(), class.members.len() as i32));
     let creation = Creation { outer: None, class: this_type.clone(), arguments, body, constant };
     let value = Some(Expression { at, kind: ExpressionKind::New(creation.into()) });
@@ -75,8 +80,9 @@ pub(super) fn add_constant(
         .push(Member::Field(Variable { at, modifiers, declared: Some(this_type), name, value }));
 }
 
-/// A constructor that runs `body`, and then assigns each component, so a compact constructor can change them
-/// (JLS 8.10.4.2).
+/// A constructor that runs `body`, and then assigns each parameter to the field of the same name (JLS 8.10.4.2).
+///
+/// Without components and statements, it is the default constructor of an ordinary class.
 pub(super) fn canonical_constructor(
     at: Position,
     modifiers: Modifiers,
@@ -122,7 +128,7 @@ fn copy(Variable { at, declared, name, .. }: &Variable) -> Variable {
     Variable { at: *at, modifiers: Modifiers::default(), declared: declared.clone(), name: name.clone(), value: None }
 }
 
-/// Builds nodes at one position.
+/// Builds syntax nodes, all at the same position. Generated variables begin with `$`, to differ from the user's.
 #[derive(Clone, Copy)]
 struct Builder(Position);
 
@@ -136,7 +142,7 @@ impl Builder {
         let array = TypeName::Array(this_type.clone().into());
         let values = self.of(ExpressionKind::Elements { of: Some(array.clone()), items: constants.collect() });
 
-        // `find(values(), $, E.class.getName().replace("$", "."))`
+        // `valueOf(String $)` returns `find(values(), $, E.class.getName().replace("$", "."))`.
         let binary_name =
             self.call(Some(self.of(ExpressionKind::ClassLiteral(this_type.clone()))), "getName", Vec::new());
         let dotted = self.call(Some(binary_name), "replace", vec![self.text("$"), self.text(".")]);
@@ -158,6 +164,10 @@ impl Builder {
         };
         let number = |number| self.of(ExpressionKind::Constant(Constant::Number(Primitive::Int, Value::Int(number))));
 
+        // The loop extends these expressions by each component. For `record R(int x)` they become:
+        //   toString: "R[" + ("x=" + x)
+        //   hashCode: 0 * 31 + Objects.hashCode(x)
+        //   equals:   $ instanceof R $other && Objects.equals(x, $other.x)
         let mut text = self.text(&format!("{name}["));
         let mut hash = number(0);
         let mut is_equal = self.of(ExpressionKind::InstanceOf(self.name("$").into(), this_type, Some("$other".into())));
@@ -186,7 +196,9 @@ impl Builder {
         methods
     }
 
-    /// An instance method that returns `value`. It may have one parameter, `$`, of this class of `java.lang`.
+    /// An instance method that returns `value`.
+    ///
+    /// If `parameter` names a class of `java.lang`, the method has one parameter of that class, which is called `$`.
     fn method(self, result: TypeName, name: &str, parameter: Option<&str>, value: Expression) -> MethodDeclaration {
         let at = self.0;
         let variable = |class| Variable {

@@ -1,4 +1,6 @@
-//! The declarations and simple statements of a listing at any depth, as text that can be copied to another.
+//! Items: the declarations and simple statements of a listing, at any depth.
+//!
+//! The parser records them for an outline. Each keeps its source text, so that it can be copied to another listing.
 
 use super::Parser;
 use super::tree::{Expression, ExpressionKind, Position};
@@ -62,6 +64,7 @@ impl<'a> Parser<'a> {
     pub(super) fn add_effect(&mut self, first: usize, expression: &Expression) {
         let (variable, kind) = match &expression.kind {
             ExpressionKind::Call { receiver: Some(receiver), .. } => {
+                // The tokens are the variable, the dot and the method.
                 (receiver, ItemKind::Call { method: self.token(first + 2).text })
             }
             ExpressionKind::Assign { operator: None, target, .. } => (target, ItemKind::Assignment),

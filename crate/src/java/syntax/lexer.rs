@@ -60,7 +60,8 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
 
         let ends_statement = |token: &Token<'_>| matches!(token.text, ";" | "{" | "}");
         if rest.starts_with("...;") && tokens.last().is_some_and(|last| last.text == "=") {
-            // The whole declaration is left out, so that its variable can be supplied.
+            // In `Properties props = ...;` the value is elided. The whole declaration is dropped, so that the variable
+            // can be supplied like any other that the listing lacks.
             let first = tokens.iter().rposition(ends_statement).map_or(0, |end| end + 1);
             let Token { at, start: from, .. } = tokens[first];
             tokens.truncate(first);
@@ -70,6 +71,7 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
             continue;
         }
 
+        // Skip dots that stand for omitted statements, or else unusual spaces.
         let is_ellipsis = begins_ellipsis(rest) && tokens.last().is_none_or(ends_statement);
         let is_ignored = |c: char| {
             if is_ellipsis {
@@ -150,7 +152,7 @@ fn next_token(rest: &str, is_negated: bool) -> Result<(usize, TokenKind), Messag
         [b'"', b'"', b'"', ..] => text_block(rest)?,
         [b'"' | b'\'', ..] => quoted(rest, first)?,
         _ if is_word(first) => return Ok((rest.find(|c| !is_word(c)).unwrap_or(rest.len()), TokenKind::Word)),
-        // These are the second characters of `SYMBOLS`.
+        // A symbol can be longer than one character only if its second character is one of these.
         [_, second, ..] if SINGLE_SYMBOLS.contains(first) && b".<>:+-&|=".contains(second) => {
             let symbol = SYMBOLS.split(' ').find(|symbol| rest.starts_with(symbol));
             return Ok((symbol.map_or(1, str::len), TokenKind::Symbol));
@@ -164,9 +166,10 @@ fn next_token(rest: &str, is_negated: bool) -> Result<(usize, TokenKind), Messag
 
 /// The length and value of the number with which `rest` begins.
 ///
-/// Only after a minus sign may a decimal number be the magnitude of the smallest value.
+/// `is_negated` tells whether a minus sign precedes it. `2147483648` is valid only there, as in `-2147483648`.
 fn number(rest: &str, is_negated: bool) -> Result<(usize, Constant), Message> {
     let is_hex = rest.starts_with("0x") || rest.starts_with("0X");
+    // The sign of an exponent, as in `1e-3`, belongs to the number.
     let is_sign = |at: usize, c| matches!(c, '+' | '-') && !is_hex && rest[..at].ends_with(['e', 'E']);
     let end = rest
         .char_indices()
@@ -205,6 +208,7 @@ fn integer(text: &str, is_negated: bool) -> Option<Constant> {
     };
 
     let sign_bit: u128 = 1 << (bits - 1);
+    // The limit is exclusive.
     let limit = match radix {
         10 if is_negated => sign_bit + 1,
         10 => sign_bit,
@@ -234,21 +238,29 @@ pub fn closing(text: &str, delimiters: &[&str]) -> Option<usize> {
 
 /// The length and value of the string or character literal with which `rest` begins.
 fn quoted(rest: &str, quote: char) -> Result<(usize, Constant), Message> {
-    let end = closing(&rest[1..], &[&rest[..1]]).filter(|end| !rest[..=*end].contains(['\n', '\r']));
-    let end = end.ok_or_else(|| message!("java-unclosed", what = quote))?;
-    let constant = match (quote, unescape(&rest[1..=end])?) {
+    let (opening, after_opening) = rest.split_at(1);
+    let content = closing(after_opening, &[opening])
+        .map(|end| &after_opening[..end])
+        .filter(|content| !content.contains(['\n', '\r']))
+        .ok_or_else(|| message!("java-unclosed", what = quote))?;
+
+    let constant = match (quote, unescape(content)?) {
         ('"', units) => Constant::Text(units),
         (_, units) if units.len() == 1 => Constant::Number(Primitive::Char, Value::Int(units[0].into())),
         _ => return Err(message!("java-invalid-char")),
     };
-    Ok((end + 2, constant))
+    Ok((content.len() + 2 * opening.len(), constant))
 }
 
 /// The length and value of the text block with which `rest` begins.
 fn text_block(rest: &str) -> Result<(usize, Constant), Message> {
-    let unclosed = || message!("java-unclosed", what = "\"\"\"");
-    let end = closing(&rest[3..], &["\"\"\""]).ok_or_else(unclosed)?;
-    let (_, content) = rest[3..3 + end]
+    const QUOTES: &str = "\"\"\"";
+
+    let unclosed = || message!("java-unclosed", what = QUOTES);
+    let after_opening = &rest[QUOTES.len()..];
+    let end = closing(after_opening, &[QUOTES]).ok_or_else(unclosed)?;
+    // The content begins on the line after the opening quotes.
+    let (_, content) = after_opening[..end]
         .split_once('\n')
         .filter(|(first, _)| first.trim().is_empty())
         .ok_or_else(unclosed)?;
@@ -269,7 +281,7 @@ fn text_block(rest: &str) -> Result<(usize, Constant), Message> {
         .map(|line| line.get(indent..).unwrap_or("").trim_ascii_end())
         .collect();
     // Escapes come last, so `\s` keeps a space at the end of a line.
-    Ok((end + 6, Constant::Text(unescape(&lines.join("\n"))?)))
+    Ok((end + 2 * QUOTES.len(), Constant::Text(unescape(&lines.join("\n"))?)))
 }
 
 fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {

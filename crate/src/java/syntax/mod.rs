@@ -51,7 +51,10 @@ pub(super) struct LineOrigin {
     pub shift: Option<i32>,
 }
 
-/// Parses a file. With `origins`, every position is that in the listing.
+/// Parses a file.
+///
+/// If the file was completed from a listing, `origins` has an entry for each line. The positions in the tree then refer
+/// to the listing, and supplied code has column 0.
 pub(super) fn parse(source: &str, origins: &[LineOrigin]) -> Parsed<Unit> {
     let mut parser = Parser::new(source, 1)?;
     for Token { at, .. } in &mut parser.tokens {
@@ -68,7 +71,8 @@ pub(super) fn parse(source: &str, origins: &[LineOrigin]) -> Parsed<Unit> {
 /// An argument of a call, and its text.
 pub(super) type Argument<'a> = (Expression, &'a str);
 
-/// The bytes of the call at a position from its name on, and its arguments.
+/// Finds the call at a position. Returns its byte range, from the method's name to the last parenthesis, and its
+/// arguments.
 pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<Argument<'_>>)> {
     let mut parser = Parser::new(source, 1).ok()?;
     parser.next = parser.tokens.iter().position(|token| token.at == at)?;
@@ -92,7 +96,7 @@ pub(crate) fn last_argument(source: &str, at: Position) -> Option<&str> {
     Some(text)
 }
 
-/// The text that closes the open brackets of an unfinished source.
+/// The text that closes the open brackets of an unfinished source: `);}` for `{ f(x`.
 ///
 /// Returns `None` unless the source has `required` as a token, which means outside comments and strings.
 pub(super) fn closers(source: &str, required: &str) -> Option<String> {
@@ -107,6 +111,7 @@ pub(super) fn closers(source: &str, required: &str) -> Option<String> {
         match *text {
             "(" => open.push(")"),
             "[" => open.push("]"),
+            // A `try` block alone is not a statement, so it also gets a `finally`.
             "{" => open.push(if before == "try" { ";} finally {}" } else { ";}" }),
             ")" | "]" | "}" => {
                 open.pop();
@@ -135,7 +140,7 @@ struct Parser<'a> {
     /// The depth of the deepest node in the expression that is being parsed.
     deepest: usize,
     returns: Returns,
-    /// The names of the classes so far in the code of the innermost class.
+    /// The names of the local classes so far in the innermost class, which are used to number them.
     local_classes: Vec<Name>,
 }
 
@@ -212,6 +217,7 @@ impl<'a> Parser<'a> {
         let error = self.expected(Message::verbatim(format!("`{text}`")));
         let before = self.token(self.next.max(1) - 1);
         let end = Position { column: before.at.column + before.text.chars().count() as u32, ..before.at };
+        // The end of a text block is on a later line than its position, and an ellipsis is itself the mistake.
         let at = if before.text.contains('\n') || self.is_at_ellipsis() { error.at } else { end };
         Err(SyntaxError { at, ..error })
     }
@@ -301,7 +307,8 @@ impl<'a> Parser<'a> {
         if depth > DEPTH_MAX { Err(self.error(message!("java-too-deep", limit = DEPTH_MAX))) } else { Ok(()) }
     }
 
-    /// The identifiers from the token at `start` up to the next one.
+    /// The identifiers without a dot before them, from the token `start` to the current one. They are sorted and
+    /// distinct.
     fn names_since(&self, start: usize) -> Vec<Name> {
         let is_variable = |index: &usize| self.is_name_at(*index) && self.token(index - 1).text != ".";
         let mut names: Vec<&str> = (start..self.next)

@@ -1,4 +1,9 @@
-//! Splits a listing, which need not be a whole file, into its top-level parts.
+//! Splits a listing, which need not be a whole file, into its top-level parts: imports, classes, members and
+//! statements.
+//!
+//! An outline covers three texts of a [`Source`]: the code that was generated for missing names (`supplied`), the
+//! author's hidden code (`setup`), and the visible listing (`text`). Their lines are numbered in the opposite order, so
+//! the listing begins on line 1.
 
 use std::ops::Range;
 
@@ -46,7 +51,7 @@ pub(crate) enum PartKind<'a> {
     Class {
         name: &'a str,
         head: &'a str,
-        /// Whether it is made static in a fragment's class.
+        /// Whether the class needs `static` added when it is nested in a fragment's class.
         lacks_static: bool,
         has_main: bool,
     },
@@ -105,10 +110,11 @@ impl<'a> Outline<'a> {
         result
     }
 
-    /// Decides which classes and variables, from the part `first` on, become instance members of a fragment's class.
+    /// Decides how the classes and variables from the part `first` on are placed in a fragment's class.
     ///
-    /// A class that uses an instance member stays an inner class. Variables are fields if such a class or a member
-    /// follows them before any other statement.
+    /// A class is normally made static. If it uses a top-level variable or method that is not static, it stays an inner
+    /// class. Top-level variables are normally local. They become fields if a method, field or inner class follows them
+    /// before the first statement, because that member may use them.
     fn choose_members(&mut self, first: usize) {
         let is_instance = |item: &&Item<'_>| !self.tokens_of(&self.parts[self.part_at(item.at)]).contains(&"static");
         let instance_names = Vec::from_iter(self.top_level().filter(is_instance).map(|item| item.name));
@@ -117,6 +123,7 @@ impl<'a> Outline<'a> {
         let mut has_statement = false;
         for index in first..self.parts.len() {
             let part = &self.parts[index];
+            // A name that is declared twice may be the class's own, so its use proves nothing.
             let is_declared_once = |name| self.declared.iter().filter(|other| *other == name).count() == 1;
             let may_be_inner = matches!(part.kind, PartKind::Class { lacks_static: true, has_main: false, .. });
             let is_inner = may_be_inner
@@ -145,13 +152,15 @@ impl<'a> Outline<'a> {
     /// The index of the part that contains a position.
     pub fn part_at(&self, at: Position) -> usize {
         // The parts form up to three sorted runs: supplied, set-up and the listing's. Each run has lower line numbers
-        // than the run before it.
-        let mut start = 0;
-        while let rest @ [first, ..] = &self.parts[start..] {
+        // than the run before it, so the position is in the first run that begins at or before it.
+        let mut run_start = 0;
+        while let rest @ [first, ..] = &self.parts[run_start..] {
+            let is_in_run = |part: &Part<'_>| first.at <= part.at;
             if first.at <= at {
-                return start + rest.partition_point(|part| first.at <= part.at && part.at <= at) - 1;
+                let parts_up_to_position = rest.partition_point(|part| is_in_run(part) && part.at <= at);
+                return run_start + parts_up_to_position - 1;
             }
-            start += rest.partition_point(|part| first.at <= part.at);
+            run_start += rest.partition_point(is_in_run);
         }
         0
     }
@@ -175,16 +184,17 @@ impl<'a> Outline<'a> {
 
     /// Whether a use at `at` means a variable that the listing declares, even if that is not in scope there.
     pub fn means_own_variable(&self, name: &str, at: Position) -> bool {
-        let user = self.part_at(at);
+        let using_part = self.part_at(at);
         let is_meant = |item: &Item<'_>| {
-            let owner = self.part_at(item.at);
-            if owner == user {
+            let declaring_part = self.part_at(item.at);
+            if declaring_part == using_part {
                 return true;
             }
 
+            // A variable of another part counts if it is at the top level, or if both parts are statements.
             let is_top_level = item.depth == 1 && item.kind != ItemKind::HeaderVariable;
-            let are_statements = self.parts[user].is_statement() && self.parts[owner].is_statement();
-            !self.parts[user].is_setup && (is_top_level || are_statements)
+            let are_statements = self.parts[using_part].is_statement() && self.parts[declaring_part].is_statement();
+            !self.parts[using_part].is_setup && (is_top_level || are_statements)
         };
         self.items
             .iter()
@@ -197,7 +207,7 @@ impl<'a> Outline<'a> {
         self.parts.iter().any(|part| part.is_statement() && !part.is_setup)
     }
 
-    /// Whether `main` stands directly in the listing, so that no other can be supplied.
+    /// Whether the listing declares a method `main` outside of any class. No other `main` can then be supplied.
     pub fn has_bare_main(&self) -> bool {
         self.top_level()
             .any(|item| (item.name, item.kind) == ("main", ItemKind::Method))
@@ -366,23 +376,25 @@ impl<'a> Parser<'a> {
         can_supply
     }
 
-    /// Whether all lines after each unclosed brace are indented, so that no brace is missing before the end.
+    /// Whether the listing seems to be cut off inside its open blocks: the lines after each unclosed brace are indented
+    /// further than the brace's line. Otherwise a closing brace is probably missing earlier, which is an error.
     fn ends_indented(&self) -> bool {
-        // The lines are read from the last one. `closed` counts the closing braces that are not matched yet, and
-        // `least` is the least indentation so far.
-        let mut closed = 0_usize;
-        let mut least = u32::MAX;
+        // The lines are read backwards, so these describe the text after the current token.
+        let mut unmatched_closers = 0_usize;
+        let mut least_indent: Option<u32> = None;
         let lines = self.tokens[..self.tokens.len() - 1].chunk_by(|token, next| token.at.line == next.at.line);
         for line in lines.rev() {
+            let indent = line[0].at.column;
+            let is_rest_indented = least_indent.is_some_and(|least| least > indent);
             for token in line.iter().rev() {
                 match token.text {
-                    "}" => closed += 1,
-                    "{" if closed > 0 => closed -= 1,
-                    "{" if least <= line[0].at.column || least == u32::MAX => return false,
+                    "}" => unmatched_closers += 1,
+                    "{" if unmatched_closers > 0 => unmatched_closers -= 1,
+                    "{" if !is_rest_indented => return false,
                     _ => {}
                 }
             }
-            least = least.min(line[0].at.column);
+            least_indent = Some(least_indent.map_or(indent, |least| least.min(indent)));
         }
         true
     }
@@ -416,6 +428,7 @@ impl<'a> Parser<'a> {
                 .map(|()| PartKind::Member)
         } else {
             self.statement().map(|statement| match statement.kind {
+                // A variable declared with `var` could not become a field, so it counts as a statement.
                 StatementKind::Variables(all) if all.iter().all(|variable| variable.declared.is_some()) => {
                     PartKind::Variables
                 }

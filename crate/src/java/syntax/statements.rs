@@ -54,7 +54,7 @@ impl Parser<'_> {
         let word = self.peek(0);
         let next = self.peek(1);
         self.next += 1;
-        // An arm returns if its statement has no semicolon of its own.
+        // An arm returns early if its statement does not end with a semicolon. The others share the `expect` below.
         let kind = match word {
             ";" => return Ok(Kind::Block(Vec::new())),
             "if" => {
@@ -94,6 +94,7 @@ impl Parser<'_> {
             }
             "throw" => Kind::Throw(self.expression()?),
             "assert" => Kind::Assert(self.separated(":", Self::expression)?),
+            // `yield` is not reserved, so it may also be the name of a variable.
             "yield" if !matches!(next, "=" | "." | "[" | "+=" | "-=") => Kind::Yield(self.expression()?),
             _ => {
                 self.next -= 1;
@@ -126,11 +127,11 @@ impl Parser<'_> {
             let class = self.class(modifiers)?;
             Kind::Class(self.numbered(class).into())
         } else if has_modifiers || self.begins_variable() {
-            let of = self.next;
+            let type_start = self.next;
             let declared = self.type_name()?;
             let is_in_header = first > 0 && self.token(first - 1).text == "(";
             let depth = if is_in_header { None } else { Some(self.depth) };
-            Kind::Variables(self.declarators(&modifiers, Some(declared), of, depth)?)
+            Kind::Variables(self.declarators(&modifiers, Some(declared), type_start, depth)?)
         } else {
             let effect = self.effect()?;
             self.add_effect(first, &effect);
@@ -152,6 +153,7 @@ impl Parser<'_> {
     fn for_loop(&mut self) -> Parsed<Kind> {
         self.expect("(")?;
         let mut start = if self.peek(0) == ";" { Vec::new() } else { self.separated(",", Self::simple_statement)? };
+        // One variable without a value, followed by a colon, begins a for-each loop.
         if let [Statement { kind: Kind::Variables(variables), .. }] = &mut start[..]
             && matches!(variables[..], [Variable { value: None, .. }])
             && self.eat(":")
@@ -190,6 +192,7 @@ impl Parser<'_> {
             catches.push(Catch { at, types, name, body: self.block()? });
         }
 
+        // A `try` needs a resource, a `catch` or a `finally`. This `expect` reports the error.
         if resources.is_empty() && catches.is_empty() && self.peek(0) != "finally" {
             self.expect("catch")?;
         }
@@ -197,7 +200,7 @@ impl Parser<'_> {
         Ok(Kind::Try { resources, body, catches, finally })
     }
 
-    /// Parses a resource of a `try`. An existing variable becomes the value of a new one without a name.
+    /// Parses a resource of a `try`. For `try (existing)`, it declares a variable without a name that has that value.
     fn resource(&mut self) -> Parsed<Variable> {
         let mut variable =
             Variable { at: self.at(), modifiers: Modifiers::default(), declared: None, name: "".into(), value: None };
@@ -210,8 +213,9 @@ impl Parser<'_> {
         Ok(Variable { value: Some(self.expression()?), ..variable })
     }
 
-    /// Whether a pattern follows as a label: `null`, or a type with a variable or with a record's components.
+    /// Whether a `case` label is a pattern of Java 21: `null`, `Type name` or `Type(…)`.
     fn is_at_pattern(&self) -> bool {
+        // Skip to the last part of a qualified name.
         let mut last = 0;
         while self.peek(last + 1) == "." {
             last += 2;

@@ -42,7 +42,7 @@ pub struct Modifiers {
     /// Whether the member is implied, and so has no source lines.
     pub is_implied: bool,
     pub annotations: Vec<TypeName>,
-    /// The value of `@steplog.Removed`.
+    /// The call that replaces a library method marked `@steplog.Removed`, with `$1` for the first argument.
     pub replacement: Option<Name>,
 }
 

@@ -123,6 +123,7 @@ impl Parser<'_> {
                         .annotations
                         .push(TypeName::Named { at: self.at(), path: self.path()?, arguments: None });
                     if self.peek(0) == "(" {
+                        // The library marks a removed method with `@Removed("replacement")`.
                         if self.token(self.next - 1).text == "Removed" {
                             modifiers.replacement = Some(self.peek(1).trim_matches('"').into());
                         }
@@ -139,6 +140,7 @@ impl Parser<'_> {
                 ("native", _) => modifiers.is_native = true,
                 ("synchronized", _) => modifiers.is_synchronized = true,
                 ("default" | "volatile" | "transient" | "strictfp", _) => {}
+                // `sealed` is not reserved, so it is a modifier only before these words. `non-sealed` is three tokens.
                 ("sealed", "class" | "interface" | "abstract" | "static" | "public") => {}
                 ("non", "-") if self.peek(2) == "sealed" => self.next += 2,
                 _ => return Ok(modifiers),

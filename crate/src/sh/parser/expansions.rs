@@ -18,14 +18,14 @@ impl Parser {
             Part::Text(String::new())
         } else if self.eat("$(") {
             let capture = self.reserve();
-            self.nested(true, |parser| parser.list(")"))?;
+            self.nested_in_parentheses(|parser| parser.list(")"))?;
             self.captured(capture, is_quoted)
         } else if self.eat("`") {
             self.backticks(is_quoted)?
         } else if !is_quoted && self.eat("$'") {
             self.ansi_quoted()?
         } else if !is_quoted && self.eat("$\"") {
-            // Without a message catalog, bash translates nothing.
+            // `$"…"` is a string to be translated. Without a message catalog, it is an ordinary quoted string.
             self.double_quoted(word, "\"")?;
             return Ok(true);
         } else if let Some((name, length)) = variable(self.rest()) {
@@ -49,8 +49,9 @@ impl Parser {
         Ok(true)
     }
 
-    /// Refuses a `$NAME`, read since `start`, that the next line continues. Bash joins the lines before it looks for the
-    /// end of a name.
+    /// Refuses a variable whose name is split by a line continuation, such as `$TO\` followed by the line `PIC`.
+    ///
+    /// Bash would join the lines first, and read `$TOPIC`. `start` is the position of the expansion just read.
     fn refuse_continued_name(&mut self, start: usize) {
         let Some(next_line) = self.rest().strip_prefix("\\\n") else { return };
         let (continuation, _) = split_name(next_line);
@@ -84,12 +85,12 @@ impl Parser {
     }
 
     fn backticks(&mut self, is_quoted: bool) -> Parsed<Part> {
-        // A single backtick is more often pasted Markdown than the start of several lines of commands.
+        // An unclosed backtick is an error, and does not wait for more lines: it is most often pasted Markdown.
         let text = self
             .until_unescaped('`')
             .map_err(|_| SyntaxError::Invalid(message!("sh-not-closed")))?;
 
-        // Bash removes these backslashes before it parses the commands.
+        // Bash removes these backslashes before it parses the commands. The console does not, so it refuses them.
         let has_escape = [r"\\", r"\$", r"\`"].iter().any(|escape| text.contains(escape));
         if has_escape || (is_quoted && text.contains("\\\"")) {
             self.refuse(&text, message!("sh-use-substitution"));
@@ -115,9 +116,10 @@ impl Parser {
         let name = split_name(self.rest()).0.to_owned();
         self.source.at += name.len();
         let has_default = is_name(&name) && self.eat(":-");
-        let default = self.nested(false, |parser| parser.default_value(is_quoted))?;
+        let default = self.nested_plain(|parser| parser.default_value(is_quoted))?;
 
-        // In a default, these have rules of their own.
+        // Within a default, bash has special rules for escapes, quotes, `~`, braces and command substitutions. The
+        // console refuses a default that has any of them.
         let written = self.read_since(start);
         let is_plain = !written.replace("${", "").contains(['\\', '\'', '`', '~', '{'])
             && !written.contains("$(")
@@ -147,14 +149,16 @@ impl Parser {
         Ok(word)
     }
 
-    /// Reads a `~` that stands for the home directory, and returns whether one came next. `before` is the syntax of the
-    /// word up to here.
+    /// Reads a `~` that stands for the home directory, and returns whether one came next.
+    ///
+    /// `before` is the `Spelling::syntax` of the word up to here.
     pub(super) fn tilde(&mut self, word: &mut Word, before: &str) -> bool {
         let Some(after) = self.rest().strip_prefix('~') else { return false };
 
-        // Bash also expands it in an assignment, after the `=` or after a `:`.
-        let (name, assigned) = split_name(before);
-        let begins_value = is_name(name) && (assigned == "=" || (assigned.starts_with('=') && assigned.ends_with(':')));
+        // Bash expands `~` at the start of a word, and in an assignment after the `=` or a `:`, as in `PATH=~/a:~/b`.
+        let (name, after_name) = split_name(before);
+        let follows_separator = after_name == "=" || (after_name.starts_with('=') && after_name.ends_with(':'));
+        let begins_value = is_name(name) && follows_separator;
         if !before.is_empty() && !begins_value {
             return false;
         }
@@ -193,7 +197,7 @@ fn variable(text: &str) -> Option<(&str, usize)> {
     if text.starts_with('$') {
         return is_name(name).then_some((name, name.len() + 1));
     }
-    // A format such as `%k%s` is text.
+    // cmd's `%NAME%` needs a name of three characters or more, so that a format such as `%k%s` stays text.
     let is_variable = name.len() > 2 && is_name(name) && after.starts_with('%');
     is_variable.then_some((name, name.len() + 2))
 }

@@ -16,7 +16,7 @@ use crate::message::{Message, message};
 /// How deeply substitutions, loops and groups may be nested.
 const DEPTH_MAX: usize = 8;
 
-/// The commands whose arguments are data, apart from short options, and so keep their typographic dashes.
+/// The commands whose arguments are text. Typographic dashes stay in those arguments, except in short options.
 const TEXT_COMMANDS: [&str; 3] = ["echo", "printf", "grep"];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,9 +35,11 @@ type Parsed<T = ()> = Result<T, SyntaxError>;
 struct Source {
     text: String,
     at: usize,
-    /// The position of `text` in the line, if it is written there without escapes.
+    /// The position of `text` in the whole line. It is `None` if the line does not contain `text` literally, as for a
+    /// quoted script with escapes.
     origin: Option<usize>,
-    /// The here-documents that have been read ahead. They begin with the line break of their command.
+    /// The range of the current line's here-documents, which have been read already and must be skipped. It begins at
+    /// the line break that ends the command.
     documents: Option<Range<usize>>,
 }
 
@@ -58,7 +60,8 @@ struct Parser {
     is_in_parentheses: bool,
     inline_script: InlineScript,
     repairs: Repairs,
-    /// The first thing in the line that the console lacks. Parsing goes on, to find the end of the refused command.
+    /// The error for the first unsupported construct in the line. Parsing continues after it, to find where the refused
+    /// command ends.
     limit: Option<Message>,
     /// The size of the words that brace expansion has produced.
     expanded_bytes: usize,
@@ -68,6 +71,7 @@ pub fn parse(line: &str) -> Parsed<Line> {
     let text = without_prompt(line).replace("\r\n", "\n");
     let mut parser = Parser { source: Source { text, origin: Some(0), ..Source::default() }, ..Parser::default() };
 
+    // Removing the prompt has also removed any indentation. Bash would not skip one that has spaces outside of ASCII.
     let is_unusual_space = |indent: &str| indent.trim().is_empty() && !indent.is_ascii();
     if line.strip_suffix(&parser.source.text).is_some_and(is_unusual_space) {
         parser.repair(Repair::Space, 0..0, "");
@@ -166,7 +170,19 @@ impl Parser {
         parsed
     }
 
-    /// Calls `parse` on text that was quoted in the line. No further line can complete that text.
+    /// Calls `parse` one level deeper, where `)` ends a word.
+    fn nested_in_parentheses<T>(&mut self, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
+        self.nested(true, parse)
+    }
+
+    /// Calls `parse` one level deeper, where `)` is an ordinary character.
+    fn nested_plain<T>(&mut self, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
+        self.nested(false, parse)
+    }
+
+    /// Calls `parse` on text that was quoted in the line, such as the script of `bash -c`.
+    ///
+    /// If that text is incomplete, it is an error, because no further line can complete it.
     fn within<T>(&mut self, text: String, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
         let origin = self
             .source
@@ -174,7 +190,7 @@ impl Parser {
             .and_then(|outer| Some(outer + self.source.text[..self.source.at].rfind(&text)?));
 
         let outer = std::mem::replace(&mut self.source, Source { text, origin, ..Source::default() });
-        let parsed = self.nested(false, parse).map_err(|error| match error {
+        let parsed = self.nested_plain(parse).map_err(|error| match error {
             SyntaxError::Incomplete => SyntaxError::Invalid(message!("sh-not-closed")),
             error => error,
         });
@@ -182,7 +198,7 @@ impl Parser {
         parsed
     }
 
-    /// The index of a new operation that does nothing until it is replaced.
+    /// Appends a placeholder operation, which only jumps to the next one, and returns its index for later replacement.
     fn reserve(&mut self) -> usize {
         self.script.push(Operation::Jump(self.script.len() + 1));
         self.script.len() - 1
@@ -214,9 +230,9 @@ impl Parser {
 
     /// Parses pipelines that `&&` and `||` join.
     fn statement(&mut self) -> Parsed {
-        // Each pipeline at the top level begins a `Statement`: its reserved operation, and its position in the text.
+        // For each top-level pipeline: the placeholder for its `Operation::Statement`, and its position in the text.
         let mut starts = Vec::new();
-        // The reserved operation that skips the next pipeline, and whether it does so after a failure.
+        // After `&&` or `||`: the placeholder for the `Operation::SkipIf`, and whether that skips after a failure.
         let mut skip = None;
         loop {
             if self.depth == 0 {
@@ -227,12 +243,12 @@ impl Parser {
                 self.script[index] = Operation::SkipIf { has_failed, to: self.script.len() };
             }
 
-            let has_failed = self.eat("&&");
-            if !has_failed && !self.eat("||") {
+            let is_and = self.eat("&&");
+            if !is_and && !self.eat("||") {
                 break;
             }
             self.skip_separators(&['\n'])?;
-            skip = Some((self.reserve(), has_failed));
+            skip = Some((self.reserve(), is_and));
         }
 
         for (index, start) in starts {
@@ -281,7 +297,10 @@ impl Parser {
         Ok(())
     }
 
-    /// Adds a simple command. A loop or group becomes operations, and a command only if its output is redirected.
+    /// Parses one stage of a pipeline, and adds it to `commands`, which holds the earlier stages.
+    ///
+    /// A simple command is added as it is. A loop, a group or the script of `bash -c` is compiled to operations
+    /// instead, and adds commands only if it is part of a pipeline or has redirections.
     fn stage(&mut self, commands: &mut Vec<Command>) -> Parsed {
         let start = self.reserve();
         let mut command = Command::default();
@@ -297,10 +316,11 @@ impl Parser {
 
         // Only a loop, a group or an inline script gets here.
         while self.redirection(&mut command)? {}
-        if !commands.is_empty() || command.redirections.iter().any(Redirection::is_input) {
+        let has_input = !commands.is_empty() || command.redirections.iter().any(Redirection::is_input);
+        if has_input {
             commands.extend(self.only_pipeline_since(start, command.redirections));
         } else if !command.redirections.is_empty() || self.is_at_pipe() {
-            // Its output is captured, and `cat` passes that on.
+            // The output goes to a file or a pipe. It is captured, and an added `cat` passes it on.
             let output = Word { parts: vec![self.captured(start, true)], ..Word::default() };
             command.redirections.push(Redirection::Text(output));
             commands.push(Command { words: vec![Word::text("cat")], ..command });
@@ -308,8 +328,12 @@ impl Parser {
         Ok(())
     }
 
-    /// Takes back the commands of a group that reads input, with the group's redirections. It must be one pipeline.
+    /// Removes the pipeline that a group has compiled since `start`, and returns its commands with the group's
+    /// redirections added.
+    ///
+    /// This serves a group that reads input. The console refuses such a group unless it is exactly one pipeline.
     fn only_pipeline_since(&mut self, start: usize, redirections: Vec<Redirection>) -> Vec<Command> {
+        // Unused placeholders are jumps, and do not count.
         let operations = self.script[start..]
             .iter()
             .filter(|operation| !matches!(operation, Operation::Jump(_)))
@@ -336,7 +360,7 @@ impl Parser {
         if self.keyword("for") {
             self.nested(self.is_in_parentheses, Parser::for_loop)?;
         } else if self.eat("(") {
-            self.nested(true, |parser| parser.list(")"))?;
+            self.nested_in_parentheses(|parser| parser.list(")"))?;
         } else if begins_group(self.rest()) && self.eat("{") {
             self.nested(self.is_in_parentheses, |parser| parser.list("}"))?;
         } else {
@@ -378,7 +402,7 @@ impl Parser {
         let mut command = Command::default();
         let mut end = start;
         loop {
-            // `echo` prints what is a comment after any other command.
+            // `// text` is a comment after other commands, but an argument of `echo`, `printf` and `grep`.
             if has_text_command(&command.words) && self.skip_to_slashes() {
                 command.words.push(self.adjacent_word(Role::Text)?.word);
                 continue;
@@ -392,7 +416,7 @@ impl Parser {
             } else if !self.argument(&mut command.words)? {
                 break;
             }
-            // What a correction replaces has no redirections.
+            // The command's `source` ends before its first redirection, so a correction that replaces it keeps them.
             if command.redirections.is_empty() {
                 end = self.source.at;
             }
@@ -431,13 +455,16 @@ impl Parser {
     fn assignment(&mut self) -> Parsed<(String, Word)> {
         let name = split_name(self.rest()).0.to_owned();
         let mut value = self.adjacent_word(Role::Text)?.word;
+        // The word was read with its `NAME=`, which is not part of the value.
         if let Some(Part::Text(text)) = value.parts.first_mut() {
             text.drain(..=name.len());
         }
         Ok((name, value))
     }
 
-    /// Adds the words that the next one stands for. Returns false at the end of the command.
+    /// Reads the next word, repairs its dashes, expands its braces, and adds the results to `words`.
+    ///
+    /// Returns false at the end of the command.
     fn argument(&mut self, words: &mut Vec<Word>) -> Parsed<bool> {
         let is_text = has_text_command(words);
         let is_export = words.first().is_some_and(|first| first.source == "export");
@@ -447,9 +474,9 @@ impl Parser {
         let source = &written.word.source;
         let (name, after) = split_name(source);
         let is_short_option = words::starts_with_option(source) && source.chars().count() <= 3;
-        let has_hyphens = !is_text || is_short_option;
+        let repairs_dashes = !is_text || is_short_option;
         written.word.is_declaration = is_export && is_name(name) && after.starts_with('=');
-        if has_hyphens {
+        if repairs_dashes {
             written.word = self.with_hyphens(&written.word);
         }
 
@@ -460,7 +487,7 @@ impl Parser {
 
         let declaration = written.word.is_declaration.then(|| written.word.source.clone());
         let expanded = self.expand_braces(written)?;
-        // After braces, bash splits the values in a declaration as in any other word.
+        // In `export A={x,y}$B`, bash splits the value of `$B`, unlike in other declarations. The console refuses that.
         if let Some(source) = declaration
             && expanded.len() > 1
         {
@@ -468,12 +495,14 @@ impl Parser {
         }
 
         for word in expanded {
-            words.push(if has_hyphens { word.with_hyphens() } else { word });
+            words.push(if repairs_dashes { word.with_hyphens() } else { word });
         }
         Ok(true)
     }
 
-    /// Compiles the script of `bash -c SCRIPT`, if that is the command. Only its redirections are left.
+    /// If the command ends in `bash -c SCRIPT`, compiles that script to operations and returns true.
+    ///
+    /// The caller then uses only the command's redirections.
     fn inline_script(&mut self, command: &mut Command) -> Parsed<bool> {
         let [prefix @ .., shell, flag, word] = command.words.as_slice() else { return Ok(false) };
         let is_shell = ["bash", "sh", "zsh"].contains(&base_name(&shell.source));
@@ -513,7 +542,7 @@ fn begins_group(text: &str) -> bool {
     (after.is_empty() || after.starts_with(char::is_whitespace)) && !is_json_key
 }
 
-/// Whether the console would expand a variable after this start of a script differently from bash.
+/// Whether the console and bash would give different values to the variable `name`, if it follows the text `script`.
 ///
 /// Bash expands a variable in `bash -c "…"` before it parses the script, and the console when it runs the script.
 /// The results differ if the script up to there has opened single quotes, or has set the variable.
@@ -521,6 +550,7 @@ fn hides_variable(script: &str, name: &str) -> bool {
     script.matches('\'').count() % 2 == 1 || sets_variable(script, name)
 }
 
+/// Whether the script has `NAME=value`, also after `export`, or a loop `for NAME`.
 fn sets_variable(script: &str, name: &str) -> bool {
     script.split([';', '&', '\n']).any(|statement| {
         let command = statement
@@ -545,7 +575,7 @@ fn inherited_variables(script: &str, word: &Word, prefix: &[Word]) -> Vec<String
 
         for after_dollar in text.split('$').skip(1) {
             let (name, _) = split_name(after_dollar.trim_start_matches('{'));
-            // As in `docker exec -e NAME=…`.
+            // The words before `bash` may pass the variable, as in `docker exec -e NAME=…`.
             let is_passed = prefix
                 .iter()
                 .any(|word| word.source.split(['=', '"', '\'']).any(|piece| piece == name));

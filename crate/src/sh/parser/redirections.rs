@@ -22,6 +22,7 @@ impl Parser {
             return Ok(false);
         }
 
+        // `2>&1` and `>&2` are treated as appending to `/dev/stdout` and `/dev/stderr`.
         let output = |stream, path, appends| Redirection::Output { stream, path, appends };
         let redirection = if self.eat("2>&1") {
             output(Stream::Stderr, Word::text("/dev/stdout"), true)
@@ -74,6 +75,7 @@ impl Parser {
         let mut position = documents.as_ref().map_or(line_end + 1, |earlier| earlier.end);
         let mut lines = text[position..].split_inclusive('\n');
 
+        // `position` advances to the start of the line with the end marker.
         let mut body_lines = Vec::new();
         let end_line = loop {
             let line = lines.next().ok_or(SyntaxError::Incomplete)?;
@@ -85,6 +87,7 @@ impl Parser {
         };
         *documents = Some(line_end..position + end_line.len());
 
+        // A document that was copied from a terminal has a prompt before each line, including the last.
         let has_prompts = end_line.starts_with(SECOND_PROMPT);
         let mut body = String::new();
         for line in body_lines {
@@ -99,6 +102,7 @@ impl Parser {
             self.repair(Repair::EndMarker, range, &end_marker);
         }
 
+        // Quotes in the marker, as in `<<'EOF'`, turn off expansions in the body.
         let is_quoted = marker.source != end_marker;
         if is_quoted { Ok(Word::text(&body)) } else { self.within(body, Parser::document) }
     }

@@ -14,11 +14,12 @@ use crate::sh::{split_name, unsupported};
 static BODY_HEADER: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(r"^(function +[\w.:-]+(?: *\(\))?|[\w.:-]+ *\(\)|foreach *\(.*\))\s*(?:[{(]|$)").ok());
 
-/// These decide which other commands run, so those must not run without them.
+/// Commands that decide whether other commands run. A line with one is refused as a whole, since the other commands
+/// must not run unconditionally.
 const CONTROL_COMMANDS: [&str; 5] = ["[", "[[", "!", "break", "continue"];
 
 impl Parser {
-    /// Makes the parser refuse the line when it is complete. The first limit counts.
+    /// Makes the parser refuse the line with the error `limit` once it is complete. Only the first such error is kept.
     pub(super) fn note_limit(&mut self, limit: Message) {
         if self.limit.is_none() {
             self.limit = Some(limit);
@@ -29,7 +30,10 @@ impl Parser {
         self.note_limit(unsupported(syntax, advice));
     }
 
-    /// Skips a compound command that the console lacks, and returns whether one came next.
+    /// Refuses and skips a compound command that the console lacks, and returns whether one came next.
+    ///
+    /// It also refuses `test` and the `CONTROL_COMMANDS`, but returns false for them: they are parsed as simple
+    /// commands.
     pub(super) fn unsupported_compound(&mut self) -> Parsed<bool> {
         let advice = || message!("sh-use-for");
         if let Some(command) = CONTROL_COMMANDS
@@ -53,7 +57,7 @@ impl Parser {
         if self.rest().starts_with("for((") || self.rest().starts_with("for ((") {
             self.refuse("for ((…))", advice());
             self.skip_parentheses()?;
-            self.nested(false, Parser::skip_loop)?;
+            self.nested_plain(Parser::skip_loop)?;
             return Ok(true);
         }
 
@@ -64,14 +68,14 @@ impl Parser {
             self.refuse(&format!("{header} {{…}}"), advice());
             self.source.at += header.len();
             self.skip_separators(&['\n'])?;
-            return if self.nested(false, Parser::compound)? { Ok(true) } else { self.unexpected() };
+            return if self.nested_plain(Parser::compound)? { Ok(true) } else { self.unexpected() };
         }
 
-        // `do` is met alone after a head that is read as a command, such as `select` or `time for`.
+        // `do` appears by itself if the loop's head, such as `select …` or `time for …`, was read as a simple command.
         let keywords = ["if", "case", "while", "until", "do"];
         let Some(keyword) = keywords.into_iter().find(|keyword| self.keyword(keyword)) else { return Ok(false) };
         self.refuse(keyword, advice());
-        self.nested(false, |parser| match keyword {
+        self.nested_plain(|parser| match keyword {
             "if" => parser.list("fi"),
             "case" => parser.list("esac"),
             "do" => parser.list("done"),
@@ -95,7 +99,7 @@ impl Parser {
             return Ok(());
         }
 
-        // A pattern of `case`.
+        // Skip a pattern of `case`, such as `start)`.
         let first = self.rest().split(char::is_whitespace).next().unwrap_or_default();
         if first.ends_with(')') && !first.contains('(') && !self.is_in_parentheses {
             self.source.at += first.len();

@@ -1,4 +1,8 @@
-//! Reads words. Beside the POSIX forms it accepts what web pages, cmd and PowerShell make of a command.
+//! Reads the words of a command line, and the white space and comments between them.
+//!
+//! Besides POSIX syntax, it accepts commands that were written for cmd or PowerShell, or damaged by copying from a web
+//! page. Where bash would read such text differently, the parser records a [`Repair`], which tells the user what to
+//! change for a real shell.
 
 use std::sync::LazyLock;
 
@@ -37,7 +41,9 @@ pub(super) struct WrittenWord {
 }
 
 impl WrittenWord {
-    /// Whether the word is `{a,b}` as the value of a flag: after the `previous` word, or after `--flag=`.
+    /// Whether the word is a flag's value of the form `{a,b}`, as in `--flag {a,b}` or `--flag={a,b}`.
+    ///
+    /// `previous` is the word before this one.
     pub fn is_template(&self, previous: &str) -> bool {
         let syntax = self.spelling.syntax.as_str();
         let (flag, value) = match syntax.split_once('=') {
@@ -47,7 +53,7 @@ impl WrittenWord {
         flag.starts_with("--") && value.starts_with('{') && value.ends_with('}') && value.contains(',')
     }
 
-    /// Whether it has `{"key":`, with or without backslashes before the quotes.
+    /// Whether the word contains the start of a JSON object, `{"key":`, with or without backslashes before the quotes.
     fn has_json(&self) -> bool {
         let text = &self.spelling.text;
         let opens_object = |(index, _): (usize, &str)| text[index + 1..].trim_start_matches('\\').starts_with('"');
@@ -59,7 +65,7 @@ fn is_blank(c: char) -> bool {
     c.is_whitespace() && c != '\n'
 }
 
-/// Whether a line begins with an option, as one does whose command a narrow page has wrapped.
+/// Whether a line begins with an option such as `--topic`. Such a line is probably the rest of a wrapped command.
 pub(super) fn starts_with_option(line: &str) -> bool {
     let Some(name) = line.trim_start_matches(is_blank).strip_prefix(is_dash) else { return false };
     name.trim_start_matches(is_dash)
@@ -67,9 +73,9 @@ pub(super) fn starts_with_option(line: &str) -> bool {
 }
 
 impl Parser {
-    /// Skips white space, line continuations and a comment.
+    /// Skips white space, line continuations and comments, and records a repair for each that bash would not skip.
     pub(super) fn skip_blanks(&mut self) -> Parsed {
-        let mut comment = None;
+        let mut comment_start = None;
         loop {
             let rest = self.rest();
             let at = self.source.at;
@@ -78,41 +84,53 @@ impl Parser {
                 if !blank.is_ascii() {
                     self.repair_last(Repair::Space, blank, " ");
                 }
-            } else if rest.strip_prefix('\n').is_some_and(starts_with_option) && self.source.documents.is_none() {
-                // A comment would include the backslash.
-                self.continue_line(comment.take().unwrap_or(at));
+            } else if self.is_at_wrapped_line() {
+                // A backslash at the end of a comment continues nothing, so the backslash replaces the comment.
+                self.repair_missing_backslash(comment_start.take().unwrap_or(at));
                 self.next();
             } else if self.is_at_joined_continuation() {
-                self.repair(Repair::TextAfterBackslash, at..at + 2, "");
+                self.repair(Repair::TextAfterBackslash, at..at + "\\ ".len(), "");
                 self.next();
             } else if rest.starts_with('#') || rest.strip_prefix("//").is_some_and(is_prose) {
-                // After a tool, bash passes the words on, and the tool ignores them.
-                let is_command = rest.starts_with('/') && at == 0;
+                // Bash has no `//` comments. At the start of the text it would run `//` as a command, which needs a
+                // repair. After a command it passes the words on as arguments, which Kafka's tools ignore.
+                let starts_with_slashes = rest.starts_with('/') && at == 0;
                 self.source.at += rest.find('\n').unwrap_or(rest.len());
-                comment = Some(at);
-                if is_command {
-                    self.repair(Repair::Comment, 0..2, "#");
+                comment_start = Some(at);
+                if starts_with_slashes {
+                    self.repair(Repair::Comment, 0.."//".len(), "#");
                 }
-            } else if !self.continuation()? {
+            } else if !self.skip_continuation()? {
                 return Ok(());
             }
         }
     }
 
-    /// Notes that a backslash must replace the rest of the line, from `start`. A line with nothing else must go.
-    fn continue_line(&mut self, start: usize) {
+    /// Whether a line ends here without a backslash, although the next line begins with an option of its command.
+    fn is_at_wrapped_line(&self) -> bool {
+        let has_here_document = self.source.documents.is_some();
+        self.rest().strip_prefix('\n').is_some_and(starts_with_option) && !has_here_document
+    }
+
+    /// Records that the line that ends here needs a backslash. The backslash replaces the text from `start` on.
+    fn repair_missing_backslash(&mut self, start: usize) {
+        let line_break = self.source.at;
         let before = self.source.text[..start].trim_end_matches(' ');
-        let (range, replacement) = if before.ends_with('\n') {
-            (before.len()..self.source.at + 1, "")
-        } else if before.len() < start {
-            (start..self.source.at, "\\")
+        let is_line_empty = before.ends_with('\n');
+        let follows_space = before.len() < start;
+
+        let (range, replacement) = if is_line_empty {
+            // A line that is blank, or only a comment, is deleted together with its line break.
+            (before.len()..line_break + 1, "")
+        } else if follows_space {
+            (start..line_break, "\\")
         } else {
-            (start..self.source.at, " \\")
+            (start..line_break, " \\")
         };
         self.repair(Repair::MissingBackslash, range, replacement);
     }
 
-    /// Whether `\ ` comes next, which is a pasted continuation whose line break became a space.
+    /// Whether a continuation comes next whose line break became a space in copying, as in `tool \ --list`.
     fn is_at_joined_continuation(&self) -> bool {
         let after = self
             .rest()
@@ -121,31 +139,43 @@ impl Parser {
         after.is_some_and(|after| after.trim_start_matches(is_blank).starts_with(|c| c != '\n'))
     }
 
-    /// Skips a line continuation, with the second prompt that may follow it. Returns whether one came next.
-    fn continuation(&mut self) -> Parsed<bool> {
+    /// Skips a line continuation, and returns whether one came next.
+    ///
+    /// It also skips a prompt that was copied with the next line, such as the `>` of `> --topic orders`.
+    fn skip_continuation(&mut self) -> Parsed<bool> {
         let Some(after) = self.rest().strip_prefix(CONTINUATIONS) else { return Ok(false) };
         if after.trim().is_empty() {
             return Err(SyntaxError::Incomplete);
         }
-        let Some(line) = after.trim_start_matches(is_blank).strip_prefix('\n') else { return Ok(false) };
+        let Some(next_line) = after.trim_start_matches(is_blank).strip_prefix('\n') else { return Ok(false) };
 
-        let written = self.source.at..self.source.text.len() - line.len() - 1;
+        // The marker is the continuation character, with any blanks between it and the line break.
+        let line_break = self.source.text.len() - next_line.len() - "\n".len();
+        let marker = self.source.at..line_break;
         let is_backslash = self.rest().starts_with('\\');
-        let line = match line.trim_start().strip_prefix(['>', '$']) {
-            Some(after_prompt) if starts_with_option(after_prompt) => after_prompt,
-            _ => line,
-        };
-        self.source.at = self.source.text.len() - line.len();
+        let has_trailing_blanks = marker.len() > 1;
 
-        if is_backslash && written.len() > 1 {
-            self.repair(Repair::TextAfterBackslash, written, "\\");
-        } else if !is_backslash && !self.source.text.contains(".bat") {
-            self.repair(Repair::WindowsContinuation, written, "\\");
+        let unread = match next_line.trim_start().strip_prefix(['>', '$']) {
+            Some(after_prompt) if starts_with_option(after_prompt) => after_prompt,
+            _ => next_line,
+        };
+        self.source.at = self.source.text.len() - unread.len();
+
+        if is_backslash && has_trailing_blanks {
+            self.repair(Repair::TextAfterBackslash, marker, "\\");
+        } else if !is_backslash && !self.is_for_windows() {
+            self.repair(Repair::WindowsContinuation, marker, "\\");
         }
         Ok(true)
     }
 
-    /// Turns the dashes of the word that has just been read into hyphens, and notes the repair.
+    /// Whether the command runs a `.bat` file. It is then meant for a Windows shell, so Windows syntax is correct in
+    /// it.
+    fn is_for_windows(&self) -> bool {
+        self.source.text.contains(".bat")
+    }
+
+    /// Turns the typographic dashes of the word that has just been read into hyphens, and records the repair.
     pub(super) fn with_hyphens(&mut self, word: &Word) -> Word {
         let repaired = word.with_hyphens();
         if repaired.parts != word.parts
@@ -165,7 +195,7 @@ impl Parser {
         }
     }
 
-    /// The length of `<topic name>`, which stands for a value and is no redirection.
+    /// If a placeholder such as `<topic name>` comes next, returns its length. Its brackets are not redirections.
     pub(super) fn placeholder(&self) -> Option<usize> {
         let rest = self.rest().strip_prefix('<')?;
         let name = &rest[..rest.find(['>', '<', '|', '\n', '/'])?];
@@ -186,11 +216,13 @@ impl Parser {
         is_next
     }
 
+    /// Skips blanks, and reads the next word. Returns `None` at an operator or at the end of the command.
     pub(super) fn written_word(&mut self, role: Role) -> Parsed<Option<WrittenWord>> {
         self.skip_blanks()?;
         let written = self.adjacent_word(role)?;
 
-        // Depending on where a literal `$` stands, bash does not split the values in its word.
+        // In a word such as `$A$`, whether bash splits the value of `$A` depends on the position of the literal `$`.
+        // The console does not reproduce that rule, so it refuses the word.
         if written.word.is_split() && written.spelling.syntax.contains('$') {
             self.refuse(&written.word.source, message!("sh-use-words"));
         }
@@ -204,10 +236,11 @@ impl Parser {
         let is_path = self.is_at_windows_path(role);
         let mut word = Word::default();
         let mut spelling = Spelling::default();
+        // The word ends after its last piece. A line continuation after that is not part of it.
         let mut end = start;
 
         loop {
-            let piece = self.source.at;
+            let piece_start = self.source.at;
             if let Some(length) = self.placeholder() {
                 word.parts.push(Part::Text(self.rest()[..length].to_owned()));
                 self.source.at += length;
@@ -215,7 +248,7 @@ impl Parser {
             } else if is_path && is_path_separator(&spelling.text, self.rest()) {
                 self.next();
                 word.push('\\');
-            } else if self.continuation()? {
+            } else if self.skip_continuation()? {
                 continue;
             } else if self.rest().starts_with(|c: char| self.ends_word(c)) {
                 break;
@@ -226,29 +259,30 @@ impl Parser {
                 }
             }
             end = self.source.at;
-            spelling.push(&self.source.text[piece..end]);
+            spelling.push(&self.source.text[piece_start..end]);
         }
 
-        let end = if word.parts.is_empty() || end > start { end } else { self.source.at };
         word.source = self.source.text[start..end].to_owned();
         word.has_wildcard = spelling.syntax.contains(WILDCARDS);
         Ok(WrittenWord { word, spelling, role, first_operation })
     }
 
+    /// Whether the next word is a Windows path, whose backslashes separate directories and are not escapes.
     fn is_at_windows_path(&self, role: Role) -> bool {
         let word = self.rest().split(|c| self.ends_word(c)).next().unwrap_or_default();
         if !word.contains('\\') {
             return false;
         }
 
-        // An escape such as `\t` or `\x01` has one letter.
-        let is_name = |text: &str| text.chars().take_while(|c| c.is_alphabetic()).nth(1).is_some();
-        (role == Role::Argument && word.split('\\').skip(1).any(is_name))
+        // An escape such as `\t` or `\x01` has one letter, and the name of a directory, as in `bin\windows`, has more.
+        let starts_with_name = |text: &str| text.chars().take_while(|c| c.is_alphabetic()).count() > 1;
+        let has_name_after_backslash = role == Role::Argument && word.split('\\').skip(1).any(starts_with_name);
+        has_name_after_backslash
             || WINDOWS_PATH.as_ref().is_some_and(|path| path.is_match(word))
-            || self.source.text.contains(".bat")
+            || self.is_for_windows()
     }
 
-    /// The words that a written word stands for. JSON stays one word.
+    /// Expands the braces of a word: `a{b,c}` gives `ab` and `ac`. JSON stays one word.
     pub(super) fn expand_braces(&mut self, written: WrittenWord) -> Parsed<Vec<Word>> {
         if self.limit.is_some() || written.has_json() {
             return Ok(vec![self.keep_braces(written)]);
@@ -262,7 +296,8 @@ impl Parser {
             }
         };
 
-        // Each new word runs its own copy of a command substitution.
+        // Each new word is parsed again, which compiles its own copy of a command substitution. So the operations of
+        // the original word are removed.
         self.script.truncate(written.first_operation);
         let mut words = Vec::new();
         for text in texts {
@@ -272,7 +307,7 @@ impl Parser {
                 break;
             }
 
-            // The semicolon keeps a last `^` from continuing the line.
+            // The added semicolon keeps a `^` at the end of the word from being read as a line continuation.
             let outer = std::mem::replace(&mut self.source, Source { text: text + ";", ..Source::default() });
             let parsed = self.adjacent_word(written.role);
             self.source = outer;
@@ -283,8 +318,8 @@ impl Parser {
 
     /// The word without brace expansion. If bash would expand it, that is noted as a repair.
     pub(super) fn keep_braces(&mut self, written: WrittenWord) -> Word {
-        let is_known = self.limit.is_some() || self.repairs.kinds.contains(&Repair::Braces);
-        if !is_known && !matches!(written.spelling.expand_braces(), Ok(None)) {
+        let needs_no_repair = self.limit.is_some() || self.repairs.kinds.contains(&Repair::Braces);
+        if !needs_no_repair && !matches!(written.spelling.expand_braces(), Ok(None)) {
             self.repairs.add(Repair::Braces);
         }
         written.word
@@ -296,7 +331,8 @@ impl Parser {
 
     /// Reads a character, or a quoted string. Returns false at the end of the text.
     fn unquoted(&mut self, word: &mut Word) -> Parsed<bool> {
-        if self.expansion(word, false)? {
+        let is_quoted = false;
+        if self.expansion(word, is_quoted)? {
             return Ok(true);
         }
         match self.next() {
@@ -345,9 +381,11 @@ impl Parser {
 
     /// Reads the rest of a string in double quotes into `word`. Without `closers`, it reads all of the text.
     pub(super) fn double_quoted(&mut self, word: &mut Word, closers: &str) -> Parsed {
+        // The empty part makes `""` an argument.
         word.parts.push(Part::Text(String::new()));
+        let is_quoted = true;
         loop {
-            if self.expansion(word, true)? || self.eat("\\\n") {
+            if self.expansion(word, is_quoted)? || self.eat("\\\n") {
                 continue;
             }
             match self.next() {
@@ -378,7 +416,7 @@ fn is_prose(text: &str) -> bool {
     text.starts_with(|c: char| c == ' ' || !c.is_ascii())
 }
 
-/// Whether the `rest` of a Windows path begins with a backslash that escapes nothing.
+/// Whether `rest` begins with a backslash that separates two parts of a Windows path. `before` is the path up to there.
 fn is_path_separator(before: &str, rest: &str) -> bool {
     let Some(after) = rest.strip_prefix('\\') else { return false };
     let has_drive = matches!(before.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic());

@@ -13,9 +13,9 @@ pub enum Step {
     Op(Op),
     /// A jump whose target an enclosing statement knows.
     Exit(Exit),
-    /// The program reads a variable that was declared without a value.
+    /// Marks a read of a variable that was declared without a value: its slot, and its position and name for an error.
     Use(u16, Position, Name),
-    /// The message if the next instruction meets null.
+    /// The message of the NullPointerException, should the next instruction throw one.
     NullMessage(String),
 }
 
@@ -79,7 +79,7 @@ impl Code {
         self.0.len() as i32
     }
 
-    /// Reads each field from the value before it.
+    /// Appends the reads of a chain of fields, as in `value.a.b`.
     pub fn get_fields(self, symbols: &Symbols<'_>, path: &[FieldId]) -> Code {
         path.iter()
             .fold(self, |code, field| code.then(Op::GetField(symbols.slot(*field))))
@@ -107,9 +107,17 @@ impl Code {
         is_used
     }
 
-    /// Runs `on_exit` when the code ends or is left, and `handler` with an exception on the stack.
+    /// Wraps the code as the body of a `try`.
     ///
-    /// Each `return` and exit becomes a jump to a stub, which runs `on_exit` before it leaves. `slot` is a spare local.
+    /// `on_exit` runs whenever the body is left without an exception, as a `finally` block does. `handler` runs after
+    /// an exception, which is then on the stack. `slot` is a spare local, which holds a result while `on_exit` runs.
+    ///
+    /// Each `return` and exit in the body becomes a jump to a stub, which runs `on_exit` and then leaves. The layout
+    /// is:
+    ///
+    /// ```text
+    /// Try(to handler), body, EndTry, on_exit, Jump(to end), stubs, handler
+    /// ```
     pub fn guarded(mut self, on_exit: &Code, handler: Code, slot: u16) -> Code {
         let mut stubs = Code::default();
         // Where the stub for each exit starts in `stubs`. `None` stands for `return`.
@@ -129,7 +137,8 @@ impl Code {
             } else {
                 let start = stubs.len();
                 let has_value = exit.is_none_or(|exit| exit.has_value);
-                // The result is computed before `finally` runs, which may leave with another (JLS 14.20.2).
+                // The result is saved while `on_exit` runs, because a `finally` block may itself leave with another
+                // result (JLS 14.20.2).
                 let save = has_value.then_some(Op::Store(slot));
                 let restore = has_value.then_some(Op::Load(slot));
                 stubs.push(code![Op::EndTry, save, on_exit.clone(), restore, step.clone()]);
@@ -143,7 +152,7 @@ impl Code {
         code![Op::Try(stubs_start + stubs.len()), self, Op::EndTry, on_exit.clone(), skip, stubs, handler]
     }
 
-    /// The work of [`Code::unassigned_use`], which makes a pass for each variable without a value.
+    /// An estimate of the work of [`Code::unassigned_use`], which makes one pass for each variable without a value.
     pub fn analysis_steps(&self) -> usize {
         let unset = self
             .0
@@ -153,8 +162,9 @@ impl Code {
         self.0.len().saturating_mul(1 + unset / 8)
     }
 
-    /// The first use of a variable that some path reaches without assigning it. Following the jumps takes the place
-    /// of the rules for definite assignment (JLS 16).
+    /// The first use of a variable that some path reaches without assigning the variable.
+    ///
+    /// This search along the jumps replaces Java's rules for definite assignment (JLS 16).
     pub fn unassigned_use(&self) -> Option<(Position, Name)> {
         let declarations =
             self.0.iter().enumerate().filter_map(|(index, step)| {
@@ -167,7 +177,8 @@ impl Code {
 
     /// The first use of `slot` that a path from the step `start` reaches without passing a store to it.
     ///
-    /// A path also carries the boolean on top of the stack, if that is known, so `a && b` is followed as Java does.
+    /// A path also tracks the boolean on top of the stack, if its value is known. So in `if (a && (x = b)) use(x)`, the
+    /// path on which `a` is false does not reach the use.
     fn use_before_store(&self, start: usize, slot: u16) -> Option<(Position, Name)> {
         // A step is visited once for each state of that boolean: false, true and unknown.
         let mut seen = vec![[false; 3]; self.0.len()];
@@ -176,7 +187,12 @@ impl Code {
 
         while let Some((index, known)) = pending.pop() {
             let Some(seen) = seen.get_mut(index) else { continue };
-            if std::mem::replace(&mut seen[known.map_or(2, usize::from)], true) {
+            let state = match known {
+                Some(false) => 0,
+                Some(true) => 1,
+                None => 2,
+            };
+            if std::mem::replace(&mut seen[state], true) {
                 continue;
             }
 
@@ -193,6 +209,7 @@ impl Code {
                 Step::Op(Op::Jump(offset)) => pending.push((after(*offset), known)),
                 Step::Op(Op::Try(offset)) => pending.extend([(after(*offset), None), (after(0), None)]),
                 Step::Op(op @ (Op::JumpIf(when, offset) | Op::ShortCircuit(when, offset))) => {
+                    // A `ShortCircuit` that jumps leaves its condition on the stack, so that value is known.
                     let kept = matches!(op, Op::ShortCircuit(..)).then_some(*when);
                     let may_jump = known != Some(!when);
                     let may_fall_through = known != Some(*when);
@@ -231,7 +248,8 @@ impl Code {
                     if let Op::Jump(offset) | Op::JumpIf(_, offset) | Op::ShortCircuit(_, offset) | Op::Try(offset) =
                         &mut op
                     {
-                        *offset = indexes[(index + 1).wrapping_add_signed(*offset as isize)] - indexes[index + 1];
+                        let target = (index + 1).wrapping_add_signed(*offset as isize);
+                        *offset = indexes[target] - indexes[index + 1];
                     }
                     function.code.push(op);
                 }

@@ -78,12 +78,15 @@ impl Frame {
         (slot, shown)
     }
 
+    /// The instruction that marks the start of code on a line. Returns `None` if the function has no lines.
     pub fn line(&self, at: Position, is_statement: bool, variable: Option<u16>) -> Option<Op> {
+        // Lines after the last one are set-up, and column 0 marks supplied code.
         let is_visible = at.line <= self.last_line? && at.column > 0;
         Some(Op::Line(Line { number: at.line, is_visible, is_statement, variable }))
     }
 
-    /// `Cannot ACTION because "x" is null`, as a JVM says it for code with the names of its variables (JEP 358).
+    /// The step with the message of a NullPointerException, in the JVM's form (JEP 358):
+    /// `Cannot ACTION because DESCRIBED is null`. A function without lines gets no messages.
     pub fn because_null(&self, described: &Option<String>, action: impl FnOnce() -> String) -> Option<Step> {
         if !self.has_lines() {
             return None;
@@ -109,6 +112,8 @@ impl Frame {
         let mut function = Function { parameters: parameters as u16, locals, ..Function::default() };
         code.assemble(&mut function);
 
+        // A function of the program gets its origin, for stack traces. A library function that programs can call gets
+        // its name, so that a debugger can show where a thread waits.
         let Some(class) = class else { return Some(function) };
         match emitter.file_of(symbols, class) {
             Some(file) if self.has_lines() => {

@@ -43,7 +43,7 @@ pub struct File {
     source: usize,
     /// The file's name without its directory, as in a stack trace.
     name: String,
-    /// Later lines are set-up.
+    /// The last line that the user wrote. Later lines are set-up.
     pub last_line: u32,
 }
 
@@ -235,7 +235,9 @@ impl Emitter {
                 let function = symbols
                     .implementation(class, declared)
                     .map(|method| self.bridged(symbols, method, declared));
-                // Conflicts between inherited methods are not checked, so another abstract one may be left.
+                // A lambda's function implements each abstract method that is left. There can be several, since
+                // conflicts between inherited methods are not checked, so it is used only for one with its number of
+                // parameters.
                 let arity = symbols.method(declared).signature.parameters.len() as u16 + 1;
                 let lambda = lambda.filter(|lambda| self.functions[*lambda as usize].parameters == arity);
                 let entry = function.or(lambda).map(|function| (selector as u32, function));
@@ -291,7 +293,9 @@ impl Emitter {
         }
     }
 
-    /// Kafka creates serializers and other plugins from class names in its configuration, so any may be needed.
+    /// Generates a factory for every plugin class, such as a serializer.
+    ///
+    /// Kafka creates plugins from the class names in its configuration, so any of them may be needed at run time.
     pub fn add_plugins(&mut self, symbols: &Symbols<'_>) -> Checked<()> {
         for plugin in symbols.plugins()? {
             self.class_mut(symbols, plugin).factory = Some(self.function(Body::Factory(plugin)));
@@ -314,7 +318,8 @@ impl Emitter {
         code
     }
 
-    /// Has a debugger show the instance fields that the program declares or captures, and these static ones.
+    /// Records which fields of `class` a debugger shows: `statics`, and the instance fields that the program declares
+    /// or captures. The hidden field for the enclosing instance, which is called `this`, is left out.
     pub fn show_fields(&mut self, symbols: &Symbols<'_>, class: ClassId, statics: &[(FieldId, Address)]) {
         let fields = symbols
             .instance_fields(class)

@@ -24,9 +24,10 @@ impl Members {
 }
 
 impl Resolver {
-    /// The members of the receiver, or the names in scope if there is no receiver.
+    /// The names that can follow `receiver` and a dot, or all names in scope if there is no receiver.
     ///
-    /// A receiver is a type, and whether its static members are wanted instead of those of an instance.
+    /// `receiver` is a type and a flag. The flag is true after a class's name, as in `List.`, which offers the static
+    /// members. It is false after a value, which offers the instance members.
     pub fn names_at_cursor(&self, symbols: &Symbols<'_>, receiver: Option<(&Type, bool)>) -> Vec<Completion> {
         let mut names = Vec::new();
         let mut add = |label: &str, detail, kind| names.push(Completion { label: label.into(), detail, kind });
@@ -68,6 +69,7 @@ impl Resolver {
             add("length", "int".into(), Kind::Field);
         }
 
+        // Constructors are not offered, so their name counts as seen from the start.
         let mut seen = vec![CONSTRUCTOR];
         for owner in symbols.owners(of) {
             let class = symbols.class(owner);
@@ -75,6 +77,7 @@ impl Resolver {
                 let is_accessible = field
                     .declaration
                     .is_none_or(|declaration| is_usable(declaration.modifiers.access, owner));
+                // A field called `this` is the hidden reference to the enclosing instance.
                 if wanted.includes(field.is_static()) && is_accessible && &*field.name != "this" {
                     add(&field.name, symbols.text(&symbols.member_type(&field.declared, owner, of)), Kind::Field);
                 }

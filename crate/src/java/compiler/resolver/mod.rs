@@ -11,7 +11,8 @@ use crate::java::syntax::tree::{Access, ClassDeclaration, ClassKind, Member, Nam
 use crate::message::{Message, message};
 use crate::spelling::is_typo;
 
-/// Names that count as constants. Other names in capitals without an underscore count as classes, as `UUID` does.
+/// Names that are taken for constants if they do not resolve. Any other name in capitals without an underscore, such as
+/// `UUID`, is taken for a class.
 const CONSTANTS: [&str; 3] = ["LOG", "LOGGER", "TOPIC"];
 
 /// The names in scope in one function.
@@ -50,18 +51,18 @@ pub struct Mark {
     types: usize,
 }
 
-/// An object or an enclosing instance of it.
+/// How to reach `this` or an enclosing instance such as `Outer.this`.
 #[derive(Clone)]
 pub struct Instance {
     pub class: ClassId,
-    /// The hidden fields that lead there from the object.
+    /// The hidden fields to read, starting from `this`. It is empty for `this` itself.
     pub path: Vec<FieldId>,
 }
 
 /// The variable that a simple name means.
 pub enum Binding {
     Local(Local),
-    /// A local class's copy of a local variable, at the end of these fields from `this`.
+    /// A local class's copy of a local variable. Reading the fields of `path`, starting from `this`, gives its value.
     Captured {
         path: Vec<FieldId>,
         of: Type,
@@ -77,7 +78,7 @@ pub enum Receiver {
     Type(Type),
 }
 
-/// A class and those around it, the innermost first, each with its instance if there is one.
+/// A class and its enclosing classes, the innermost first, each with its instance if the code can reach one.
 pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> Vec<(ClassId, Option<Instance>)> {
     let mut classes = Vec::new();
     let mut inner = class;
@@ -94,7 +95,10 @@ pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> V
     }
 }
 
-/// Marks the name before a dot as an unresolved class of the program, if no library has that or a similar name.
+/// Classifies the error for the unknown class `name` before a dot.
+///
+/// A plain "unknown class" means that no library has this or a similar name. The class is then marked as an unresolved
+/// name of the program. Any other error already explains the name, and gets no such mark.
 pub fn as_own_class(error: Error, name: &str) -> Error {
     if error.message != message!("java-unknown-class", name) {
         return Error { unresolved: None, ..error };
@@ -183,7 +187,10 @@ impl Resolver {
         Ok(classes)
     }
 
-    /// The variables with these names, and those that the local classes with these names need.
+    /// The local variables that a lambda or local class captures, given the names that are `mentioned` in its body.
+    ///
+    /// These are the variables that it mentions, and those captured by any local class that it mentions. If the
+    /// editor's cursor is in the body, all variables are captured, so that completion can offer them.
     pub fn captured_locals(&self, symbols: &Symbols<'_>, mentioned: &[Name]) -> Vec<Local> {
         let has_cursor = mentioned.iter().any(|name| &**name == CURSOR);
         let classes = self
@@ -235,9 +242,12 @@ impl Resolver {
             return Ok(found);
         }
 
-        // Only the convention for names says whether it is a class or a variable that is missing.
-        let Some(last) = path.iter().position(|part| part.starts_with(char::is_uppercase)) else { return Ok(None) };
-        let class = &path[..=last];
+        // The path is no type. By convention, its first capitalized part is a class unless it looks like a constant.
+        // If that class exists, the rest selects its fields, as in `System.out`. Otherwise the class is reported.
+        let Some(class_index) = path.iter().position(|part| part.starts_with(char::is_uppercase)) else {
+            return Ok(None);
+        };
+        let class = &path[..=class_index];
         let is_constant = matches!(class, [name] if is_constant_name(name));
         if symbols.find_type(class, &self.place).is_some() || is_constant {
             return Ok(None);
@@ -246,7 +256,7 @@ impl Resolver {
         Err(as_own_class(symbols.unknown_class(at, class, &self.place), &class[0]))
     }
 
-    /// The current class and those around it, the innermost first, each with its instance if there is one.
+    /// The current class and its enclosing classes, the innermost first, each with its instance if there is one.
     pub fn enclosing(&self, symbols: &Symbols<'_>) -> Vec<(ClassId, Option<Instance>)> {
         self.place
             .class
@@ -315,6 +325,7 @@ impl Resolver {
         if kind == NameKind::Variable {
             known.extend(self.locals.iter().map(|local| &local.name));
         }
+        // Members at column 0 were supplied to a fragment. The user has not written them, so they are not suggested.
         for (class, _) in self.enclosing(symbols) {
             for member in &symbols.class(class).declaration.members {
                 match (member, kind) {
@@ -417,7 +428,8 @@ impl Resolver {
         Err(self.unresolved(symbols, at, name, NameKind::Method, message))
     }
 
-    /// Whether this code may call a method with this access, whichever class declares it.
+    /// Whether this code is exempt from the access check. Code that the user did not write may call any method that is
+    /// not private.
     fn is_exempt(&self, access: Access) -> bool {
         !self.context.is_user_code && access > Access::Private
     }

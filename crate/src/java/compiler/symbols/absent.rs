@@ -1,6 +1,8 @@
-//! Tells a removed API and a gap in our library from the reader's mistake, by the library's `steplog/absent.txt`.
+//! Explains names that real Java or Kafka has, or once had, but that our class library lacks.
 //!
-//! That file describes its format. It is searched as text, and only after a name or a call has not resolved.
+//! The library's `steplog/absent.txt` lists such names, and describes its own format. With it, an error can say
+//! "removed in Kafka 4.0" or "not available here", and not blame the user for a typo. The file is searched as text, and
+//! only after a name or a call has failed to resolve.
 
 use super::foreign::foreign_name;
 use super::newer::{newer, newer_class};
@@ -20,10 +22,14 @@ const NAME_PARTS_MAX: usize = 16;
 /// A line of `absent.txt`, which lists classes of a package, or members of a class.
 #[derive(Clone, Copy)]
 struct Row<'a> {
+    /// The full name of the package or class.
     owner: &'a str,
+    /// The classes or members, separated by spaces. A method has its parameters, as in `poll(long)`. `:Name` is a
+    /// supertype, and `*` stands for all classes of a package.
     entries: &'a str,
-    /// The Kafka release that removed them.
+    /// The Kafka release that removed the entries. Without one, they exist but our library lacks them.
     release: Option<&'a str>,
+    /// The code to use instead.
     successor: Option<&'a str>,
 }
 
@@ -78,7 +84,7 @@ impl<'a> Symbols<'a> {
     /// The rows that may list this member of a type.
     fn rows_of(&self, of: &Type, member: &str) -> Vec<Row<'a>> {
         let mut owners = self.owners(of);
-        // A class in an `extends` clause is looked up before ancestors are listed.
+        // While an `extends` clause is resolved, `owners` is still empty, so the class itself is added.
         owners.extend(of.class());
         if member == CONSTRUCTOR {
             // Constructors are not inherited.
@@ -155,6 +161,7 @@ impl<'a> Symbols<'a> {
             return None;
         }
 
+        // The result is for a message, so `Function/1` becomes `Function`.
         Some(
             parameters
                 .iter()
@@ -180,7 +187,7 @@ impl<'a> Symbols<'a> {
         }
     }
 
-    /// Whether on a JVM, `of` has a supertype of this simple name.
+    /// Whether `of` has a supertype of this simple name on a real JVM, even if it lacks that supertype in our library.
     pub(super) fn is_real_subtype(&self, of: &Type, name: &str) -> bool {
         let is_named = |class: &ClassId| &*self.classes[*class].declaration.name == name;
         let entry = format!(":{name}");
@@ -195,6 +202,7 @@ impl<'a> Symbols<'a> {
     pub fn incompatible(&self, of: &Type, to: &Type) -> Message {
         let found = self.text(of);
         let wanted = self.text(to);
+        // The conversion may fail only because our class lacks a supertype that the real one has.
         match self.absent_member(of, &format!(":{}", self.text(&self.erasure(to)))) {
             Some(_) => message!("java-absent", name = format!("{found} implements {wanted}")),
             None => message!("java-incompatible", found, wanted),
@@ -204,6 +212,7 @@ impl<'a> Symbols<'a> {
     /// The error for a qualified name that does not resolve.
     pub(super) fn unknown_qualified(&self, path: &[Name], place: &Place) -> Message {
         let name = path.join(".");
+        // The longest prefix that is a known class or package explains why the next part of the name is missing.
         for length in (1..path.len().min(NAME_PARTS_MAX)).rev() {
             let owner = &path[..length];
             let member = &path[length];
@@ -221,6 +230,7 @@ impl<'a> Symbols<'a> {
                 // Its classes are not listed, so only the package is known to be real.
                 return foreign_name(&name).unwrap_or_else(|| row.refusal(&format!("{package}.*"), None));
             } else if rows.iter().any(|row| row.release.is_none()) {
+                // The package exists and all its classes are known, so the name is wrong.
                 let message = message!("java-not-in-package", package, name = &**member);
                 return match self.importable(member, place) {
                     Some(class) => message!("java-write-instead", message, code = self.classes[class].name),
@@ -229,6 +239,7 @@ impl<'a> Symbols<'a> {
             }
         }
 
+        // No prefix is known. The name may be a misspelling of a class with the same simple name.
         let namesake = path
             .last()
             .and_then(|last| self.importable(last, place))
@@ -250,17 +261,19 @@ impl<'a> Symbols<'a> {
         }
     }
 
-    /// The error for the simple name of a real class.
+    /// The error for a simple class name that `absent.txt` lists, if the listing probably means that class.
     pub(super) fn absent_class(&self, name: &str, imports: &[Import]) -> Option<Message> {
         if !name.starts_with(char::is_uppercase) || name.contains('_') {
             return None;
         }
 
+        // The rows of packages are those whose owner has no capital letter.
         let mut rows = self.rows(&|owner| !owner.contains(char::is_uppercase));
         rows.retain(|row| row.entries.contains(name) && row.has(name));
         let is_imported = |row: &&Row<'_>| {
             row.owner == "java.lang" || imports.iter().any(|import| import.path.join(".") == row.owner)
         };
+        // Without an import, the name must have several words, such as `FileReader`, or be from a common package.
         let is_likely =
             |row: &&Row<'_>| name.matches(char::is_uppercase).count() > 1 || COMMON_PACKAGES.contains(&row.owner);
 

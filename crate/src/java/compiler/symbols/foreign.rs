@@ -6,23 +6,23 @@ use serde::Deserialize;
 
 use crate::message::{Message, message};
 
-/// The words by which a library is recognized.
+/// The words by which a library is recognized, separated by spaces.
 ///
-/// A word with a dot begins a qualified name. The others are for listings without imports: an annotation, a class or a
-/// variable, where `*` stands for any beginning.
+/// A word with a dot is the prefix of a qualified name, such as `org.springframework`. The other words are for listings
+/// without imports: they name an annotation, a class or a variable. A word that begins with `*` is a suffix.
 #[derive(Deserialize)]
 struct Names {
     library: &'static str,
-    /// A page offers no Run under a listing that has one of these.
+    /// Words that prove the use of the library. A page offers no Run button for a listing that has one.
     certain: &'static str,
-    /// A listing may also declare these itself.
+    /// Words that only suggest the library, since a listing may also declare such a name itself.
     likely: &'static str,
 }
 
 static LIBRARIES: LazyLock<Vec<Names>> =
     LazyLock::new(|| serde_json::from_str(include_str!("foreign.json")).unwrap_or_default());
 
-/// The error for a name that is missing here, if it is a known library's.
+/// The error for an unresolved name, if it belongs to one of the known libraries.
 pub fn foreign_name(name: &str) -> Option<Message> {
     let first = name.split('.').next()?;
     // The variable `objectMapper` stands for its class.

@@ -24,7 +24,7 @@ impl Symbols<'_> {
 
     /// Whether code at `place` may use a member of `owner`.
     ///
-    /// The library may use any member. To a program, those that are not the library's API do not exist.
+    /// The library may use any member. A program cannot use the library's private and package-private members.
     pub fn is_accessible(&self, access: Access, owner: ClassId, place: &Place) -> bool {
         let is_in_same_top_level_class = || {
             place
@@ -40,6 +40,8 @@ impl Symbols<'_> {
         }
     }
 
+    /// Whether the class `by` inherits a member of `owner`. The library counts as one package, and the program as
+    /// another.
     pub fn is_inherited(&self, access: Access, owner: ClassId, by: ClassId) -> bool {
         match access {
             Access::Private => owner == by,
@@ -82,14 +84,18 @@ impl Symbols<'_> {
                 }
 
                 // Unlike a class's static methods, an interface's are not inherited (JLS 8.4.8).
+                // Constructors are not inherited, and neither are the static methods of an interface (JLS 8.4.8).
                 let is_inherited = name != CONSTRUCTOR && !(method.is_static() && self.classes[owner].is_interface());
+                let is_declared_in_type = index == 0;
+
+                // Subtypes come first, so a method that overrides this one has been found already.
                 let is_overridden = |nearer: &MethodId| {
                     let nearer_owner = self.methods[*nearer].owner;
                     let seen_from =
                         if self.inherits(nearer_owner, owner) { self.own_type(nearer_owner) } else { of.clone() };
                     *nearer == id || (nearer_owner != owner && self.have_same_parameters(*nearer, id, &seen_from))
                 };
-                if (index == 0 || is_inherited) && !found.iter().any(is_overridden) {
+                if (is_declared_in_type || is_inherited) && !found.iter().any(is_overridden) {
                     found.push(id);
                 }
             }
@@ -137,8 +143,9 @@ impl Symbols<'_> {
             && (has_same_parameters_in(class) || has_same_parameters_in(candidate.owner))
     }
 
-    /// What a call of `declared` runs on an instance of `class`. A class's method wins over an interface's, even if it
-    /// is abstract (JLS 8.4.8).
+    /// The method that a call of `declared` runs on an instance of `class`, or `None` if that is abstract.
+    ///
+    /// A class's method takes precedence over an interface's default method, even if it is abstract (JLS 8.4.8).
     pub fn implementation(&self, class: ClassId, declared: MethodId) -> Option<MethodId> {
         let ancestors = self.classes[class]
             .ancestors
@@ -170,7 +177,7 @@ impl Symbols<'_> {
     /// The signature of a lambda that implements the type, if it is a functional interface.
     pub fn function_type(&self, of: &Type) -> Option<Signature> {
         let class = of.class().filter(|class| self.classes[*class].is_interface())?;
-        // `Object` is among its ancestors, so the `equals` of `Comparator` does not count (JLS 9.8).
+        // The `equals` that `Comparator` declares counts as implemented, since `Object` is an ancestor (JLS 9.8).
         let mut methods = self.unimplemented(class);
         let method = methods.next()?;
 
@@ -178,6 +185,7 @@ impl Symbols<'_> {
         let arguments = of.parts().iter().map(|argument| argument.without_wildcard().clone());
         let plain = Type::Class(class, arguments.collect());
 
+        // Any further abstract method must be one that the first overrides.
         methods
             .all(|other| self.overrides(method, other, class))
             .then(|| self.signature(method, &plain))
@@ -209,7 +217,7 @@ impl Symbols<'_> {
             .into_iter()
             .partition(|member| self.is_accessible(member.access, member.owner, place));
 
-        // The name exists, so a field was used as a method, or a method as a field.
+        // If a usable member has the name, then a field was used as a method, or a method as a field.
         let is_array_length = matches!(of, Type::Array(_)) && name == "length";
         let is_other_kind = is_array_length || (name != CONSTRUCTOR && usable.iter().any(|member| member.name == name));
         let is_private = hidden
@@ -250,6 +258,7 @@ impl Symbols<'_> {
     pub fn method_text(&self, method: MethodId, receiver: &Type) -> String {
         let parameters = self.signature(method, receiver).parameters;
         let method = &self.methods[method];
+        // A constructor has no result type, and is shown with the name of its class.
         let name = if method.declaration.result.is_some() {
             &method.declaration.name
         } else {
@@ -271,7 +280,7 @@ impl Symbols<'_> {
         format!("\"{class}.{}({})\"", method.declaration.name, parameters.join(", "))
     }
 
-    /// A method that compiled code relies on. It needs `parameters` if it may be overloaded.
+    /// A library method that generated code relies on. Pass `parameters` to choose among overloads.
     pub fn required_method(&self, of: &Type, name: &str, parameters: Option<&[Type]>) -> Checked<MethodId> {
         let is_meant = |id: &MethodId| parameters.is_none_or(|wanted| self.methods[*id].signature.parameters == wanted);
         self.find_methods(of, name, &|_, _| true)

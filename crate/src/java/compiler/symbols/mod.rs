@@ -43,7 +43,7 @@ pub struct Symbols<'a> {
     /// The top-level classes by simple name.
     top_level: BTreeMap<Name, Vec<ClassId>>,
     known: KnownClasses,
-    /// Stands for the declaration of a lambda's class.
+    /// An empty declaration, which serves as the declaration of every lambda's class.
     no_members: &'a ClassDeclaration,
 }
 
@@ -77,7 +77,7 @@ pub struct Class<'a> {
     pub captures: Vec<(FieldId, VariableId)>,
 }
 
-/// A point in the source, with the names of types that are declared in the code around it.
+/// A scope in which names of types are looked up: a file, the innermost class, and the types declared in a method.
 #[derive(Clone, Default)]
 pub struct Place {
     pub unit: usize,
@@ -172,14 +172,14 @@ impl<'a> Symbols<'a> {
         symbols.known.object = symbols.required("java.lang", "Object")?;
         symbols.known.string = symbols.required("java.lang", "String")?;
 
-        symbols.complete(0, true)?;
+        symbols.complete_top_level(0)?;
         Ok(symbols)
     }
 
     pub fn add_program(&mut self, units: &'a [Unit]) -> Checked<()> {
         let first = self.classes.len();
         self.enter_units(units)?;
-        self.complete(first, true)
+        self.complete_top_level(first)
     }
 
     fn enter_units(&mut self, units: &'a [Unit]) -> Checked<()> {
@@ -298,19 +298,29 @@ impl<'a> Symbols<'a> {
         class
     }
 
-    /// Resolves the declarations of the classes from `first` on.
+    /// Completes the classes of whole files, from `first` on.
+    fn complete_top_level(&mut self, first: ClassId) -> Checked<()> {
+        // This has no effect here, because a top-level class has no enclosing class.
+        let has_instance = true;
+        self.complete(first, has_instance)
+    }
+
+    /// Resolves the supertypes and members of the classes from `first` on.
     ///
-    /// The class `first` gets an enclosing instance only if the code around it `has_instance`.
+    /// If `first` is a local class, `has_instance` tells whether the code that declares it has a `this`. Only then does
+    /// the class get an enclosing instance.
     fn complete(&mut self, first: ClassId, has_instance: bool) -> Checked<()> {
         let classes = first..self.classes.len();
-        // A supertype may be named through a class whose own supertypes are not resolved yet.
+
+        // A supertype may be named through a class whose own supertypes are not resolved yet. So the classes that fail
+        // are tried again, as long as each round resolves some.
         let mut waiting: Vec<ClassId> = classes.clone().collect();
-        while let Some(first) = waiting.first().copied() {
+        while let Some(first_waiting) = waiting.first().copied() {
             let count = waiting.len();
             waiting.retain(|class| self.resolve_supertypes(*class).is_err());
             if waiting.len() == count {
                 // No class made progress, so the error of the first one is real.
-                return self.resolve_supertypes(first);
+                return self.resolve_supertypes(first_waiting);
             }
         }
 
@@ -319,9 +329,9 @@ impl<'a> Symbols<'a> {
             self.add_members(class)?;
             let Class { declaration, place, .. } = &self.classes[class];
             // Nested interfaces, enums and records are implicitly static (JLS 8.1.3).
-            let is_inner = declaration.kind == ClassKind::Class
-                && !declaration.modifiers.is_static
-                && (has_instance || class > first);
+            let is_static = declaration.kind != ClassKind::Class || declaration.modifiers.is_static;
+            let is_in_static_code = class == first && !has_instance;
+            let is_inner = !is_static && !is_in_static_code;
             if is_inner && let Some(outer) = place.class {
                 self.classes[class].outer_field =
                     Some(self.add_field(class, "this".into(), self.own_type(outer), None));
@@ -407,6 +417,7 @@ impl<'a> Symbols<'a> {
         Ok(())
     }
 
+    /// Fills in [`Class::ancestors`] of a class and of its supertypes. `depth` is the depth of the recursion.
     fn list_ancestors(&mut self, class: ClassId, depth: usize) -> Checked<()> {
         let Class { declaration, place, supertypes, ancestors, .. } = &self.classes[class];
         if !ancestors.is_empty() {
@@ -420,9 +431,11 @@ impl<'a> Symbols<'a> {
                 self.list_ancestors(direct, depth + 1)?;
             }
             let inherited = &self.classes[direct].ancestors;
-            if !(1..INHERITANCE_DEPTH_MAX).contains(&inherited.len()) {
+            // The list is still empty if the recursion was cut off, which happens when a class extends itself.
+            if inherited.is_empty() || inherited.len() >= INHERITANCE_DEPTH_MAX {
                 return Err(invalid);
             }
+            // An ancestor that is reached twice moves to the end, so that each class stays before its supertypes.
             all.retain(|known| !inherited.contains(known));
             all.extend(inherited);
         }
@@ -501,6 +514,7 @@ impl<'a> Symbols<'a> {
         fields.copied().filter(|field| !self.fields[*field].is_static())
     }
 
+    /// The index of an instance field among the fields of an object.
     pub fn slot(&self, field: FieldId) -> u16 {
         debug_assert!(!self.fields[field].is_static(), "a static field has no slot");
         self.instance_fields(self.fields[field].owner)

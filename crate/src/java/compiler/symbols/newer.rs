@@ -1,4 +1,6 @@
-//! What Java has gained since 17 and Kafka applications use, so that an error can name its release.
+//! The classes and methods that Java has added since release 17, as far as Kafka applications use them.
+//!
+//! With this list, an error can say which release a name needs.
 
 use super::{Symbols, Type};
 use crate::message::{Message, message};

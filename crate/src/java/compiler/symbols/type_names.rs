@@ -88,7 +88,7 @@ impl Symbols<'_> {
 
     /// The first class among the type arguments that does not inherit a bound of its variable, and that bound.
     ///
-    /// A class whose ancestors are not listed yet passes, and so does one that has the supertype only on a JVM.
+    /// A class is accepted if its ancestors are not listed yet, or if only our library's version lacks the supertype.
     pub fn violated_bound<'t>(&'t self, variables: &[Type], arguments: &'t [Type]) -> Option<(&'t Type, &'t Type)> {
         for (variable, argument) in variables.iter().zip(arguments) {
             let Type::Variable(variable) = variable else { continue };
@@ -127,6 +127,7 @@ impl Symbols<'_> {
 
     /// The class that a package's name, a top-level class and any nested classes mean.
     fn find_qualified(&self, path: &[Name], place: &Place) -> Option<ClassId> {
+        // Try each part as the top-level class. The `length` parts before it are then the package.
         (0..path.len()).find_map(|length| {
             if !self.top_level.contains_key(&path[length]) {
                 return None;
@@ -138,6 +139,8 @@ impl Symbols<'_> {
         })
     }
 
+    /// Whether code at `place` can name the class. A program sees only the library's API, and the library sees no class
+    /// of the program.
     fn is_visible(&self, class: ClassId, place: &Place) -> bool {
         let is_api = self.classes[class].declaration.modifiers.access >= Access::Protected
             && self.package_of(class) != INTERNAL_PACKAGE;
@@ -148,6 +151,7 @@ impl Symbols<'_> {
     ///
     /// This also runs while supertypes are still being resolved, when they may be cyclic, so it cannot use `ancestors`.
     fn member_class(&self, class: ClassId, name: &str, place: &Place) -> Option<ClassId> {
+        // This is a breadth-first search. The first owner is `class` itself, and only its private classes count.
         let mut owners = vec![class];
         let mut next = 0;
         while let Some(owner) = owners.get(next).map(|owner| &self.classes[*owner]) {
@@ -171,6 +175,7 @@ impl Symbols<'_> {
         None
     }
 
+    /// The type that a name without dots means. The search goes outwards from `place`, and ends with the imports.
     pub fn find_simple(&self, name: &Name, place: &Place) -> Option<Type> {
         if let Some(primitive) = primitive_named(name) {
             return Some(Type::Primitive(primitive));
@@ -206,7 +211,7 @@ impl Symbols<'_> {
     ///
     /// An import of a class that is missing here is an error only where the class is used.
     fn find_imported(&self, name: &Name, place: &Place) -> Option<ClassId> {
-        // A single import shadows the own package, and that shadows wildcards and `java.lang` (JLS 6.4.1).
+        // An import of a single class shadows the file's package, which shadows wildcards and `java.lang` (JLS 6.4.1).
         if let Some(import) = self.single_import(name, place) {
             return self.find_qualified(&import.path, place);
         }
@@ -230,11 +235,21 @@ impl Symbols<'_> {
                 .any(|path| package.split('.').eq(path.iter().map(|part| &**part)))
         };
 
-        in_package(&|other| other == package)
-            .or_else(|| in_package(&|other| other == "java.lang" || is_imported(other)))
-            .or_else(|| wildcards.find_map(|path| self.member_class(self.find_qualified(path, place)?, name, place)))
-            // Listings in a text often leave out their package and their imports of each other.
-            .or_else(|| candidates.clone().find(|class| !self.is_library_class(*class)))
+        if let Some(class) = in_package(&|other| other == package) {
+            return Some(class);
+        }
+        if let Some(class) = in_package(&|other| other == "java.lang" || is_imported(other)) {
+            return Some(class);
+        }
+        // `import a.Outer.*;` imports the classes that are nested in `Outer`.
+        if let Some(class) =
+            wildcards.find_map(|path| self.member_class(self.find_qualified(path, place)?, name, place))
+        {
+            return Some(class);
+        }
+
+        // Listings often leave out their imports of each other, so a class of the program is found in any package.
+        candidates.clone().find(|class| !self.is_library_class(*class))
     }
 
     /// The classes from which a static member of this name may be imported.
@@ -251,7 +266,7 @@ impl Symbols<'_> {
         paths.filter_map(|path| self.find_qualified(path, place)).collect()
     }
 
-    /// The error for a name that is a missing library's, or absent from ours, by the imports or by the name itself.
+    /// The error for an unresolved name, if the imports or the name itself show that it belongs to an API that we lack.
     pub fn missing_library(&self, name: &str, place: &Place) -> Option<Message> {
         let first = name.split('.').next()?;
         let imports = &self.units[place.unit].imports;
@@ -260,11 +275,13 @@ impl Symbols<'_> {
             return Some(self.unknown_qualified(path, place));
         }
 
-        // A wildcard brings in classes, and a static one members.
+        // A class can come from an ordinary wildcard import, and a field or method from a static one.
         let is_class = first.starts_with(char::is_uppercase) && first.contains(char::is_lowercase);
+        let could_provide = |import: &Import| if is_class { !import.is_static } else { import.is_static };
         let mut wildcards = imports
             .iter()
-            .filter(|import| import.is_wildcard && import.is_static != is_class && is_missing(&import.path));
+            .filter(|import| import.is_wildcard && could_provide(import) && is_missing(&import.path));
+
         let mut classes = self.static_imports(&first.into(), place).into_iter();
         classes
             .find_map(|class| self.absent_member(&Type::raw(class), first))
@@ -293,7 +310,7 @@ impl Symbols<'_> {
         // Class names share long words, such as `Partitioner`, so only a small distance counts.
         let near = nearest_within(name, visible.map(|(_, class)| &*class.declaration.name), (name.len() / 4).min(2));
 
-        // `Lists` and `Maps` are a library's helpers.
+        // A plural of one word, such as `Lists` or `Maps`, is another library's helper class, and no typo of `List`.
         let is_helper =
             |near: &str| name.strip_suffix('s') == Some(near) && near.matches(char::is_uppercase).count() == 1;
         let is_long = name.len() > LONG_NAME_LENGTH;

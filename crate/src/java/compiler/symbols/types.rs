@@ -64,7 +64,7 @@ impl Type {
         self.contains(&mut |part| matches!(part, Type::Unknown(_)))
     }
 
-    /// The type of a parameter, or of a lambda's: a wildcard's bound of either kind.
+    /// The bound of a wildcard, whether upper or lower. Any other type stays as it is.
     pub fn without_wildcard(&self) -> &Type {
         if let Type::Wildcard { bound, .. } = self { bound } else { self }
     }
@@ -124,7 +124,8 @@ impl Symbols<'_> {
         Some(PRIMITIVES[index].0)
     }
 
-    /// The type of a value that is read from a variable of type `of`, which may have wildcards.
+    /// The type of a value that is read from a variable of type `of`: `? extends T` gives `T`, and `? super T` gives
+    /// `Object`.
     pub fn readable(&self, of: &Type) -> Type {
         match of {
             Type::Wildcard { is_lower: true, .. } => self.object(),
@@ -144,7 +145,7 @@ impl Symbols<'_> {
         }
     }
 
-    /// Replaces each part for which `leaf` has a type.
+    /// Copies a type, and replaces each part for which `leaf` returns a type.
     pub fn replace(&self, of: &Type, leaf: &mut dyn FnMut(&Type) -> Option<Type>) -> Type {
         leaf(of).unwrap_or_else(|| match of {
             Type::Class(class, arguments) if !arguments.is_empty() => Type::Class(
@@ -155,6 +156,7 @@ impl Symbols<'_> {
                     .collect(),
             ),
             Type::Array(element) => Type::Array(self.replace(element, leaf).into()),
+            // A wildcard cannot be the bound of another, so such a pair is merged into one.
             Type::Wildcard { bound, is_lower } => match self.replace(bound, leaf) {
                 Type::Wildcard { is_lower: true, .. } => self.any(),
                 bound => Type::Wildcard { bound: bound.without_wildcard().clone().into(), is_lower: *is_lower },
@@ -163,6 +165,7 @@ impl Symbols<'_> {
         })
     }
 
+    /// Replaces each of the type `variables` in `of` by the type at the same index of `values`.
     pub fn substitute(&self, of: &Type, variables: &[Type], values: &[Type]) -> Type {
         self.replace(of, &mut |part| {
             values
@@ -207,6 +210,7 @@ impl Symbols<'_> {
         self.as_ancestor(&self.as_member(supertype, *class, arguments), ancestor)
     }
 
+    /// The type `declared`, written in the class `owner`, with `arguments` in place of that class's type parameters.
     fn as_member(&self, declared: &Type, owner: ClassId, arguments: &[Type]) -> Type {
         match &self.classes[owner].type_parameters[..] {
             [] => declared.clone(),
@@ -226,7 +230,7 @@ impl Symbols<'_> {
         }
     }
 
-    /// A type that is declared in `owner`, as it is seen through `receiver`.
+    /// The type of a member of `owner` when it is used on `receiver`: `E` of `List` is `String` for a `List<String>`.
     pub fn member_type(&self, declared: &Type, owner: ClassId, receiver: &Type) -> Type {
         let seen = self.as_ancestor(receiver, owner);
         seen.map_or_else(|| declared.clone(), |seen| self.as_member(declared, owner, seen.parts()))
@@ -242,6 +246,7 @@ impl Symbols<'_> {
             .map(&mut |declared| self.member_type(declared, method.owner, receiver))
     }
 
+    /// Whether `sub` is a subtype of `of` if type arguments are ignored.
     pub fn is_erased_subtype(&self, sub: &Type, of: &Type) -> bool {
         match (self.erasure(sub), self.erasure(of)) {
             (Type::Class(sub, _), Type::Class(of, _)) => self.inherits(sub, of),
@@ -285,7 +290,9 @@ impl Symbols<'_> {
         }
     }
 
-    /// A common supertype of two references. Of an intersection it keeps one part, and prefers a class.
+    /// A common supertype of two reference types.
+    ///
+    /// Where Java would have an intersection such as `Number & Comparable`, this keeps one part, and prefers a class.
     pub fn common_type(&self, first: &Type, second: &Type) -> Type {
         match (first, second) {
             (Type::Null, other) | (other, Type::Null) => return other.clone(),
@@ -322,7 +329,8 @@ impl Symbols<'_> {
     fn common_argument(&self, first: &Type, second: &Type) -> Type {
         match (first, second) {
             _ if first == second => first.clone(),
-            // Most likely `Object` was inferred without a target, as in `found ? list : List.of()`.
+            // A plain `Object` was most likely inferred without a target, as for `List.of()` in
+            // `found ? list : List.of()`. The result then keeps the other argument as a bound.
             (other, plain) | (plain, other) if *plain == self.object() => {
                 Type::Wildcard { bound: self.readable(other).into(), is_lower: true }
             }
@@ -338,6 +346,7 @@ impl Symbols<'_> {
             Type::Primitive(primitive) => PRIMITIVES[*primitive as usize].1.into(),
             Type::Class(class, arguments) => {
                 match (&*self.classes[*class].declaration.name, self.classes[*class].supertypes.last()) {
+                    // An anonymous class is shown as its supertype.
                     ("", Some(base)) => self.text(base),
                     (name, _) if arguments.is_empty() => name.into(),
                     (name, _) => format!("{name}<{}>", self.list_text(arguments)),

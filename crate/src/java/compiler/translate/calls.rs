@@ -1,8 +1,10 @@
 //! Compiles calls of methods and constructors.
 //!
-//! A call is begun, which selects its method, and completed once the type that is wanted of it is known (JLS 18.5.1,
-//! 18.5.2). In between, a generic call is an argument of the call around it, and its lambdas wait for the types of
-//! their parameters.
+//! A call is compiled in two steps (JLS 18.5.1, 18.5.2). [`Call::begin`] selects the method. [`Call::complete`] infers
+//! the type arguments and emits the code, once the wanted result type is known.
+//!
+//! The steps are apart because of calls such as `send(List.of())`. The inner call is begun, takes part in selecting the
+//! outer method, and is completed with that method's parameter type. Its lambdas wait until then as well.
 
 use super::Translator;
 use super::classes::{allocate, declare_class};
@@ -24,9 +26,11 @@ const TYPE_PARTS_MAX: usize = 200;
 
 pub enum Argument<'a> {
     Typed(Typed),
-    /// A `switch` or conditional with numbers in its branches, which a parameter converts separately.
+    /// A `switch` or conditional with numbers in its branches. It is compiled again once its parameter is known,
+    /// because each branch is converted to the parameter's type separately.
     Choice(Typed, &'a Expression),
     Function(Functional<'a>),
+    /// A generic call that has been begun, and whose result type depends on its parameter.
     Call(Box<Call<'a>>),
 }
 
@@ -114,6 +118,7 @@ impl<'a> Call<'a> {
             Kind::Call { name, .. } if matches!(&**name, "this" | "super") => {
                 cx.error(at, message!("java-misplaced", word = format!("{name}(…)")))
             }
+            // The editor's cursor: collect the completions. The error only ends the compilation of this statement.
             Kind::Call { receiver, name, .. } if &**name == CURSOR && cx.findings.completions.is_some() => {
                 let receiver = receiver.as_ref().map(|receiver| cx.qualifier(receiver)).transpose()?;
                 let members = receiver
@@ -275,6 +280,7 @@ impl<'a> Call<'a> {
     /// Compiles `this(…)` or `super(…)`.
     pub fn delegate(cx: &mut Translator<'_, 'a>, at: Position, to: Type, arguments: &'a [Expression]) -> Checked<Code> {
         let mark = cx.findings.flow.mark();
+        // This adds an empty operand in the place of the receiver.
         cx.findings.flow.merge(mark);
         let mut arguments = Argument::all(cx, arguments)?;
         let selected = select(cx, at, &candidates(cx, at, &to, CONSTRUCTOR, Vec::new())?, &mut arguments)?;
@@ -289,7 +295,8 @@ impl<'a> Call<'a> {
     ///
     /// If `wanted` cannot be met it is ignored here, and the caller's conversion reports it.
     pub fn complete(mut self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
-        let is_guess = wanted.is_none() && self.result.has_unknowns();
+        // `wanted` matters only if the result type still has type arguments to infer.
+        let is_inferred_without_target = wanted.is_none() && self.result.has_unknowns();
         let wanted = if self.result.has_unknowns() { wanted } else { None };
         if let Some(wanted) = wanted.filter(|wanted| wanted.is_reference()) {
             cx.inference.try_subtype(cx.symbols, &self.result, wanted);
@@ -297,15 +304,18 @@ impl<'a> Call<'a> {
 
         self.compile_functions(cx)?;
         let mut typed = self.finish(cx, wanted)?;
-        // In a branch of an argument, other type arguments may yet be wanted.
-        typed.branches = if is_guess { vec![cx.symbols.erasure(&typed.of)] } else { Vec::new() };
+
+        // The call may be a branch of a conditional that is an argument, as in `f(c ? List.of() : list)`. The parameter
+        // may then need other type arguments than those inferred here, so the branch is described by its raw type.
+        typed.branches = if is_inferred_without_target { vec![cx.symbols.erasure(&typed.of)] } else { Vec::new() };
         Ok(typed)
     }
 
     /// Compiles the lambdas and method references among the arguments.
     ///
-    /// Those whose parameter types are known come first, since their results may say more about the others'
-    /// (JLS 18.5.2.2).
+    /// The first pass compiles those whose parameter types are known, since their results may determine the parameter
+    /// types of the others (JLS 18.5.2.2). The second pass compiles the rest, and guesses the types that are still
+    /// open.
     fn compile_functions(&mut self, cx: &mut Translator<'_, 'a>) -> Checked<()> {
         for may_guess in [false, true] {
             for (index, argument) in self.arguments.iter_mut().enumerate() {
@@ -325,12 +335,14 @@ impl<'a> Call<'a> {
     /// Emits the call. Every call ends here, with its method and all of its types known.
     fn finish(self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
         let Call { at, callee, mut selected, arguments, result } = self;
+        // If a primitive is wanted and nothing else determines the result type, the result is inferred as its box.
         if let Some(primitive) = wanted.filter(|wanted| !wanted.is_reference() && cx.inference.is_open(&result)) {
             cx.inference
                 .try_subtype(cx.symbols, &result, &cx.symbols.boxed(primitive));
         }
 
         let method = selected.method;
+        // A thrown type variable without lower bounds is inferred as an unchecked exception, so it is dropped.
         selected
             .signature
             .throws
@@ -354,6 +366,7 @@ impl<'a> Call<'a> {
             values.push(cx.pass(typed, parameter)?);
         }
 
+        // The variadic arguments are collected into an array.
         if selected.is_spread {
             let last = selected.signature.parameters.len() - 1;
             let rest = values.split_off(last);

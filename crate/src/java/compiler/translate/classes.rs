@@ -1,7 +1,7 @@
 //! Declares local classes, creates instances, and initializes a class before its first use.
 //!
-//! A class whose static fields are all constants needs no initialization, and only compiling a field's value tells
-//! whether it is one. So the emitter cannot decide this.
+//! A class whose static fields are all constants needs no initialization. Whether a field is a constant is known only
+//! after its initializer is compiled, so this module decides which classes need initialization, and not the emitter.
 
 use super::Translator;
 use super::expressions::Typed;
@@ -56,7 +56,11 @@ pub fn declare_class<'a>(
     Ok(classes.start)
 }
 
-/// Leaves a new instance on the stack, with its hidden fields set. `outer` is an explicit enclosing instance.
+/// The code that leaves a new instance on the stack, before its constructor runs.
+///
+/// It sets the hidden fields of the class and of each ancestor: the enclosing instance of an inner class, and the
+/// copies of the variables that a local class captures. `outer` is the explicit enclosing instance of
+/// `outer.new Inner()`.
 pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer: Option<Typed>) -> Checked<Code> {
     let mut code = Code::default();
     let mut explicit_outer = None;
@@ -68,12 +72,14 @@ pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer
     code.push(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, None))]);
 
     let symbols = &*cx.symbols;
+    // The candidates for an enclosing instance, and the operation that loads the object from which their paths start.
     let mut instances = cx.resolver.enclosing(symbols);
     let mut object = cx.frame.this().map(Op::Load);
     for ancestor in symbols.class(class).ancestors.iter().copied() {
         let Class { declaration, outer_field, place, is_local, captures, .. } = symbols.class(ancestor);
         if let Some((field, wanted)) = outer_field.zip(place.class) {
-            // A member class is inherited, and a local class is not (JLS 15.9.2).
+            // A member class can be enclosed by an instance of any subclass of its outer class. A local class needs
+            // exactly the class in which it is declared (JLS 15.9.2).
             let is_member = !is_local || symbols.class(wanted).nested.contains(&ancestor);
             let found = instances
                 .iter()
@@ -88,8 +94,10 @@ pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer
             code.push(code![Op::Duplicate, instance, Op::PutField(symbols.slot(field))]);
         }
 
-        // The superclass gets its enclosing instance from around this class's declaration (JLS 8.8.7.1).
-        instances = enclosing(symbols, ancestor, true).split_off(1);
+        // The superclass finds its enclosing instance among those that enclose this class (JLS 8.8.7.1). They are
+        // reached through the new object, which is on top of the stack. The first entry is that object itself.
+        let has_this = true;
+        instances = enclosing(symbols, ancestor, has_this).split_off(1);
         object = Some(Op::Duplicate);
 
         for (field, variable) in captures {
@@ -124,6 +132,7 @@ pub fn initialized_before(symbols: &Symbols<'_>, class: ClassId) -> Vec<ClassId>
             .map(|method| symbols.method(*method));
         symbols.class(*id).is_interface() && methods.any(|method| !method.is_static() && !method.is_abstract())
     };
+    // The first supertype is the superclass.
     let direct = class.supertypes.iter().skip(1).filter_map(Type::class);
     let interfaces = direct
         .flat_map(|interface| symbols.class(interface).ancestors.iter().rev())
@@ -191,7 +200,10 @@ impl Translator<'_, '_> {
     fn has_initializers(&mut self, class: ClassId, kind: MemberKind) -> bool {
         let is_static = kind == MemberKind::Static;
         let class = self.symbols.class(class);
-        let is_block = |member: &Member| matches!(member, Member::Initializer { is_static: is_static_block, .. } if *is_static_block == is_static);
+        let is_block = |member: &Member| match member {
+            Member::Initializer { is_static: is_static_block, .. } => *is_static_block == is_static,
+            _ => false,
+        };
         if class.declaration.members.iter().any(is_block) {
             return true;
         }
@@ -219,10 +231,11 @@ impl Translator<'_, '_> {
         if let Some(known) = self.variables.field_constant(id) {
             return known.clone();
         }
-        // A field whose value depends on itself is no constant.
+        // Recording "no constant" first ends the recursion for a field whose value depends on itself.
         self.variables.set_field_constant(id, None);
 
-        // The initializer is compiled in the middle of another expression, and is not one of its operands.
+        // This may run in the middle of another expression. The initializer is not an operand of that expression, so
+        // what it adds to the data flow's operands is dropped.
         let mark = self.findings.flow.mark();
         let mut inner = self.enter_class(owner, "", is_static);
         let value = inner

@@ -11,13 +11,15 @@ use crate::java::compiler::typing;
 use crate::java::syntax::tree::*;
 
 impl<'a> Translator<'_, 'a> {
+    /// Like [`Self::assigned`], for a caller that needs only the code.
     pub fn assign(&mut self, typed: Typed, to: &Type) -> Checked<Code> {
         self.assigned(typed, to).map(|typed| typed.code)
     }
 
-    /// The conversion of an assignment (JLS 5.2).
+    /// Converts a value as an assignment to a variable of type `to` does, or fails if that is not allowed (JLS 5.2).
     pub fn assigned(&mut self, mut typed: Typed, to: &Type) -> Checked<Typed> {
         let to = self.inference.current(to.without_wildcard());
+        // An `int` constant is narrowed if its value fits, as in `byte b = 1`.
         if let Some(narrow) = typing::narrowed_type(self.symbols, typed.operand(), &to) {
             typed = typed.converted(narrow);
         }
@@ -34,13 +36,18 @@ impl<'a> Translator<'_, 'a> {
             (_, Some(primitive)) => self.unbox(typed).converted(primitive),
             (Some(_), None) => self.boxed(typed)?,
             (None, None) => {
-                let constant = if to == self.symbols.string() { typed.constant.take() } else { None };
-                Typed { constant, ..Typed::new(typed.at, self.checked_as(typed, &to), to) }
+                let constant = self.take_string_constant(&mut typed, &to);
+                Typed { constant, ..Typed::new(typed.at, self.cast_if_erased(typed, &to), to) }
             }
         })
     }
 
-    /// Converts an argument that its method has accepted. Inference may since have lost a part of an intersection.
+    /// Takes the value's constant if `to` is `String`. No other reference type has constants (JLS 15.29).
+    fn take_string_constant(&self, typed: &mut Typed, to: &Type) -> Option<Constant> {
+        if *to == self.symbols.string() { typed.constant.take() } else { None }
+    }
+
+    /// Converts an argument to its parameter's type. Overload resolution has already accepted the argument.
     pub fn pass(&mut self, typed: Typed, parameter: &Type) -> Checked<Code> {
         if !parameter.is_reference() {
             return self.assign(typed, parameter);
@@ -49,32 +56,35 @@ impl<'a> Translator<'_, 'a> {
             return Ok(self.boxed(typed)?.code);
         }
 
+        // Inference can reduce an intersection such as `A & B` to one of its parts, so the argument's type may no
+        // longer be a subtype of the parameter's. The argument was accepted, so it is then passed without a cast.
         let parameter = parameter.without_wildcard();
-        if self.symbols.is_erased_subtype(&typed.of, parameter) {
-            Ok(self.checked_as(typed, parameter))
-        } else {
-            Ok(typed.code)
+        if !self.symbols.is_erased_subtype(&typed.of, parameter) {
+            return Ok(typed.code);
         }
+        Ok(self.cast_if_erased(typed, parameter))
     }
 
-    /// The code of a value, with a cast to `of` if its erased type does not guarantee that.
+    /// The code of a value, followed by a run-time cast to `needed` if the value's erased type does not guarantee that.
     ///
-    /// Erasure lets a `List<String>` hold anything. As in javac, the cast is made where a use needs the type.
-    fn checked_as(&mut self, typed: Typed, of: &Type) -> Code {
-        let is_unsure = typed
+    /// For example, `get` of a `List<String>` has the type `String`, but the erased type `Object`: at run time the list
+    /// can hold anything. As in javac, the cast is made only where a use needs the more specific type.
+    fn cast_if_erased(&mut self, typed: Typed, needed: &Type) -> Code {
+        let needs_cast = typed
             .erased
-            .is_some_and(|erased| !self.symbols.is_erased_subtype(&erased, of));
-        if is_unsure { typed.code.then(Op::Cast(self.emitter.class(self.symbols, of))) } else { typed.code }
+            .is_some_and(|erased| !self.symbols.is_erased_subtype(&erased, needed));
+        if needs_cast { typed.code.then(Op::Cast(self.emitter.class(self.symbols, needed))) } else { typed.code }
     }
 
     /// The code of a value whose members are used.
     pub fn reference(&mut self, typed: Typed) -> Code {
         let of = typed.of.clone();
-        self.checked_as(typed, &of)
+        self.cast_if_erased(typed, &of)
     }
 
-    /// The code of an object that must not be null.
+    /// The code of an object, followed by a check that throws a NullPointerException if it is null.
     pub fn non_null(&mut self, typed: Typed) -> Code {
+        // Getting the class of a copy is the null check. The class itself is dropped.
         code![self.reference(typed), Op::Duplicate, Op::Native(Native::ClassOf), Op::Pop]
     }
 
@@ -92,7 +102,7 @@ impl<'a> Translator<'_, 'a> {
         Ok(Typed::new(typed.at, typed.code.then(call), class))
     }
 
-    /// Unboxes a value, which a box has in its first field. Any other value stays as it is.
+    /// Unboxes an `Integer` or another box, by reading its first field. Any other value stays as it is.
     pub fn unbox(&mut self, typed: Typed) -> Typed {
         if !typed.of.is_reference() {
             return typed;
@@ -113,29 +123,42 @@ impl<'a> Translator<'_, 'a> {
         self.cast(operand, &to)
     }
 
+    /// Converts a value as the cast `(to) value` does (JLS 5.5).
     pub fn cast(&mut self, typed: Typed, to: &Type) -> Checked<Typed> {
-        let from = self.symbols.unboxed(&typed.of);
-        match (from, to.primitive()) {
-            // A box can only be widened: `(int) aLong` is an error (JLS 5.5).
-            (Some(from), Some(primitive)) if typed.of.is_reference() && from != primitive => self.assigned(typed, to),
-            (Some(from), Some(to)) if (from == Primitive::Boolean) == (to == Primitive::Boolean) => {
-                Ok(self.unbox(typed).converted(to))
+        let Some(to_primitive) = to.primitive() else { return self.cast_to_reference(typed, to) };
+
+        if let Some(from_primitive) = self.symbols.unboxed(&typed.of) {
+            // A box can only be widened, as in an assignment: `(int) aLong` is an error.
+            let is_box = typed.of.is_reference();
+            if is_box && from_primitive != to_primitive {
+                return self.assigned(typed, to);
             }
-            // `(int) object` is a cast to `Integer`.
-            (_, Some(_)) => self
-                .cast(typed, &self.symbols.boxed(to))
-                .map(|boxed| self.unbox(boxed)),
-            (_, None) => {
-                let mut typed = self.boxed(typed)?;
-                self.check_castable(&typed, to)?;
-                typed.erased.get_or_insert_with(|| typed.of.clone());
-                let constant = if *to == self.symbols.string() { typed.constant.take() } else { None };
-                let described = typed.described.take();
-                Ok(Typed { constant, described, ..Typed::new(typed.at, self.checked_as(typed, to), to.clone()) })
+
+            // All numeric types convert to each other, but none converts to or from `boolean`.
+            let is_from_boolean = from_primitive == Primitive::Boolean;
+            let is_to_boolean = to_primitive == Primitive::Boolean;
+            if is_from_boolean == is_to_boolean {
+                return Ok(self.unbox(typed).converted(to_primitive));
             }
         }
+
+        // `(int) object` is a cast to `Integer`, followed by unboxing. That cast also rejects `(int) true`.
+        let boxed = self.cast_to_reference(typed, &self.symbols.boxed(to))?;
+        Ok(self.unbox(boxed))
     }
 
+    fn cast_to_reference(&mut self, typed: Typed, to: &Type) -> Checked<Typed> {
+        let mut typed = self.boxed(typed)?;
+        self.check_castable(&typed, to)?;
+
+        // `cast_if_erased` compares only the erased type with `to`, so a value without one gets its own type there.
+        typed.erased.get_or_insert_with(|| typed.of.clone());
+        let constant = self.take_string_constant(&mut typed, to);
+        let described = typed.described.take();
+        Ok(Typed { constant, described, ..Typed::new(typed.at, self.cast_if_erased(typed, to), to.clone()) })
+    }
+
+    /// The step that records the message of the NullPointerException for a call of `method` on a null `receiver`.
     pub fn null_message(&self, receiver: &Typed, method: MethodId) -> Option<Step> {
         self.frame.because_null(&receiver.described, || {
             format!("invoke {}", self.symbols.jvm_method_text(&receiver.of, method))

@@ -1,4 +1,4 @@
-//! The classes and functions that the machine itself uses, from which everything else is reached.
+//! Queues the classes and functions that the machine itself uses. The compiler generates only what they reach.
 
 use super::Translator;
 use super::lambdas::new_lambda;
@@ -20,6 +20,7 @@ pub fn common_entry_points(cx: &mut Translator<'_, '_>) -> Checked<()> {
     internal(cx, "Common", "use").map(drop)
 }
 
+/// Generates the classes and functions that the machine needs to know by their numbers.
 fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
     let mut class = |of: Type| match of.class() {
         Some(class) => cx.emitter.instantiate(cx.symbols, class, None),
@@ -56,16 +57,20 @@ fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
     })
 }
 
-/// The function of the first thread, which has the library's launcher run `main`.
+/// Generates the function of the first thread, or returns `None` if the program has no `main`.
+///
+/// The function amounts to `Launcher.runMain(() -> main(arguments))`.
 fn start(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<Option<u32>> {
     let Some(main) = cx.symbols.main_method() else { return Ok(None) };
     let load = |text: &String| Op::String(cx.emitter.string(&Vec::from_iter(text.encode_utf16()))).into();
     let arguments = arguments.iter().map(load).collect();
     let call = code![cx.emitter.array_of(cx.symbols, &cx.symbols.string(), arguments), cx.invoke_direct(main)?];
 
+    // The lambda's function has one parameter, the lambda's object, and that object captures nothing.
     let run = cx.emitter.add_glue(1, call);
     let interface = cx.symbols.required(INTERNAL_PACKAGE, "Main")?;
-    let object = new_lambda(cx, Type::raw(interface), 0, run)?;
+    let captured_fields = 0;
+    let object = new_lambda(cx, Type::raw(interface), captured_fields, run)?;
     let launch = Op::Call(internal(cx, "Launcher", "runMain")?);
     Ok(Some(cx.emitter.add_glue(0, code![object, launch])))
 }

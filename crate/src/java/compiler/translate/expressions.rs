@@ -21,6 +21,7 @@ use crate::message::message;
 pub struct Typed {
     pub at: Position,
     pub code: Code,
+    /// The expression's static type.
     pub of: Type,
     pub constant: Option<Constant>,
     /// The erased type of a value that came through a type variable. A use that needs a more specific type casts it.
@@ -28,9 +29,10 @@ pub struct Typed {
     /// What the JVM calls the value in the message of a NullPointerException.
     pub described: Option<String>,
     pub bindings: Bindings,
-    /// Whether the type depends on the expression's target, so that a conditional around it is not numeric.
+    /// Whether this is a poly expression, whose type depends on its target (JLS 15.2). A conditional that has one as a
+    /// branch is not a numeric conditional.
     pub is_poly: bool,
-    /// The types of the branches of a `switch` or conditional, if a target converts each by itself.
+    /// The types of the branches, if this is a `switch` or conditional whose branches are converted one by one.
     pub branches: Vec<Type>,
 }
 
@@ -79,7 +81,8 @@ impl Typed {
     pub fn converted(self, to: Primitive) -> Typed {
         match self.constant {
             _ if self.of.primitive() == Some(to) => self,
-            // The value of a `yield` has its code elsewhere.
+            // A constant is converted at compile time. The exception is the value of a `yield`: its `code` is empty
+            // because it was emitted earlier, so it cannot be replaced.
             Some(Constant::Number(_, value)) if self.code.len() > 0 => Typed::number(self.at, to, convert(value, to)),
             _ => Typed::new(self.at, self.code.then(Op::Convert(to)), Type::Primitive(to)),
         }
@@ -108,7 +111,7 @@ impl<'a> Translator<'_, 'a> {
         self.assigned(typed, &BOOLEAN)
     }
 
-    /// Compiles a value that selects a branch.
+    /// Compiles a value that selects a branch, such as a condition, and records that decision in the data flow.
     pub fn deciding_value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
         let mark = self.findings.flow.mark();
         let line = self.main_line(expression.at);
@@ -208,6 +211,7 @@ impl<'a> Translator<'_, 'a> {
             Constant::Number(of, value) => return Typed::number(at, *of, *value),
             Constant::Text(text) => text,
         };
+        // Long strings count against the limit on the compiler's work.
         self.inference.spend(text.len() / 8);
         let op = Op::String(self.emitter.string(text));
         Typed { constant: Some(constant), ..Typed::new(at, op, self.symbols.string()) }

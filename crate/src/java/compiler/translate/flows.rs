@@ -1,4 +1,6 @@
-//! Adds calls and constants to the program's data flow.
+//! Records in the program's data flow how values pass through calls, and which values are constant or computed.
+//!
+//! The data flow keeps a stack of operands. A `mark` is the height of that stack before an expression was compiled.
 
 use super::Translator;
 use super::expressions::Typed;
@@ -21,6 +23,7 @@ impl Translator<'_, '_> {
     pub fn flow_name(&self, id: MethodId) -> Name {
         let method = self.symbols.method(id);
         let class = &self.symbols.class(method.owner).declaration.name;
+        // Only a constructor has no result type.
         if method.declaration.result.is_some() { &method.declaration.name } else { class }.clone()
     }
 
@@ -42,11 +45,14 @@ impl Translator<'_, '_> {
         }
 
         let has_receiver = !method.is_static() && method.declaration.result.is_some();
+        // What a method of a Kafka object returns is taken to depend on its receiver only.
         let arguments = if is_client_api && has_receiver { &[] } else { arguments };
-        // Only a new collection holds its arguments as they are.
-        let is_computed = !is_library || has_receiver || self.symbols.package_of(method.owner) != "java.util";
+        // A constructor or static method of `java.util`, such as `List.of`, holds its arguments unchanged. Any other
+        // call counts as computing a new value.
+        let creates_collection = is_library && !has_receiver && self.symbols.package_of(method.owner) == "java.util";
 
         let flow = &mut self.findings.flow;
+        // Further arguments of a variadic method all belong to its last parameter.
         let last = method.declaration.parameters.len().saturating_sub(1);
         // The library's code is not followed, so it may do anything with the arguments.
         let is_opaque = is_library || method.is_abstract();
@@ -64,7 +70,7 @@ impl Translator<'_, '_> {
             flow.link(inputs, *function);
         }
         flow.read(Holder::Result(name), is_library);
-        if is_computed {
+        if !creates_collection {
             flow.merge_as(mark, Value::Computed);
         }
     }

@@ -57,6 +57,7 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
         .map(|local| Holder::Variable(local.variable));
     let mut code = match &declaration.body {
         None => host_call(&mut cx, declaration, &signature.result)?,
+        // Only a constructor has no result type.
         Some(statements) if declaration.result.is_none() => constructor(&mut cx, owner, declaration.at, statements)?,
         Some(statements) => Statements::function_body(&mut cx, &signature.result, statements, declaration.end)
             .map_err(|error| report_others(&mut cx, statements, error))?,
@@ -72,12 +73,13 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
         let lock = if modifiers.is_static { cx.class_object(&Type::raw(owner))? } else { Op::Load(0).into() };
         code = synchronized(&mut cx, lock, code)?;
     }
+    // An instance method has `this` as an additional parameter.
     let declared = declaration.parameters.len();
     let parameters = if modifiers.is_static { declared } else { declared + 1 };
     cx.finish(declaration.at, parameters, code, &signature.throws)
 }
 
-/// The body of a native method that the host implements.
+/// The body of a native method that the host implements. It passes the arguments as objects, and unboxes the result.
 fn host_call(cx: &mut Translator<'_, '_>, declaration: &MethodDeclaration, result: &Type) -> Checked<Code> {
     let mut code = Code::default();
     let at = declaration.at;
@@ -154,6 +156,7 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
     let mut cx = outside.enter_class(class, if is_static { "<clinit>" } else { CONSTRUCTOR }, is_static);
     cx.initializes = Some(class);
     let declaration = cx.symbols.class(class).declaration;
+    // The instance initializers take `this`.
     let parameters = if is_static { 0 } else { 1 };
     let mut fields = cx.symbols.class(class).fields.clone().into_iter();
 
@@ -163,7 +166,7 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
                 code.push(Statements::initializer(&mut cx, body)?)
             }
             Member::Field(Variable { value, modifiers, at, .. }) => {
-                // The fields are in the order of their declarations, so each declaration takes one, used or not.
+                // `fields` is in the order of the declarations. It must advance for each, also for one that is skipped.
                 let Some((field, value)) = fields.next().zip(value.as_ref()) else { continue };
                 if modifiers.is_static != is_static {
                     continue;
@@ -190,7 +193,8 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
         code = code.guarded(&Code::default(), handler, 0);
     }
 
-    // An initializer may throw what every constructor declares (JLS 11.2.3). Only the first is checked.
+    // An instance initializer may throw the exceptions that every constructor declares (JLS 11.2.3). As a
+    // simplification, only the first constructor is consulted. A static initializer may throw none.
     let constructors = cx
         .symbols
         .find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| !is_static);

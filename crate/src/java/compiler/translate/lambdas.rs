@@ -51,6 +51,7 @@ struct Captures {
     locals: Vec<Local>,
 }
 
+/// Whether the expression is a lambda or method reference, or a conditional with one in a branch.
 pub fn is_functional(expression: &Expression) -> bool {
     match &expression.kind {
         Kind::Conditional(parts) => parts[1..].iter().any(is_functional),
@@ -74,7 +75,8 @@ impl<'a> Functional<'a> {
             }
             Kind::Reference(of, name) => {
                 let of = cx.qualifier(of)?;
-                // An unknown name fits anything, and is reported when it is compiled.
+                // Empty `arities` fit any interface. That is the result for a variadic method, and for an unknown name,
+                // which is reported later.
                 let methods = referenced_methods(cx, &of, name);
                 if !methods.iter().any(|method| method.is_variadic) {
                     shape
@@ -96,9 +98,10 @@ impl<'a> Functional<'a> {
         &self.shape
     }
 
-    /// Whether the parameter types of `interface` are known.
+    /// Infers the parameter types of `interface` from this function, and returns whether all of them are now known.
     ///
-    /// It first adds what the function itself says about them: a lambda's declared types, or those of the only method.
+    /// A lambda contributes its declared parameter types. A method reference contributes those of its method, if it can
+    /// mean only one.
     pub fn has_parameter_types(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> bool {
         let Some(Signature { parameters, .. }) = cx.inference.function_type(cx.symbols, interface) else {
             return false;
@@ -173,7 +176,8 @@ impl<'a> Functional<'a> {
         let body = inner.nested(at, |inner| self.body(inner, &signature, &locals))?;
 
         match signature.result {
-            // The branch on a predicate is often in the library.
+            // A predicate counts as a decision here, because the code that branches on it is often in the library, as
+            // for `filter`.
             Type::Primitive(Primitive::Boolean) => inner.findings.flow.decide(mark, line),
             Type::Void => {
                 inner.findings.flow.take(mark);
@@ -203,12 +207,14 @@ impl<'a> Functional<'a> {
     fn body(&self, cx: &mut Translator<'_, 'a>, signature: &Signature, locals: &[Local]) -> Checked<Code> {
         let at = self.at;
         let mut code = Code::default();
+        // The caller knows only erased types, so each argument is cast to check it.
         for (slot, of) in (1..).zip(&signature.parameters) {
             if of.is_reference() && cx.symbols.erasure(of) != cx.symbols.object() {
                 code.push(code![Op::Load(slot), Op::Cast(cx.emitter.class(cx.symbols, of)), Op::Pop]);
             }
         }
 
+        // The object's fields are `this`, if it is captured, and then the captured variables.
         let mut slots = Vec::from_iter(cx.frame.this());
         for Local { name, of, variable, .. } in locals.iter().cloned() {
             slots.push(cx.add_local(name, of, variable, LocalKind::Captured).slot);
@@ -275,7 +281,7 @@ impl Captures {
             Qualifier::Value(object) | Qualifier::Super(object) => {
                 Captures { receiver: Some(cx.non_null(object.clone())), ..Captures::default() }
             }
-            // An inner or local class needs what is around it.
+            // For `Local::new`, the new object needs the enclosing instance and the variables that its class captures.
             Qualifier::Type(Type::Class(class, _)) if name == CONSTRUCTOR => {
                 Captures::of_names(cx, std::slice::from_ref(&cx.symbols.class(*class).declaration.name))
             }
@@ -284,6 +290,7 @@ impl Captures {
     }
 }
 
+/// The code that creates the object of a lambda: it implements `interface` by `function`, and has `fields` fields.
 pub fn new_lambda(cx: &mut Translator<'_, '_>, interface: Type, fields: usize, function: u32) -> Checked<Code> {
     let class = cx
         .symbols
@@ -360,7 +367,10 @@ fn referenced_call(
         .complete(cx, Some(&signature.result).filter(|result| **result != Type::Void))
 }
 
-/// The call for `C::m`: of a static method that takes every value, or else of a method of the first one (JLS 15.13.1).
+/// The call for `C::m`, whose arguments are `values` (JLS 15.13.1).
+///
+/// It is the static call `C.m(a, b)` if that compiles, as for `Integer::sum`. Otherwise it is `a.m(b)`, as for
+/// `String::concat`.
 fn unbound_call<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,

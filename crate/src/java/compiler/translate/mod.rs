@@ -1,8 +1,8 @@
-//! Walks a function's syntax tree, and has each construct resolved, typed and emitted.
+//! Walks a function's syntax tree. For each construct it resolves the names, checks the types and emits the code.
 //!
-//! A [`Translator`] lasts for one function, and compiles its expressions. A construct with state of its own has a type
-//! that borrows it as `cx`: [`statements::Statements`], [`calls::Call`], [`lambdas::Functional`] and
-//! [`variables::VariableAccess`]. They call each other as the grammar nests.
+//! A [`Translator`] lasts for one function, and compiles its expressions. A construct that needs state of its own has a
+//! separate type, which takes the translator as a parameter or field called `cx`: [`statements::Statements`],
+//! [`calls::Call`], [`lambdas::Functional`] and [`variables::VariableAccess`]. They call each other recursively.
 
 mod calls;
 mod classes;
@@ -38,7 +38,7 @@ use crate::message::{Message, message};
 /// The limit for nested constructs: that of the parser, with room for constants that use other constants.
 const DEPTH_MAX: usize = 200;
 
-/// What the functions so far have yielded besides their code.
+/// What compiling the functions has produced so far, apart from their code.
 #[derive(Default)]
 pub struct Findings {
     pub errors: Vec<Error>,
@@ -111,6 +111,7 @@ impl<'c, 'a> Translator<'c, 'a> {
         self.enter(self.symbols.inside(class), Frame::new(method, !is_static, last_line))
     }
 
+    /// Checks the function's exceptions and definite assignments, and assembles its code.
     fn finish(self, at: Position, parameters: usize, code: Code, throws: &[Type]) -> Checked<Function> {
         let place = self.resolver.place();
         let too_complex = || place.error(at, message!("java-too-complex"));
@@ -123,7 +124,8 @@ impl<'c, 'a> Translator<'c, 'a> {
             return self.error(at, message!("java-unassigned", name = &*name));
         }
 
-        let code = code![self.line(at, false), code];
+        let is_statement = false;
+        let code = code![self.line(at, is_statement), code];
         self.frame
             .finish(self.symbols, self.emitter, place.class, parameters, code)
             .ok_or_else(too_complex)
@@ -138,6 +140,7 @@ impl<'c, 'a> Translator<'c, 'a> {
         let unit = self.resolver.place().unit;
         let owner = self.symbols.class(owner);
         let Some(source) = unit.checked_sub(self.symbols.main_unit()) else { return };
+        // Supplied code has column 0.
         if at.column == 0 {
             return;
         }
@@ -158,7 +161,7 @@ impl<'c, 'a> Translator<'c, 'a> {
         });
     }
 
-    /// Whether `class` is a class of the library that the JDK does not have.
+    /// Whether `class` is in the library but not in the JDK, as Kafka's clients are.
     fn is_beyond_jdk(&self, class: ClassId) -> bool {
         self.symbols.is_library_class(class) && !self.symbols.package_of(class).starts_with("java.")
     }
@@ -171,6 +174,7 @@ impl<'c, 'a> Translator<'c, 'a> {
             .filter(|reference| reference.at == at)
     }
 
+    /// Runs `compile` one level deeper, and fails at the limits on depth and work.
     fn nested<T>(&mut self, at: Position, compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
         if self.depth > DEPTH_MAX || self.inference.spend(EXPRESSION_STEPS) {
             return self.error(at, message!("java-too-complex"));
@@ -218,9 +222,10 @@ impl<'c, 'a> Translator<'c, 'a> {
         self.declare(variable.at, &variable.name, of, &variable.modifiers)
     }
 
-    /// Runs `compile` with the variables of patterns in scope.
+    /// Runs `compile` in a new scope that has the pattern variables `bindings`, such as the `s` of
+    /// `o instanceof String s`.
     ///
-    /// Those variables, and what `compile` declares, are forgotten afterwards unless it fails.
+    /// The scope ends afterwards, unless `compile` fails.
     fn scoped<T>(&mut self, bindings: &[Local], compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
         let mark = self.resolver.mark();
         self.resolver.add_locals(bindings);

@@ -29,7 +29,8 @@ pub fn unary<'a>(
         });
     }
 
-    // Multiplying by -1 also negates a zero, which subtracting from 0 would not (JLS 15.15.4).
+    // The other operators are compiled as binary ones: `~x` as `x ^ -1`, `-x` as `x * -1`, and `+x` as `x * 1`.
+    // `0 - x` would be wrong for `-x`, because `-(0.0)` is negative zero (JLS 15.15.4).
     let (operator, by) = match operator {
         Unary::Complement => (Operator::Xor, -1),
         Unary::Minus => (Operator::Multiply, -1),
@@ -134,9 +135,9 @@ fn as_text(cx: &mut Translator<'_, '_>, typed: Typed) -> Checked<Code> {
         .required_method(&string, "valueOf", Some(std::slice::from_ref(&parameter)))?;
     let call = cx.invoke_direct(value_of)?;
 
-    // `toString` may return null, which becomes "null" too (JLS 5.1.11).
-    let again = (parameter == object && !is_string).then(|| call.clone());
-    Ok(code![if is_string { cx.reference(typed) } else { typed.code }, call, again])
+    // An object's `toString` may return null. A second `valueOf` turns that into "null" (JLS 5.1.11).
+    let second_call = (parameter == object && !is_string).then(|| call.clone());
+    Ok(code![if is_string { cx.reference(typed) } else { typed.code }, call, second_call])
 }
 
 /// Compiles `&&` or `||`. `ends_with` is the value of the left side that decides the result: true for `||`.
@@ -167,6 +168,10 @@ pub fn short_circuit<'a>(
     Ok(typed)
 }
 
+/// Compiles `condition ? then : otherwise` (JLS 15.25).
+///
+/// If both branches are numbers or booleans, they are promoted to a common type, whatever type is wanted. Otherwise the
+/// conditional is a poly expression: each branch is converted to the wanted type separately.
 pub fn conditional<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
@@ -185,7 +190,8 @@ pub fn conditional<'a>(
                 .all(|of| *of == Type::Null || cx.symbols.unboxed(of).is_some())
     };
     let sides = [&then, &otherwise];
-    // A `switch` in a numeric conditional has no target.
+    // The branches of a numeric conditional have no target type. A nested `switch` has already used `wanted` for its
+    // results, so everything is compiled again without it.
     if sides.iter().all(is_number) && wanted.is_some() && sides.iter().any(|side| !side.branches.is_empty()) {
         return conditional(cx, at, parts, None);
     }
@@ -209,9 +215,9 @@ pub fn conditional<'a>(
     Ok(Typed { is_poly, branches, ..Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), of) })
 }
 
-/// A constant as a string.
+/// The text of a constant in a string concatenation.
 ///
-/// A floating-point number gives `None`: the library prints those, so they are joined when the program runs.
+/// Returns `None` for a floating-point number. Only the library can format one, so it is joined at run time.
 pub fn constant_text(typed: &Typed) -> Option<Vec<u16>> {
     let text = match typed.constant.as_ref()? {
         Constant::Text(text) => return Some(text.clone()),
@@ -235,6 +241,7 @@ pub fn instance_of<'a>(
     let of = cx.resolver.resolve_type(cx.symbols, of)?;
     cx.check_castable(&operand, &of)?;
 
+    // The pattern's variable gets a slot, but is in scope only where `bindings` puts it.
     let binding = name
         .map(|name| cx.scoped(&[], |cx| cx.declare(at, name, of.clone(), &Modifiers::default())))
         .transpose()?;

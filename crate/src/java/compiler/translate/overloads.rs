@@ -19,11 +19,13 @@ pub fn select<'a>(
 ) -> Checked<Selected> {
     // A removed method must not make a valid call ambiguous, so it counts only if no other one fits.
     let selected = match candidates.without_removed(cx.symbols) {
-        Some(present) => {
-            resolve(cx, at, &present, arguments).or_else(|error| resolve(cx, at, candidates, arguments).or(Err(error)))
-        }
-        None => resolve(cx, at, candidates, arguments),
-    }?;
+        None => resolve(cx, at, candidates, arguments)?,
+        Some(present) => match resolve(cx, at, &present, arguments) {
+            Ok(selected) => selected,
+            // If no removed method fits either, the first error is reported.
+            Err(error) => resolve(cx, at, candidates, arguments).map_err(|_| error)?,
+        },
+    };
 
     let place = cx.resolver.place();
     if let Some(message) = candidates.refusal(cx.symbols, place, selected.method, &types(arguments)) {
@@ -38,7 +40,7 @@ pub fn select<'a>(
         if error.replacement.is_none() {
             return Err(error);
         }
-        // The function is read to its end, so that one correction covers all such calls.
+        // A removed method has a replacement. Compilation continues, so that one correction can cover all its calls.
         cx.findings.errors.push(error);
     }
 
@@ -53,6 +55,7 @@ pub fn select<'a>(
     Ok(selected)
 }
 
+/// The text of an argument, if it is a constant.
 pub fn constant(argument: &Argument<'_>) -> Option<String> {
     let Argument::Typed(typed) = argument else { return None };
     Some(String::from_utf16_lossy(&constant_text(typed)?))
@@ -62,6 +65,7 @@ fn types<'t>(arguments: &'t [Argument<'_>]) -> Vec<ArgumentType<'t>> {
     arguments.iter().map(Argument::argument_type).collect()
 }
 
+/// Selects among the candidates. If their types leave a tie, it takes the first method for which the lambdas compile.
 fn resolve<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
@@ -78,10 +82,11 @@ fn resolve<'a>(
 
     for (rank, method) in &methods {
         let mark = cx.inference.mark();
-        // Java also compares the results of lambdas (JLS 15.12.2.5). A call that needs that is refused.
+        // If the lambdas also compile for a later method of the same rank, Java would decide by their result types
+        // (JLS 15.12.2.5). That rule is not implemented, so the call is then reported as ambiguous.
         let has_rival = methods
             .iter()
-            .filter(|(same, other)| same == rank && other > method)
+            .filter(|(other_rank, other)| other_rank == rank && other > method)
             .any(|(_, other)| {
                 let rival = candidates.apply(cx.symbols, cx.inference, *other, &types, phase);
                 let fits = rival.is_some_and(|rival| try_functions(cx, &rival, arguments).is_ok());

@@ -1,12 +1,13 @@
-//! After one unresolved name has ended a function, finds its other unresolved names, so that all are reported at once.
+//! Finds the remaining unresolved names of a function after its compilation has stopped at the first one.
 //!
-//! This walk has no types, and knows no scopes. It skips any name that the function declares, and the bodies of
-//! classes.
+//! All of them can then be reported at once. This walk knows no types or scopes. So it ignores any name that the
+//! function declares anywhere, and it skips the bodies of classes.
 
 use super::Translator;
 use crate::java::compiler::{Error, Role};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 
+/// The most distinct names that are examined in one function.
 const NAMES_MAX: usize = 200;
 
 #[derive(Default)]
@@ -20,6 +21,7 @@ struct Names<'a> {
 enum Use {
     Variable,
     Call,
+    /// A call that is a whole statement, so that its result is not used.
     Statement,
 }
 
@@ -29,7 +31,9 @@ pub fn report_others(cx: &mut Translator<'_, '_>, body: &[Statement], first: Err
     if let Some(known) = &first.unresolved {
         names.statements(body);
         names.used.retain(|(_, name, how)| {
-            ***name != known.name && (*how != Use::Variable || !names.declared.contains(name))
+            let is_reported = ***name == known.name;
+            let is_declared_variable = *how == Use::Variable && names.declared.contains(name);
+            !is_reported && !is_declared_variable
         });
     }
 

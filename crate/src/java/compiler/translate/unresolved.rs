@@ -1,6 +1,8 @@
-//! Adds to the error of an unresolved name what the code around it demands.
+//! Records how an unresolved name is used, and which type it should have, so that a declaration can be supplied for it.
 //!
-//! Each function gets the error of a part of its construct, and changes it only if that part is the name itself.
+//! For example, in `producer.send(record)` an unresolved `record` is an argument and should be a `ProducerRecord`. Each
+//! function here receives the error of a subexpression, `name`. It adds to the error only if that subexpression is the
+//! unresolved name itself, and otherwise returns the error unchanged.
 
 use super::Translator;
 use super::calls::Argument;
@@ -35,7 +37,7 @@ impl<'a> Translator<'_, 'a> {
 
     /// Records that `name` should have the type of the other operand.
     ///
-    /// If the other operand has an error too, both are probably numbers.
+    /// If the other operand has an error too, both are taken to be `int`, except in a plain assignment.
     pub(super) fn as_peer(&mut self, mut error: Error, name: &Expression, other: &'a Expression, role: Role) -> Error {
         if unresolved_at(&mut error, name).is_none() {
             return error;
@@ -137,7 +139,7 @@ impl<'a> Translator<'_, 'a> {
 
     /// Compiles each argument separately, with `None` for one that has an error.
     ///
-    /// If the first argument is a constant, it becomes the key of `unresolved`.
+    /// If the first argument is a constant, it is also stored as [`Unresolved::key`].
     fn each_argument(&mut self, arguments: &'a [Expression], unresolved: &mut Unresolved) -> Vec<Option<Argument<'a>>> {
         let compile = |argument| Argument::all(self, std::slice::from_ref(argument)).ok()?.pop();
         let compiled = Vec::from_iter(arguments.iter().map(compile));

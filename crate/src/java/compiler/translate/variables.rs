@@ -21,11 +21,12 @@ pub struct VariableAccess {
 
 enum Storage {
     Local(Local),
-    /// A class's copy of a local variable.
+    /// A local class's copy of a local variable: the code that reads it, its name and the original variable.
     Captured(Code, Name, VariableId),
-    /// A static field, after the code of any object before the dot. That code leaves no value.
+    /// A static field. The code evaluates and drops the object before the dot, if there is one.
     Static(Code, FieldId),
     Field(Box<Typed>, FieldId),
+    /// An array and an index.
     Element(Box<[Typed; 2]>),
     Length(Box<Typed>),
 }
@@ -42,10 +43,10 @@ pub enum Yields {
 #[derive(Default)]
 struct Read {
     code: Code,
-    /// What the JVM calls the variable when it is null.
+    /// How the message of a NullPointerException names the variable.
     described: Option<String>,
     constant: Option<Constant>,
-    /// The declared type of an instance field.
+    /// The declared type of an instance field, which may be a type variable. See [`Typed::erased`].
     erased: Option<Type>,
 }
 
@@ -121,6 +122,7 @@ impl VariableAccess {
         }
     }
 
+    /// Records the use among the program's references, if the variable is a field.
     fn refer(&self, cx: &mut Translator<'_, '_>, kind: ReferenceKind) {
         if let Storage::Static(_, id) | Storage::Field(_, id) = self.storage
             && let Some(declaration) = cx.symbols.field(id).declaration
@@ -180,6 +182,7 @@ impl VariableAccess {
         let at = found.at;
         let of = found.of.clone();
         let holder = found.holder();
+        // In the data flow, `object` is the array whose element is assigned.
         let object = cx.findings.flow.merge(mark);
         let mark = cx.findings.flow.mark();
 
@@ -220,11 +223,12 @@ impl VariableAccess {
 
     /// The code that assigns the variable.
     ///
-    /// If it `is_read` too, its object and index move to slots, so that a later read does not evaluate them again.
+    /// `is_read` is true for a compound assignment such as `a[i()] += 1`. The object and the index are then saved in
+    /// slots, and `self` is changed to use those, so that reading the old value does not evaluate them again.
     fn store(&mut self, cx: &mut Translator<'_, '_>, is_read: bool) -> Checked<Store> {
         let at = self.at;
         let mut prepare = Code::default();
-        let mut once = |frame: &mut Frame, code: &mut Code| {
+        let mut evaluate_once = |frame: &mut Frame, code: &mut Code| {
             if is_read {
                 let slot = frame.slot();
                 prepare.push(code![std::mem::replace(code, Op::Load(slot).into()), Op::Store(slot)]);
@@ -254,12 +258,12 @@ impl VariableAccess {
                 let message = cx
                     .frame
                     .because_null(&object.described, || format!("assign field \"{}\"", cx.symbols.field(*id).name));
-                (once(&mut cx.frame, &mut object.code), code![message, Op::PutField(cx.symbols.slot(*id))])
+                (evaluate_once(&mut cx.frame, &mut object.code), code![message, Op::PutField(cx.symbols.slot(*id))])
             }
             Storage::Element(parts) => {
                 let [array, index] = &mut **parts;
                 (
-                    code![once(&mut cx.frame, &mut array.code), once(&mut cx.frame, &mut index.code)],
+                    code![evaluate_once(&mut cx.frame, &mut array.code), evaluate_once(&mut cx.frame, &mut index.code)],
                     code![element_message(cx, array, "store to"), Op::PutElement],
                 )
             }
@@ -282,7 +286,7 @@ fn read_local(cx: &mut Translator<'_, '_>, at: Position, local: Local) -> Read {
     Read { code, described: Some(name.to_string()), constant: cx.variables.constant(variable), erased: None }
 }
 
-/// `before` is the code of any object before the dot.
+/// Reads a static field. `before` is the code of the object before the dot, if there is one.
 fn read_static(cx: &mut Translator<'_, '_>, at: Position, before: Code, id: FieldId) -> Read {
     // Reading a constant does not initialize its class (JLS 12.4.1).
     let constant = cx.constant_of(id);
@@ -304,6 +308,7 @@ fn read_field(cx: &mut Translator<'_, '_>, object: Typed, id: FieldId) -> Read {
     let name = cx.symbols.field(id).name.clone();
     let declared = cx.symbols.field(id).declared.clone();
     let constant = cx.constant_of(id);
+    // A constant replaces the read only on `this`. Any other object must be evaluated, and may be null.
     let is_of_this = object.described.as_deref() == Some("\"this\"");
     let constant = if is_of_this { constant } else { None };
 
@@ -340,7 +345,7 @@ fn element_message(cx: &Translator<'_, '_>, array: &Typed, action: &str) -> Opti
     })
 }
 
-/// What the JVM calls a value within the description of another.
+/// How a NullPointerException names a value inside a longer path, such as the `a` of `"a.b"`: without quotes or prefix.
 fn path_text(value: &Typed) -> Option<String> {
     let described = value.described.as_ref()?;
     Some(

@@ -28,20 +28,25 @@ pub fn narrowed_type(symbols: &Symbols<'_>, operand: Operand<'_>, to: &Type) -> 
 
 /// Whether references of the two types can be the same object (JLS 5.1.6.1).
 pub fn is_castable(symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
-    // A subclass could implement the interface.
-    let is_open = |of: &Type, other: &Type| {
-        let class = |of: &Type| symbols.erasure(of).class().map(|class| symbols.class(class));
-        class(of).is_some_and(|class| class.is_interface())
-            && class(other).is_some_and(|class| !class.declaration.modifiers.is_final)
+    if !from.is_reference() || !to.is_reference() {
+        return false;
+    }
+
+    // A class that is not final may have a subclass that implements the interface.
+    let class_of = |of: &Type| symbols.erasure(of).class().map(|class| symbols.class(class));
+    let may_implement = |other: &Type, interface: &Type| {
+        class_of(interface).is_some_and(|class| class.is_interface())
+            && class_of(other).is_some_and(|class| !class.declaration.modifiers.is_final)
     };
-    let is_related = symbols.is_erased_subtype(from, to)
-        || symbols.is_erased_subtype(to, from)
-        || is_open(from, to)
-        || is_open(to, from);
-    from.is_reference() && to.is_reference() && (is_related || matches!((from, to), (Type::Array(_), Type::Array(_))))
+
+    let is_subtype_or_supertype = symbols.is_erased_subtype(from, to) || symbols.is_erased_subtype(to, from);
+    let are_arrays = matches!((from, to), (Type::Array(_), Type::Array(_)));
+    is_subtype_or_supertype || are_arrays || may_implement(to, from) || may_implement(from, to)
 }
 
-/// The type to which both operands are promoted (JLS 5.6), and that of the result. `None` if it does not apply.
+/// The type to which both operands are promoted (JLS 5.6), and the type of the result.
+///
+/// Returns `None` if the operator does not accept these operands.
 pub fn operator_types(operator: Operator, left: Primitive, right: Primitive) -> Option<(Primitive, Primitive)> {
     use Operator::*;
     let is_equality = matches!(operator, Equal | NotEqual);
@@ -66,6 +71,7 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
         return Some(first.clone());
     }
 
+    // Unless the values are all numbers or all booleans, they are boxed, and their common supertype is the result.
     let primitives: Option<Vec<Primitive>> = values.iter().map(|value| symbols.unboxed(value.of)).collect();
     let is_boolean = |primitive: &Primitive| *primitive == Primitive::Boolean;
     let Some(primitives) = primitives.filter(|all| all.iter().all(is_boolean) || !all.iter().any(is_boolean)) else {
@@ -75,7 +81,8 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
             .reduce(|first, second| symbols.common_type(&first, &second));
     };
 
-    // An `int` constant narrows to one other value's type, or in javac to that of several which are no constants.
+    // An `int` constant may be narrowed to the type of the other values: `c ? aByte : 1` is a `byte`. If there are
+    // several other values, javac does this only if they have the same type and none is a constant.
     let others: Vec<_> = values
         .iter()
         .zip(&primitives)
@@ -86,6 +93,7 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
             .iter()
             .all(|(value, of)| value.constant.is_none() && *of == others[0].1);
 
+    // The result is the narrowest of the values' types that can hold them all. For `byte` and `char` it is `int`.
     let holds_all = |to: &Primitive| {
         let holds = |(value, from): (&Operand<'_>, &Primitive)| {
             symbols.is_erased_subtype(&Type::Primitive(*from), &Type::Primitive(*to))

@@ -15,7 +15,7 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
         errors.extend(symbols.check_bounds(supertype, declaration.at, &place).err());
     }
 
-    // The constants of an enum may each have a class of their own.
+    // An enum must implement all abstract methods itself only if one of its constants has no class body.
     let is_plain_constant = |member: &Member| {
         let Member::Field(Variable { value: Some(value), .. }) = member else { return false };
         matches!(&value.kind, ExpressionKind::New(new) if new.constant.is_some() && new.body.is_none())
@@ -78,6 +78,7 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
         return Err(place.error(*at, message!("java-misplaced", word = "static")));
     }
 
+    // The first ancestor is the class itself.
     let inherited = class.ancestors[1..]
         .iter()
         .flat_map(|ancestor| &symbols.class(*ancestor).methods)

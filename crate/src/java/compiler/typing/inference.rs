@@ -1,7 +1,12 @@
-//! Subtyping, and the inference of type arguments from the bounds that it collects.
+//! Subtyping, and the inference of type arguments.
 //!
-//! It is more lenient than javac where wildcards meet. That may accept a wrong program. Where it could select another
-//! overload in a right one, the call is refused.
+//! A type argument that is being inferred is called an unknown (an inference variable in the JLS). Each subtype test
+//! that involves an unknown records a lower or upper bound for it, and [`Inference::resolve`] later chooses a type
+//! within the bounds. To try an overload, take a [`Inference::mark`], and [`Inference::undo`] the bounds if it does not
+//! fit.
+//!
+//! Wildcards are checked more leniently than by javac, so an invalid program may be accepted. Such a lenient match is
+//! called a guess. A call is refused if a guess could make it select another overload than javac would.
 
 use crate::java::compiler::symbols::{Signature, Symbols, Type};
 
@@ -18,11 +23,12 @@ pub const CLASS_STEPS: usize = 1_000;
 #[derive(Default)]
 pub struct Inference {
     unknowns: Vec<Bounds>,
-    /// The earlier states, for [`Inference::undo`].
+    /// Each changed unknown with its bounds before the change, for [`Inference::undo`].
     trail: Vec<(usize, Bounds)>,
     /// The unknowns whose value is being chosen.
     resolving: Vec<usize>,
     depth: usize,
+    /// The work so far, which is limited to `STEPS_MAX`.
     steps: usize,
     guesses: usize,
 }
@@ -40,7 +46,9 @@ impl Inference {
         Inference { unknowns: self.unknowns.clone(), steps: self.steps, ..Inference::default() }
     }
 
-    /// Adds an unknown for each type parameter. Its bounds are those of the parameter, after `seen` has mapped them.
+    /// Adds an unknown for each type parameter in `variables`, with that parameter's bounds.
+    ///
+    /// `seen` maps each bound first, so that the receiver's type arguments can be put into it.
     pub fn unknowns_for(
         &mut self,
         symbols: &Symbols<'_>,
@@ -60,7 +68,7 @@ impl Inference {
         unknowns
     }
 
-    /// How often a wildcard has been allowed to pass for a specific type.
+    /// The number of guesses so far: how often a wildcard was accepted where a specific type is required.
     pub fn guesses(&self) -> usize {
         self.guesses
     }
@@ -75,7 +83,7 @@ impl Inference {
         }
     }
 
-    /// Counts work, here and in the compiler, and says whether there has been too much.
+    /// Adds to the work of the compilation, and returns true if that now exceeds the limit.
     pub fn spend(&mut self, steps: usize) -> bool {
         self.steps = self.steps.saturating_add(steps);
         self.steps > STEPS_MAX
@@ -124,6 +132,7 @@ impl Inference {
         let of = self.current(of.without_wildcard());
         self.nested(|this| match (&sub, &of) {
             _ if sub == of => true,
+            // A primitive type is a subtype only of a wider primitive type.
             _ if !sub.is_reference() || !of.is_reference() => {
                 !of.is_reference() && symbols.is_erased_subtype(&sub, &of) && sub != Type::Null
             }
@@ -147,9 +156,11 @@ impl Inference {
 
     /// Whether the type argument `actual` is contained in `formal` (JLS 4.5.1).
     fn fits_argument(&mut self, symbols: &Symbols<'_>, actual: &Type, formal: &Type) -> bool {
-        let has_bounds_to_give = formal.has_unknowns() || actual.has_unknowns();
+        let has_unknowns = formal.has_unknowns() || actual.has_unknowns();
         match (actual, formal) {
-            (Type::Wildcard { is_lower, .. }, _) if !has_bounds_to_give => {
+            // This is the lenient case: a wildcard is accepted for anything. `? extends T` for a specific type is a
+            // guess.
+            (Type::Wildcard { is_lower, .. }, _) if !has_unknowns => {
                 if !is_lower && !matches!(formal, Type::Wildcard { .. }) {
                     self.guesses += 1;
                 }
@@ -157,6 +168,7 @@ impl Inference {
             }
             (_, Type::Wildcard { bound, is_lower: true }) => self.is_subtype(symbols, bound, actual),
             (_, Type::Wildcard { bound, .. }) => self.is_subtype(symbols, actual, bound),
+            // A wildcard is accepted here too. The test serves only to record a bound.
             (Type::Wildcard { bound, .. }, _) => {
                 self.try_subtype(symbols, bound, formal);
                 true
@@ -217,6 +229,7 @@ impl Inference {
         true
     }
 
+    /// Whether `unknown` occurs in `of`, directly or in the value of another unknown.
     fn mentions(&self, of: &Type, unknown: usize) -> bool {
         of.contains(&mut |part| match part {
             Type::Unknown(other) => {
@@ -230,6 +243,7 @@ impl Inference {
         })
     }
 
+    /// Gives an unknown its value, and returns whether the value is within its bounds.
     fn set(&mut self, symbols: &Symbols<'_>, unknown: usize, value: &Type) -> bool {
         debug_assert!(self.unknowns[unknown].value.is_none(), "an unknown gets a value once");
         if !value.is_reference() || self.mentions(value, unknown) {
@@ -266,6 +280,7 @@ impl Inference {
     pub fn resolve(&mut self, symbols: &Symbols<'_>, of: &Type) -> Type {
         symbols.replace(of, &mut |part| {
             let Type::Unknown(unknown) = *part else { return None };
+            // An unknown whose bounds refer to itself becomes `?` there. So does any unknown past the limits.
             if self.resolving.contains(&unknown) || self.depth > DEPTH_MAX || self.spend(1) {
                 return Some(symbols.any());
             }
@@ -275,6 +290,7 @@ impl Inference {
                 self.resolving.push(unknown);
                 let chosen = self.choose(symbols, unknown);
                 self.resolving.pop();
+                // Choosing resolves the bounds, which may already have given this unknown a value.
                 if self.unknowns[unknown].value.is_none() {
                     self.set(symbols, unknown, &chosen);
                 }
@@ -291,7 +307,7 @@ impl Inference {
 
     /// The value for an unknown, from its bounds.
     ///
-    /// Bounds pass through unknowns, so those that are unknowns themselves add nothing.
+    /// A bound that is itself an unknown is skipped, because `add_bound` has already passed its bounds on to this one.
     fn choose(&mut self, symbols: &Symbols<'_>, unknown: usize) -> Type {
         let Bounds { lower, upper, .. } = self.unknowns[unknown].clone();
         let mut resolved = |bounds: Vec<Type>| -> Vec<Type> {
@@ -339,6 +355,7 @@ impl Inference {
         } else if to.is_reference() {
             symbols.boxed(from)
         } else {
+            // A type that cannot be unboxed becomes `Null`, which is a subtype of no primitive type.
             symbols.unboxed(from).map_or(Type::Null, Type::Primitive)
         };
         self.is_subtype(symbols, &from, to)

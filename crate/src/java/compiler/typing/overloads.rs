@@ -13,7 +13,7 @@ pub struct Candidates {
     type_arguments: Vec<Type>,
 }
 
-/// What is known about an argument before its parameter is.
+/// What is known about an argument before a method is selected.
 pub enum ArgumentType<'t> {
     /// The type of a value, and the types of its branches if a parameter converts each separately.
     Value(&'t Type, &'t [Type]),
@@ -39,7 +39,8 @@ pub enum Resolution {
 
 /// Methods between which the types of the arguments do not decide, although the bodies of lambdas may.
 pub struct Tie {
-    /// The methods, each with its rank. The preferred ones come first.
+    /// The methods, each after its rank, with the lowest rank first. The rank is the number of its parameters that are
+    /// `void` functional interfaces, so a method that uses a lambda's result is preferred.
     pub methods: Vec<(usize, MethodId)>,
     pub phase: Phase,
     /// The error if the lambdas do not decide either.
@@ -52,7 +53,7 @@ pub struct Selected {
     pub signature: Signature,
     /// Whether its last parameter takes the remaining arguments.
     pub is_spread: bool,
-    /// Whether it applies only because a wildcard has passed for a specific type.
+    /// Whether the method applies only because a wildcard was leniently accepted for a specific type.
     pub is_guess: bool,
 }
 
@@ -61,8 +62,10 @@ pub struct Selected {
 /// A later phase counts only if no method applies in an earlier one, so `list.remove(1)` takes an index.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Phase {
+    /// Arguments are neither boxed nor unboxed.
     Strict,
     Boxing,
+    /// Arguments may be boxed, and a variadic parameter takes any number of them.
     Spread,
 }
 
@@ -106,12 +109,13 @@ impl ArgumentType<'_> {
         match *self {
             ArgumentType::Invalid => true,
             ArgumentType::Value(of, branches) => {
-                // The type arguments of a branch were inferred without a target, so their common type is tried first.
-                let is_whole = branches
+                // For a conditional, the type of the whole is tried before those of the branches, because their type
+                // arguments were inferred without a target. Primitives must be converted branch by branch.
+                let may_convert_whole = branches
                     .iter()
                     .all(|of| of.is_reference() && parameter.is_reference());
                 let mark = inference.mark();
-                if is_whole && inference.is_convertible(symbols, of, parameter, may_box) {
+                if may_convert_whole && inference.is_convertible(symbols, of, parameter, may_box) {
                     return true;
                 }
 
@@ -128,7 +132,8 @@ impl ArgumentType<'_> {
             ArgumentType::Call(of) if parameter.is_reference() => {
                 inference.is_convertible(symbols, of, parameter, may_box)
             }
-            // A primitive parameter gives no bounds, so the result is resolved on trial, and then unboxed.
+            // A primitive parameter cannot be a bound. So the call's result is resolved tentatively, to see if it
+            // unboxes.
             ArgumentType::Call(of) => {
                 let mark = inference.mark();
                 let is_open = inference.is_open(of);
@@ -186,9 +191,9 @@ impl Candidates {
 
             let methods = self.most_specific(symbols, &applicable, arguments, phase);
             let [(_, method)] = methods[..] else {
-                // A lambda's body settles most ties.
-                let is_final = arguments.iter().all(|argument| argument.known().is_some());
-                let absent = if is_final { self.absent(symbols, arguments) } else { None };
+                // Without lambdas the tie cannot be broken. The call may then mean an overload that our library lacks.
+                let has_no_lambda = arguments.iter().all(|argument| argument.known().is_some());
+                let absent = if has_no_lambda { self.absent(symbols, arguments) } else { None };
                 let ambiguity = absent.unwrap_or_else(|| self.ambiguity(symbols, &applicable));
                 return Ok(Resolution::Tie(Tie { methods, phase, ambiguity }));
             };
@@ -212,6 +217,7 @@ impl Candidates {
 
     /// The error if the arguments fit an overload that our library lacks, or that Kafka has removed.
     fn absent(&self, symbols: &Symbols<'_>, arguments: &[ArgumentType<'_>]) -> Option<Message> {
+        // The library implements the constructors of `String` as static methods called `create`.
         let name = match &*symbols.method(*self.methods.first()?).declaration.name {
             "create" if self.receiver == symbols.string() => CONSTRUCTOR,
             name => name,
@@ -246,7 +252,8 @@ impl Candidates {
 
         let mut signature = symbols.signature(id, &self.receiver);
         if !method.type_parameters.is_empty() {
-            // The receiver's arguments may name the same variables, in a call from within the method.
+            // The method's type parameters are replaced first, and the receiver's afterwards. In a recursive call, the
+            // receiver's type arguments may mention the method's own parameters, which must then not be replaced.
             let seen = |declared: &Type| {
                 if method.is_static() {
                     declared.clone()
@@ -273,7 +280,9 @@ impl Candidates {
         Some(Selected { method: id, signature, is_spread, is_guess: inference.guesses() > guesses })
     }
 
-    /// The methods whose parameters every other one could take (JLS 15.12.2.5), ranked as in [`Tie::methods`].
+    /// The most specific methods: those whose parameters every other applicable method would accept (JLS 15.12.2.5).
+    ///
+    /// They are ranked as in [`Tie::methods`].
     fn most_specific(
         &self,
         symbols: &Symbols<'_>,
@@ -296,6 +305,7 @@ impl Candidates {
             (0..count).all(|index| {
                 let parameter = parameter_at(signature, index, is_spread);
                 let other = parameter_at(other, index, is_spread);
+                // For a lambda, unrelated interfaces such as `Runnable` and `Callable` are equally specific.
                 symbols.is_erased_subtype(parameter, other)
                     || (is_function(index) && !symbols.is_erased_subtype(other, parameter))
             })
@@ -306,7 +316,7 @@ impl Candidates {
             .zip(&signatures)
             .filter(|(_, signature)| signatures.iter().all(|other| is_as_specific(signature, other)));
 
-        // A lambda that has a value prefers an interface that takes it, as `Callable` does.
+        // A lambda with a value prefers `Callable` to `Runnable`, so fewer `void` interfaces rank first.
         let voids = |signature: &Signature| {
             let functions = signature.parameters.iter().filter_map(|of| symbols.function_type(of));
             functions.filter(|function| function.result == Type::Void).count()
@@ -355,6 +365,8 @@ impl Candidates {
             return Some(message!("java-absent", name = format!("{}.clone", symbols.text(&symbols.erasure(of)))));
         }
 
+        // If an argument's type is a type variable that is out of scope, its real type is unknown here. The wrong one
+        // of the program's overloads may then have been selected.
         let is_unsure = self.methods.len() > 1
             && !symbols.is_library_class(method.owner)
             && arguments
@@ -382,7 +394,8 @@ fn is_missing_clone(symbols: &Symbols<'_>, method: MethodId, receiver: &Type) ->
 
 /// Whether `of` is a type variable that is not in scope at `place`.
 ///
-/// The type of an inner class has no arguments for its outer class, so its members keep the outer class's variables.
+/// That happens because the type of an inner class does not record the type arguments of its outer class. Its members'
+/// types therefore keep the outer class's variables.
 fn is_out_of_scope(symbols: &Symbols<'_>, place: &Place, of: &Type) -> bool {
     let Type::Variable(variable) = of else { return false };
     symbols.find_simple(&symbols.variable(*variable).name, place).as_ref() != Some(of)

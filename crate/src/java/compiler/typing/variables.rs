@@ -20,8 +20,10 @@ pub struct Variables {
 #[derive(Clone, Default)]
 struct LocalState {
     is_final: bool,
+    /// Whether the variable was declared without a value.
     starts_unset: bool,
     constant: Option<Constant>,
+    /// Whether the variable gets a new value after its first, so that it is not effectively final.
     is_changed: bool,
     /// The unit, position and name of the variable's first use in a lambda or class.
     captured_at: Option<(usize, Position, Name)>,
@@ -64,6 +66,7 @@ impl Variables {
         !(state.is_final && state.is_changed)
     }
 
+    /// Records that a lambda or local class uses the variable. Only the first such use is kept.
     pub fn capture(&mut self, id: VariableId, place: &Place, at: Position, name: Name) {
         self.locals[id].captured_at.get_or_insert((place.unit, at, name));
     }
@@ -72,6 +75,7 @@ impl Variables {
         self.locals[id].captured_at.as_ref().map(|(_, at, _)| *at)
     }
 
+    /// An error for each captured variable that is not effectively final.
     pub fn capture_errors(&self) -> impl Iterator<Item = Error> {
         let changed = self
             .locals
@@ -85,23 +89,26 @@ impl Variables {
         self.locals[id].caught = Some(exceptions);
     }
 
-    /// The exceptions that `throw variable` throws, if the variable is an unchanged `catch` parameter.
+    /// The checked exceptions that `throw e` throws, if the variable `e` is a `catch` parameter that is never assigned.
     ///
-    /// Those are only what can reach the parameter, whatever its type (JLS 11.2.2).
+    /// They are only those that the `try` block can throw, even if `e` is declared as `Exception` (JLS 11.2.2).
     pub fn rethrown(&self, id: VariableId) -> Option<Vec<Type>> {
         let state = &self.locals[id];
         if state.is_changed { None } else { state.caught.clone() }
     }
 
-    /// Returns whether the assignment is allowed, in code that `initializes` a class or an instance of it.
+    /// Records an assignment to a field, and returns whether it is allowed.
+    ///
+    /// `initializes` is the class whose constructor or initializer contains the assignment, if it is in one.
     pub fn assign_field(&mut self, symbols: &Symbols<'_>, id: FieldId, initializes: Option<ClassId>) -> bool {
         self.assigned_fields
             .resize(self.assigned_fields.len().max(id + 1), false);
         self.assigned_fields[id] = true;
 
         let Field { owner, declaration, .. } = symbols.field(id);
-        declaration
-            .is_none_or(|field| !field.modifiers.is_final || (field.value.is_none() && initializes == Some(*owner)))
+        let Some(field) = declaration else { return true };
+        let is_initialization = field.value.is_none() && initializes == Some(*owner);
+        !field.modifiers.is_final || is_initialization
     }
 
     /// Checks that each `final` field of the program has a value.

@@ -32,25 +32,25 @@ impl<'a> Statements<'_, '_, 'a> {
         catches: &'a [Catch],
         finally: Option<&'a Statement>,
     ) -> Checked<Flow> {
-        let earlier = self.cx.thrown.mark();
+        let try_start = self.cx.thrown.mark();
         let mut flow = self.scoped(|this| this.with_resources(resources, body))?;
         if !catches.is_empty() {
-            flow = self.catches(flow, earlier, catches)?;
+            flow = self.catches(flow, try_start, catches)?;
         }
 
         if let Some(finally) = finally {
-            let pending = self.cx.thrown.mark();
+            let finally_start = self.cx.thrown.mark();
             let Flow { code, completes } = self.statement(finally)?;
             let slot = self.cx.frame.slot();
             // A `finally` that cannot complete discards every exception before it (JLS 11.2.2).
             if !completes {
-                self.cx.thrown.discard(earlier..pending);
+                self.cx.thrown.discard(try_start..finally_start);
             }
             let handler = code![Op::Store(slot), code.clone(), Op::Load(slot), Op::Throw];
             flow = Flow { code: flow.code.guarded(&code, handler, slot), completes: flow.completes && completes };
         }
 
-        // A `finally` block is copied to each exit, so nested ones multiply.
+        // A `finally` block is copied to each exit, so nested ones can make the code grow exponentially.
         if self.cx.inference.spend(flow.code.len() as usize) {
             self.cx.error(at, message!("java-too-complex"))
         } else {
@@ -73,6 +73,7 @@ impl<'a> Statements<'_, '_, 'a> {
                 .error(resource.at, symbols.newer_member(&local.of, "close").unwrap_or(mistake));
         }
 
+        // The type may inherit several `close()` methods. The one that declares the fewest exceptions counts.
         let methods = symbols.find_methods(&local.of, "close", &|_, _| true);
         let signatures = methods.into_iter().map(|close| &symbols.method(close).signature);
         let throws = signatures
@@ -84,12 +85,15 @@ impl<'a> Statements<'_, '_, 'a> {
         let Flow { code, completes } = self.with_resources(others, body)?;
         let slot = self.cx.frame.slot();
         let call = self.cx.runtime("close")?;
+        // The runtime's `close` takes the resource, and the exception of the body or null.
         let close = |primary: Op| code![Op::Load(local.slot), primary, call.clone(), Op::Pop];
         let handler = code![Op::Store(slot), close(Op::Load(slot)), Op::Load(slot), Op::Throw];
         Ok(Flow { code: open.then(code.guarded(&close(Op::Push(Value::Null)), handler, slot)), completes })
     }
 
     /// Adds `catch` clauses to `flow`. They catch what has been thrown since `mark`.
+    ///
+    /// One handler tests the exception against each clause in turn, and throws it again if none matches.
     fn catches(&mut self, mut flow: Flow, mark: usize, catches: &'a [Catch]) -> Checked<Flow> {
         let slot = self.cx.frame.slot();
         let end = self.cx.frame.label();
@@ -103,6 +107,7 @@ impl<'a> Statements<'_, '_, 'a> {
             for (index, of) in types.iter().enumerate() {
                 caught.extend(clauses.catch(self.cx.symbols, self.cx.resolver.place(), *at, of)?);
                 let instance = code![Op::Load(slot), Op::InstanceOf(self.cx.emitter.class(self.cx.symbols, of))];
+                // The types of `catch (A | B e)` are joined by `||`.
                 if index > 0 {
                     test.push(Op::ShortCircuit(true, instance.len()));
                 }
@@ -130,6 +135,7 @@ impl<'a> Statements<'_, '_, 'a> {
     }
 }
 
+/// Wraps `body` so that it holds the monitor of `lock`, and releases the monitor however it ends.
 pub fn synchronized(cx: &mut Translator<'_, '_>, lock: Code, body: Code) -> Checked<Code> {
     let object = cx.frame.slot();
     let slot = cx.frame.slot();

@@ -17,7 +17,8 @@ use crate::java::compiler::symbols::Type;
 use crate::java::syntax::tree::{StatementKind as Kind, *};
 use crate::message::message;
 
-/// Compiles the statements of one function, initializer or `switch` expression. No jump leaves those (JLS 14.15).
+/// Compiles the statements of one function, initializer or `switch` expression. A `break` or `continue` cannot leave
+/// any of these (JLS 14.15).
 pub struct Statements<'t, 'c, 'a> {
     cx: &'t mut Translator<'c, 'a>,
     owner: Owner<'t>,
@@ -25,6 +26,7 @@ pub struct Statements<'t, 'c, 'a> {
     targets: Vec<Target>,
 }
 
+/// The construct that the statements belong to.
 enum Owner<'t> {
     Function {
         result: &'t Type,
@@ -50,7 +52,7 @@ enum Jump {
     Continue,
 }
 
-/// The code around a loop's body, in the order in which a round runs it.
+/// The code around a loop's body, in the order in which one iteration runs it.
 struct LoopParts {
     test_before: Option<Code>,
     /// Assigns the variable of a for-each loop.
@@ -116,7 +118,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
 
     /// Runs `compile` with one more target for jumps.
     ///
-    /// The target ends after an error too, since completion continues with the next statement.
+    /// The target is removed after an error too, because code completion continues with the next statement.
     fn within<T>(&mut self, target: Target, compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
         self.targets.push(target);
         let compiled = compile(self);
@@ -136,7 +138,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
             }
 
             let Flow { code, completes } = match self.statement(statement) {
-                // The cursor may be in a later statement.
+                // During code completion errors are ignored, since the cursor may be in a later statement.
                 Err(_) if self.cx.findings.completions.is_some() => continue,
                 flow => flow?,
             };
@@ -296,21 +298,25 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
     ) -> Checked<(Flow, Vec<Local>)> {
         let start = self.sequence(start)?.code;
         let first_reference = self.cx.findings.references.len();
-        let compares = condition.is_some_and(|condition| matches!(condition.kind, ExpressionKind::Binary(..)));
-        let counts = compares && !steps.is_empty();
+        // A loop such as `for (…; i < n; i++)` is taken to run a given number of times.
+        let has_comparison = condition.is_some_and(|condition| matches!(condition.kind, ExpressionKind::Binary(..)));
+        let is_counting = has_comparison && !steps.is_empty();
 
         let test = condition.map(|condition| self.cx.condition(condition)).transpose()?;
         let bindings = test.as_ref().map(|test| test.bindings.when_false.clone());
         // A loop whose condition is the constant `true` completes only by a `break` (JLS 14.22).
         let is_true = |test: &Typed| matches!(test.constant, Some(Constant::Number(_, Value::Int(1))));
-        let test = test.filter(|test| !is_true(test)).map(|test| {
-            let line = self.cx.statement_line(test.at);
-            if tests_first {
-                self.cx.resolver.add_locals(&test.bindings.when_true);
+        let test = match test {
+            Some(test) if !is_true(&test) => {
+                let line = self.cx.statement_line(test.at);
+                if tests_first {
+                    self.cx.resolver.add_locals(&test.bindings.when_true);
+                }
+                Some(code![line, test.code])
             }
-            code![line, test.code]
-        });
-        let may_skip = test.is_some() && tests_first;
+            _ => None,
+        };
+        let may_skip_body = test.is_some() && tests_first;
 
         let steps = self.sequence(steps)?.code;
         let (test_before, test_after) = if tests_first { (test, None) } else { (None, test) };
@@ -318,18 +324,18 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         let (flow, has_break) = self.loop_body(labels, body, parts)?;
 
         for reference in &mut self.cx.findings.references[first_reference..] {
-            reference.is_in_open_loop |= !counts || has_break;
-            reference.is_in_endless_loop |= !compares && !has_break;
+            reference.is_in_open_loop |= !is_counting || has_break;
+            reference.is_in_endless_loop |= !has_comparison && !has_break;
         }
 
-        let flow = Flow { code: start.then(flow.code), completes: flow.completes || may_skip };
+        let flow = Flow { code: start.then(flow.code), completes: flow.completes || may_skip_body };
         let bindings = if has_break { Vec::new() } else { bindings.unwrap_or_default() };
         Ok((flow, bindings))
     }
 
-    /// Compiles the rounds of a loop, and also returns whether it has a `break`.
+    /// Compiles a loop's body together with its `parts`, and also returns whether the loop has a `break`.
     ///
-    /// The resulting flow completes by a `break` or by `test_after`. The caller accounts for `test_before`.
+    /// The returned `completes` covers a `break` and `test_after`. The caller must add the case of `test_before`.
     fn loop_body(&mut self, labels: Vec<Name>, body: &'a Statement, parts: LoopParts) -> Checked<(Flow, bool)> {
         let LoopParts { test_before, enter, steps, test_after } = parts;
         let on_break = self.cx.frame.label();
@@ -340,9 +346,11 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         let reaches_end_of_body = body.link(on_continue) || completes;
         let reaches_test_after = reaches_end_of_body && test_after.is_some();
 
+        // If the test is true, it jumps over the exit.
         let test = |test: Option<Code>| test.map(|test| code![test, Op::JumpIf(true, 1), Step::exit(on_end)]);
         let end_iteration = self.cx.frame.has_lines().then_some(Op::EndIteration);
         let mut code = code![test(test_before), enter, body, end_iteration, steps, test(test_after)];
+        // Jump back to the start: over all the code, and over this jump itself.
         code.push(Op::Jump(-code.len() - 1));
         code.link(on_end);
         let has_break = code.link(on_break);

@@ -41,11 +41,12 @@ impl<'a> Statements<'_, '_, 'a> {
             _ => return cx.error(at, message!("java-switch-without-value")),
         };
 
-        // Every constant of the enum has a case, so this is never reached.
+        // This is reached only if no case matches, which cannot happen in an exhaustive `switch`.
         code.link(unmatched);
         code.push(code![Op::Push(Value::Null), Op::Throw]);
         let branches = yields.iter().flat_map(|(_, value)| value.alternatives()).collect();
 
+        // Each `yield` jumps to a stub that converts its value to the type of the whole expression.
         for (target, value) in yields {
             code.link(target);
             code.push(code![cx.assign(value, &of)?, Step::exit(end)]);
@@ -54,6 +55,8 @@ impl<'a> Statements<'_, '_, 'a> {
         Ok(Typed { branches, ..Typed::new(at, code, of) })
     }
 
+    /// Compiles `yield value`. Its code is emitted here, and its conversion later, when the type of the `switch` is
+    /// known.
     pub(super) fn yield_value(&mut self, at: Position, value: &'a Expression) -> Checked<Flow> {
         let Owner::SwitchExpression { wanted, yields } = &mut self.owner else {
             return self.cx.error(at, message!("java-misplaced", word = "yield"));
@@ -72,7 +75,7 @@ impl<'a> Statements<'_, '_, 'a> {
     ///
     /// The code jumps to `end` after a case with an arrow, and if no case matches.
     fn cases(&mut self, Switch { on, cases }: &'a Switch, end: Label) -> Checked<(Flow, bool)> {
-        // Each case is linked in a pass over the code before it.
+        // Linking a case takes a pass over the code before it, so the work grows with the square of their number.
         self.cx.inference.spend(cases.len() * cases.len() / 8);
         let on = self.cx.deciding_value(on, None)?;
         let at = on.at;
@@ -136,6 +139,8 @@ impl<'a> Statements<'_, '_, 'a> {
             if body.completes && !case.falls_through {
                 code.push(Step::exit(end));
             }
+            // If an earlier case completed, the whole `switch` still does, unless that case falls through into this
+            // one.
             completes = body.completes || (completes && !case.falls_through);
 
             // A case's variables are in scope in later cases, which can be reached without the declarations (JLS 6.3).
@@ -163,6 +168,7 @@ impl<'a> Statements<'_, '_, 'a> {
     ///
     /// The code runs with the switch's value on the stack, and leaves two values that are equal if the label matches.
     fn label_test(&mut self, label: &'a Expression, of: &Type) -> Checked<(Code, Constant)> {
+        // The label of an enum is the simple name of a constant.
         if of.is_reference() && *of != self.cx.symbols.string() {
             let ExpressionKind::Name(name) = &label.kind else {
                 return self.cx.error(label.at, message!("java-enum-label"));
@@ -175,6 +181,7 @@ impl<'a> Statements<'_, '_, 'a> {
         let Typed { mut code, constant: Some(constant), .. } = self.cx.assigned(value, of)? else {
             return self.cx.error(label.at, message!("java-not-constant"));
         };
+        // Strings match if their comparison gives 0.
         if of.is_reference() {
             code.push(code![Op::Native(Native::Compare), Op::Push(Value::Int(0))]);
         }
