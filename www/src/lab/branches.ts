@@ -1,4 +1,5 @@
-// Compares branches: the current one with the one before it, and all of them in a table.
+// Describes and compares the branches of a run. Each change that the reader makes, such as a knob value or a fault,
+// starts a new branch. The lab compares the current branch with the one before it, and lists all of them in History.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -12,17 +13,22 @@ import { opens, raises } from "../views/commands.js";
 import { counter, countersOf, type Counter } from "./counters.js";
 
 /**
- * Matches the end of a frame's name: the API, the time if there is one, and whether the frame is a response.
- * crate/src/history/run/frame_names.rs defines the two formats. The one with a time has no direction.
+ * Captures from a frame's name: the API, the time if there is one, and the suffix of a response.
+ * The name has one of two formats (crate/src/history/run/frame_names.rs):
+ *
+ * - `FROM.TO.API[_SUBJECT].N`, with `.response` after it if the frame is a response.
+ * - `FROM.TO.API.atUS.N` in a live run. This format does not say whether the frame is a request or a response.
  */
 const FRAME_NAME = /\.([A-Z][A-Za-z]+)(?:_[^.]*|(\.at-?\d+))?\.\d+(\.response)*$/;
 
+/** The displayed name of what a setting applies to, such as a client, one broker or all brokers. */
 export function targetText(target: Target, labelOf: LabelOf, language: Language): string {
   if (target.kind === "client") return labelOf(target.name);
   if ("id" in target) return clusterMessages[language].broker(target.id);
   return "name" in target ? target.name : labMessages[language].allBrokers;
 }
 
+/** Describes a change that the reader has made, such as `acks=all`. */
 export function actionText(action: UserAction, labelOf: LabelOf, language: Language): string {
   const text = labMessages[language];
   const { aside, comma } = PUNCTUATION[language];
@@ -48,6 +54,7 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
   }
 }
 
+/** Describes one value of a knob. A knob without a label is written as `name=value`. */
 export function choiceText({ name, label, values }: KnobInfo, value: string, language: Language): string {
   const chosen = values.find((candidate) => candidate.value === value)?.label?.[language] ?? value;
   return label ? labMessages[language].choice(label[language], chosen) : `${name}=${chosen}`;
@@ -82,11 +89,12 @@ export function suggestion({ lesson: { knobs }, branches }: RunState): KnobChoic
   return undefined;
 }
 
-/** A branch's knob values and actions, without those that `other` shares. */
+/** Lists a branch's knob values and actions. If `other` is given, it lists only those in which the branches differ. */
 function describe(branch: BranchInfo, lesson: LessonInfo, language: Language, other?: BranchInfo): string {
   const knobs = lesson.knobs.flatMap((knob) => {
     const value = branch.knobs[knob.name];
-    return value === undefined || value === other?.knobs[knob.name] ? [] : choiceText(knob, value, language);
+    if (value === undefined || value === other?.knobs[knob.name]) return [];
+    return choiceText(knob, value, language);
   });
 
   const labelOf = clientLabels(lesson.clients, language);
@@ -122,8 +130,10 @@ function comparedCounters(before: BranchInfo, after: BranchInfo, language: Langu
 }
 
 /**
- * Compares the current branch with the branch `baseline`, or else with the previous one.
- * A lesson sets `showsResults` only at its end.
+ * Draws the line that compares the current branch with an earlier one: what the reader has changed and, if
+ * `showsResults` is set, which counters differ. A lesson shows the results only at its last step.
+ *
+ * The earlier branch is the one whose id is `baseline`, or else the one that was shown before the current branch.
  */
 export function beforeAndAfter(
   { branches, lesson }: RunState,
@@ -155,6 +165,7 @@ export function beforeAndAfter(
   </p>`;
 }
 
+/** Draws the History popover: each branch with its counters, as a button that switches to it. */
 export function history({ branches, lesson }: RunState, language: Language): TemplateResult {
   const text = labMessages[language];
   const row = (branch: BranchInfo): TemplateResult => {

@@ -1,4 +1,8 @@
-// The rows of controls: tabs, knobs, the transport and the footer.
+// The rows of controls: tabs, knobs, the transport (Back, Next and Play) and the footer.
+//
+// The controls have two modes. In lesson mode they move between the steps of the narration. In event mode they move
+// between the events of the simulation, and `state.step` is undefined.
+// `raises` and `opens` return event listeners that send a command to the lab.
 
 import { html, nothing, type TemplateResult } from "lit";
 import { live } from "lit/directives/live.js";
@@ -16,6 +20,9 @@ import { selectNeighbour } from "./keyboard.js";
 import { beatAt } from "./playback.js";
 import type { Player } from "./player.js";
 import { actionOf } from "./step-action.js";
+
+/** The stepper's position while the scene before the first step is shown. No dot is marked then. */
+const BEFORE_FIRST_STEP = -1;
 
 export function tabs<View extends string>(
   views: View[],
@@ -40,25 +47,29 @@ export function tabs<View extends string>(
   </div>`;
 }
 
+/** Draws a knob as a row of radio buttons, one for each of its values. */
 function knob(info: KnobInfo, index: number, state: RunState, language: Language): TemplateResult {
-  const { name, label, values, value: chosen } = info;
+  const { name, label, values, value: knobValue } = info;
 
-  // A setting with the knob's key overrides the knob.
+  // The reader can also set the knob's key as a setting. That value overrides the knob, and is the one that is checked.
   const actions = state.branches.find(({ current }) => current)?.actions ?? [];
-  const setting = actions.findLast((action) => action.kind === "setting" && action.key === name);
-  const effective = setting?.kind === "setting" ? setting.value : chosen;
+  const override = actions.findLast((action) => action.kind === "setting" && action.key === name);
+  const checkedValue = override?.kind === "setting" ? override.value : knobValue;
 
-  const choose = (value: string): ((event: Event) => void) =>
-    value === chosen ? undoChanges(state) : raises({ do: "apply", action: { kind: "knob", name, value } });
+  const choose = (value: string): ((event: Event) => void) => {
+    // The knob has this value already, so the click only has to undo the override.
+    if (value === knobValue) return undoChanges(state);
+    return raises({ do: "apply", action: { kind: "knob", name, value } });
+  };
   const buttons = values.map(
-    ({ value, label }) =>
+    ({ value, label: valueLabel }) =>
       html`<button
         role="radio"
-        aria-checked=${value === effective}
-        tabindex=${value === chosen ? 0 : -1}
-        @click=${value === effective ? nothing : choose(value)}
+        aria-checked=${value === checkedValue}
+        tabindex=${value === knobValue ? 0 : -1}
+        @click=${value === checkedValue ? nothing : choose(value)}
       >
-        ${label?.[language] ?? value}
+        ${valueLabel?.[language] ?? value}
       </button>`,
   );
 
@@ -81,7 +92,10 @@ export function knobs(state: RunState, language: Language): TemplateResult {
 
 function canGoBack({ run, isAtStart, hasLeadIn }: Player): boolean {
   const { step, position } = run.state;
-  if (step === undefined) return position.us > 0 || Boolean(run.session?.latestMarks().length);
+  const isEventMode = step === undefined;
+  if (isEventMode) return position.us > 0 || Boolean(run.session?.latestMarks().length);
+
+  // From the first step, Back returns to the scene before it, if that scene differs.
   return step > 0 || (!isAtStart && hasLeadIn);
 }
 
@@ -91,9 +105,11 @@ export function transport(player: Player, language: Language, next: unknown): Te
   const { playback, isAtStart, isAtEnd } = player;
   const { step, lesson, position } = player.run.state;
   const hasEarlier = canGoBack(player);
-  const offersRestart = isAtEnd && step !== undefined;
+  const isEventMode = step === undefined;
+  // In event mode, the main button itself turns into Restart.
+  const offersRestart = isAtEnd && !isEventMode;
 
-  return html`<div class="transport ${step === undefined ? "" : "steps"}">
+  return html`<div class="transport ${isEventMode ? "" : "steps"}">
     <button aria-disabled=${!hasEarlier} @click=${raises({ do: "move", direction: -1 })}>${text.back}</button>
     ${mainButton(player, language, next)}
     <button
@@ -103,13 +119,16 @@ export function transport(player: Player, language: Language, next: unknown): Te
     >
       ${icon(playback.playing ? "pause" : "play")}
     </button>
-    ${step === undefined ? scrubber(player, text) : stepper(isAtStart ? -1 : step, lesson.stepCount, text)}
+    ${isEventMode ? scrubber(player, text) : stepper(isAtStart ? BEFORE_FIRST_STEP : step, lesson.stepCount, text)}
     ${offersRestart ? html`<button @click=${onFirstClick({ do: "first" })}>${text.restart}</button>` : nothing}
     <time>${elapsed(player.earlierShot?.us ?? position.us)}</time>
   </div>`;
 }
 
-/** The Next button. At the end of a lesson it offers the suggested knob value, and after that `next`. */
+/**
+ * Draws the Next button. At the end of a run in event mode, it is Restart. At the end of a lesson, it offers a knob
+ * value that the reader has not tried. Once all were tried, the host page's `next` takes its place.
+ */
 function mainButton(
   { run: { state }, isAtStart, isAtEnd, nextStep }: Player,
   language: Language,
@@ -137,17 +156,18 @@ function mainButton(
   return button("primary onward", label, onFirstClick({ do: "apply", action, stepsThrough: true }));
 }
 
+/** The slot for what the host page offers at the end of a lesson. If it is empty, it shows a disabled button. */
 export function nextSlot(language: Language): TemplateResult {
   return html`<slot name="next" @click=${ignoreRepeatedClicks}>
     <button class="next" aria-disabled="true">${labMessages[language].lessonEnd}</button>
   </slot>`;
 }
 
-/** Does the job of `onFirstClick` for an element of the host page. */
+/** A listener that keeps the second and later clicks of a multiple click from the host page's element in the slot. */
 const ignoreRepeatedClicks = {
   capture: true,
   handleEvent(event: MouseEvent): void {
-    if (event.detail <= 1) return;
+    if (!isRepeatedClick(event)) return;
     event.preventDefault();
     event.stopPropagation();
   },
@@ -159,10 +179,15 @@ const ignoreRepeatedClicks = {
  */
 function onFirstClick(detail: Command): (event: MouseEvent) => void {
   return (event) => {
-    if (event.detail <= 1) raises(detail)(event);
+    if (!isRepeatedClick(event)) raises(detail)(event);
   };
 }
 
+function isRepeatedClick({ detail: clickCount }: MouseEvent): boolean {
+  return clickCount > 1;
+}
+
+/** Draws a numbered dot for each step of a lesson. `current` counts from 0. */
 function stepper(current: number, count: number, text: LabMessages): TemplateResult {
   const dot = (_: unknown, step: number): TemplateResult =>
     html`<li class=${step <= current ? "reached" : ""}>
@@ -179,6 +204,10 @@ function stepper(current: number, count: number, text: LabMessages): TemplateRes
   </ol>`;
 }
 
+/**
+ * Draws the controls of event mode: what Next moves by, the slider and the speed.
+ * The slider has one position for each beat, which is an instant at which something is drawn.
+ */
 function scrubber(player: Player, text: LabMessages): TemplateResult {
   const { beats, stepBy, playback } = player;
   const { position } = player.run.state;
@@ -209,6 +238,7 @@ function scrubber(player: Player, text: LabMessages): TemplateResult {
   </div>`;
 }
 
+/** A link to the full-size experiment, if this lesson is a smaller variant of one. */
 export function fullSizeLink({ fullSize }: LessonInfo, language: Language): TemplateResult | typeof nothing {
   const page = landingPage();
   if (!fullSize || !page) return nothing;

@@ -1,4 +1,4 @@
-// The figures below the picture.
+// Draws the counters below the picture, such as the number of lost records. readings.ts selects them.
 
 import { html, type TemplateResult } from "lit";
 
@@ -9,12 +9,16 @@ import { type Outcome, readingsOf } from "./readings.js";
 export interface Counter {
   label: string;
   value: string;
+  /** Whether the counter reports a problem, and is highlighted. */
   alarm: boolean;
 }
 
-/** `also` names an outcome whose totals are listed too, so that two outcomes can be compared. */
-export function countersOf(outcome: Outcome, language: Language, also?: Outcome): Counter[] {
-  return readingsOf(outcome, language, also).map((reading) => ({ ...reading, value: valueText(reading.value) }));
+/** The counters of `outcome`. If `comparedWith` is given, they include each total that this other outcome shows. */
+export function countersOf(outcome: Outcome, language: Language, comparedWith?: Outcome): Counter[] {
+  return readingsOf(outcome, language, comparedWith).map((reading) => ({
+    ...reading,
+    value: valueText(reading.value),
+  }));
 }
 
 /** English puts a number before its label, Chinese after. */

@@ -27,7 +27,10 @@ export class DetailsView {
   error = "";
   readonly #run: ShownRun;
   readonly #shared: Subject | undefined;
-  /** Read once: following a link of the chain moves back in time, and must not shorten the chain. */
+  /**
+   * The chain of causes of the record. It is read only once: a click on a cause moves back in time, where the chain
+   * would be shorter.
+   */
   #why: Why | undefined;
   #files: Promise<TextFile[]> | undefined;
   readonly #batch: FilePart | undefined;

@@ -1,4 +1,5 @@
-// What stands in place of a caption while its step plays: what is being done, never its result.
+// The lines that replace a caption while its step is animated: the action, the messages in flight and the wait.
+// They describe what is happening, and leave the result to the caption.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -14,7 +15,7 @@ import type { Player } from "./player.js";
 import { actionOf } from "./step-action.js";
 import { cardName, waitText } from "./wait-text.js";
 
-/** The timers of these waits count down to an instant, so they leave out the time that passed before the scene. */
+/** For these waits, the page shows the time that remains from the current scene on, instead of the whole duration. */
 const COUNTDOWNS: WaitKind[] = ["acquisition-lock", "next-heartbeat", "auto-commit"];
 
 export function doing(player: Player, keys: string[], language: Language): TemplateResult | typeof nothing {
@@ -22,6 +23,7 @@ export function doing(player: Player, keys: string[], language: Language): Templ
   if (!shotInterval) return nothing;
 
   const { lesson } = player.run.state;
+  // In the pause after a round of messages, `latest` is that round, so its lines stay visible.
   const { messages = [], wait, shot } = shotInterval.latest ?? shotInterval;
   const action = actionOf(player.step, lesson, language);
   const hasNoOtherLine = !wait && messages.length === 0;

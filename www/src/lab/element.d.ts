@@ -71,7 +71,7 @@ export interface StepFactProperties {
   name: string;
 }
 
-/** The alternatives to `experiment`. If none of the three is given, a fact is of the nearest lab. */
+/** The alternatives to `experiment`. If none of the three is given, the fact comes from the nearest lab. */
 export interface StepFactSource {
   /** The URL of an experiment file, relative to the page. */
   src: string;
@@ -81,7 +81,7 @@ export interface StepFactSource {
 
 export interface StepFactElement extends HTMLElement, StepFactProperties, StepFactSource {}
 
-/** What is not given stays as it is. */
+/** What a click on <step-link> changes in a lab. The lab keeps whatever the link does not specify. */
 export interface StepLinkProperties {
   /** The id of a lab, or the name of its experiment. By default the nearest lab. */
   for: string;

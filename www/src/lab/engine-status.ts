@@ -9,9 +9,9 @@ import { messageOf } from "../messages/error-message.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 
-/** The controls that work from a storyboard. Every other one, and every record, needs the engine. */
+/** Selects the controls that work from a storyboard. Every other button, and every record, needs the engine. */
 const WITHOUT_ENGINE = ".transport, .knob, .question, .expand, [aria-selected=true]";
-/** A reader who has acted and then does nothing for this long is reading. */
+/** If the reader does nothing for this long after an action, they are probably reading, and the engine is fetched. */
 const IDLE_MS = 1500;
 
 export class EngineStatus implements ReactiveController {

@@ -12,7 +12,10 @@ export async function documentParsed(): Promise<void> {
     await new Promise((resolve) => document.addEventListener("DOMContentLoaded", resolve, { once: true }));
 }
 
-/** The file in the lab's script element. Our own pages use an attribute instead, which can also hold `</script>`. */
+/**
+ * The experiment file in the lab's script element. The pages that steplog generates put it in the attribute
+ * `data-toml` instead, because an attribute can also hold the text `</script>`.
+ */
 export function inlineScript(lab: Element): string {
   return (
     lab.getAttribute("data-toml") ?? dedent(lab.querySelector(':scope > script[type$="/toml"]')?.textContent ?? "")
@@ -27,7 +30,8 @@ export function inlineCodeBlock(lab: Element): string {
 }
 
 /**
- * Whether Markdown has damaged a script. Call it only if the script does not compile: a string may hold such a line.
+ * Whether a script element contains HTML that a Markdown processor has produced from its text.
+ * Call this only if the script does not compile, because a string in a valid file may contain such a line too.
  */
 export function hasMarkdownOutput(script: string): boolean {
   return MARKDOWN_OUTPUT.test(script);

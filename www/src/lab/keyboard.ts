@@ -5,11 +5,12 @@ import type { Command } from "../views/commands.js";
 
 const STEP_KINDS: Partial<Record<string, StepKind>> = { e: "event", f: "frame", l: "line", m: "moment" };
 
+/** The command for a key press, if it has one. `fold` says whether background traffic is hidden now. */
 export function shortcut(event: KeyboardEvent, fold: boolean): Command | undefined {
   const [target] = event.composedPath();
   const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
 
-  // These elements use the key themselves.
+  // Form fields use all keys themselves, and buttons and links use the space bar.
   if (target instanceof Element && target.matches("input, select, textarea")) return undefined;
   if (key === " " && target instanceof Element && target.matches("button, summary, a")) return undefined;
 
@@ -27,13 +28,14 @@ export function shortcut(event: KeyboardEvent, fold: boolean): Command | undefin
   return commands[key];
 }
 
-/** The arrow keys within a row of tabs or radio buttons: selects the neighbour and moves the focus to it. */
+/** Handles the arrow keys in a row of tabs or radio buttons: selects the neighbour, and moves the focus to it. */
 export function selectNeighbour(event: KeyboardEvent): void {
   const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
   if (!direction || !(event.currentTarget instanceof Element)) return;
 
   const buttons = [...event.currentTarget.querySelectorAll("button")];
   const current = buttons.findIndex((button) => button === event.target);
+  // The selection wraps around at both ends: `at(-1)` is the last button.
   const next = buttons.at((current + direction) % buttons.length);
   next?.focus();
   next?.click();

@@ -7,7 +7,10 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { raises } from "../views/commands.js";
 
-/** `heading` has an element whose id is `title`. A plain lab hides all controls but the transport. */
+/**
+ * Draws the frame around `body`. `heading` must contain an element whose id is `title`, which labels the lab.
+ * With `isPlain`, the stylesheet hides all controls except the transport (Back, Next and Play).
+ */
 export function labFrame(
   heading: TemplateResult,
   body: TemplateResult,

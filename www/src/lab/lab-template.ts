@@ -21,6 +21,7 @@ import type { Player } from "./player.js";
 import { actionOf } from "./step-action.js";
 import { waitText } from "./wait-text.js";
 
+/** What the picture depends on besides the player: the space on the page, and the parts that the host supplies. */
 export interface Surroundings {
   language: Language;
   space: Space;
@@ -32,7 +33,7 @@ export interface Surroundings {
   engineStatus?: unknown;
   /** The id of the frame whose details are open. */
   frame?: number;
-  /** A record's details get a pane beside the picture. */
+  /** Whether a record's details are open. They get a pane beside the picture. */
   hasRecordOpen?: boolean;
   popover?: unknown;
   /** What the host page offers at the end of a lesson. */
@@ -49,10 +50,10 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   const fitted = player.fittedScene(space);
   const { scene, keys } = fitted;
 
-  // In a split lab, the cluster is always in view, so it has no tab.
+  // In a split lab, the cluster is always in view, so its tab, which is the first, is left out.
   const views = split ? player.tabs.slice(1) : player.tabs;
   const selected = views.includes(player.view) ? player.view : (views[0] ?? "cluster");
-  // The cluster stands in for a view that waits for the engine.
+  // While the selected view waits for the engine to load, the cluster is drawn in its place.
   const shown = player.canDraw(selected) ? selected : "cluster";
   const isClusterInView = split || shown === "cluster";
   const showsResults = player.isAtEnd || !player.step;
@@ -74,10 +75,12 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
     ${footer(player, language)} ${stepList(state.timeline, language)} ${popover ?? nothing}
   `;
 
+  // Unless a lesson asks for all controls, it hides them until the reader has reached its end or changed something.
   const isPlain = state.step !== undefined && !state.lesson.details.includes("controls") && !player.hasExplored;
   return labFrame(heading, body, language, fullScreen, isPlain);
 }
 
+/** Draws the content of one tab. */
 export function view(
   tab: Tab,
   player: Player,
@@ -93,6 +96,8 @@ export function view(
       return clusterView({ ...fitted, action, laterScenes }, lesson, language);
     }
     case "output": {
+      // The lines printed after this instant are marked as new: those since the previous step, or in event mode those
+      // of the current instant. At the first step, no line is new.
       const previousUs = step === undefined ? position.us - 1 : (timeline.steps[step - 1]?.us ?? Infinity);
       return outputView(
         fitted.scene,
@@ -106,6 +111,7 @@ export function view(
     case "sequence": {
       if (staticSequence) return staticSequence;
 
+      // The diagram names the step's first wait whose length a setting determines.
       const wait = state.shots?.find(({ wait }) => wait?.setting)?.wait;
       return html`<step-sequence
         .language=${language}

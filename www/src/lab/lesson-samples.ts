@@ -1,4 +1,6 @@
-// What a lesson shows at some time, for measuring: each caption, and the pictures with the tallest cards.
+// Samples of what a lesson shows over all its steps: each caption, and the pictures with the tallest cards.
+// room.ts renders them invisibly and measures them, so that it can reserve enough space and nothing moves between
+// steps.
 
 import { html, type TemplateResult } from "lit";
 
@@ -14,10 +16,11 @@ import type { Player } from "./player.js";
 import { tallest } from "./tallest.js";
 
 export interface Samples {
-  /** The samples stay the same while these values do. */
+  /** Cache keys: the samples have to be measured again when one of these values changes. */
   inputs: unknown[];
-  /** The pictures stay the same while this key does. */
+  /** One more cache key, for the pictures only. It changes with the layout. */
   layout: string;
+  /** The pictures of the cluster in which some card is at its tallest. */
   pictures(): TemplateResult[];
   /** The rows between the picture and the transport, for the opening and for each step. */
   rows(): TemplateResult[];
@@ -50,6 +53,7 @@ export function samplesOf(player: Player, space: Space, language: Language): Sam
   };
 
   const rowsAt = (step: number): TemplateResult[] => {
+    // The opening shows the counters of the first step.
     const scene = storyboard[Math.max(0, step)]?.shots.at(-1)?.scene;
     if (!scene) return [];
 
@@ -59,10 +63,13 @@ export function samplesOf(player: Player, space: Space, language: Language): Sam
     return [html`${comparison}${counters(scene, language)}${caption}`];
   };
 
+  // Three fields are left out of the cache key, by setting them to 0. `cards` follows from the storyboard, which is a
+  // key already, and no measured part depends on `height` or `spare`.
+  const layoutKey = JSON.stringify({ ...player.fittedScene(space).layout, cards: 0, height: 0, spare: 0 });
+
   return {
     inputs: [storyboard, language, state.branches.length],
-    // `cards` follows from the storyboard, and no measured part depends on `height` or `spare`.
-    layout: JSON.stringify({ ...player.fittedScene(space).layout, cards: 0, height: 0, spare: 0 }),
+    layout: layoutKey,
     pictures,
     rows: () => [OPENING, ...storyboard.keys()].flatMap(rowsAt),
   };

@@ -6,7 +6,7 @@ import { loadPartsFor, type Session } from "../engine/index.js";
 import { END, NO_FAILURE, VERSION, WITHOUT_FAULTS, parseLink, type Link } from "../run/parse-link.js";
 import type { ShownRun } from "../run/run-state.js";
 
-/** The query parameter that carries a link on a page whose fragment is not ours. */
+/** The query parameter that carries a link if the host page uses the URL's fragment for itself. */
 const QUERY = "steplog";
 
 /** The parameters of a link to a run. `extra` adds or replaces parameters, and its empty values are left out. */
@@ -24,11 +24,17 @@ export function linkParameters(name: string, run: ShownRun, extra: Record<string
   }
   for (const action of run.session?.linkActions() ?? []) parameters.append("act", action);
 
+  // The reader of a link recognizes a truncated one by the absence of this last parameter.
   parameters.set(END, "1");
   return parameters.toString();
 }
 
-/** A link that continues a run in the playground, at its position. */
+/**
+ * The parameters of a link that continues a run in the playground, at its position.
+ *
+ * `failingFaults` is for exercises: the kinds of fault under which the check has failed. It is empty if the check
+ * failed without any fault, and undefined if it has not failed.
+ */
 export function playgroundParameters(
   name: string,
   run: ShownRun,
@@ -36,8 +42,11 @@ export function playgroundParameters(
   failingFaults?: string[],
 ): string {
   const { position, lesson } = run.state;
+  // The playground has no steps, so the link must give the position as a time.
   const state = { ...run.state, step: undefined, position: { ...position, atEnd: false } };
-  const failure = failingFaults ? failingFaults.join() || WITHOUT_FAULTS : NO_FAILURE;
+  let failure = NO_FAILURE;
+  if (failingFaults) failure = failingFaults.join() || WITHOUT_FAULTS;
+
   const extra = { mode: "playground", ...base, ...(lesson.isExercise && { failure }) };
   return linkParameters(name, { session: run.session, state }, extra);
 }
@@ -69,8 +78,15 @@ export async function applyLink(session: Session, name: string, link: Link): Pro
   const { version, hash, actions } = link;
   await loadPartsFor(actions);
 
-  if (version === "1") session.openVersion1Link(await version1LinkTable(name), hash, actions);
-  else if (version === "2" || version === VERSION) session.openLink(actions);
-  else return actions;
-  return [];
+  if (version === "1") {
+    session.openVersion1Link(await version1LinkTable(name), hash, actions);
+    return [];
+  }
+  if (version === "2" || version === VERSION) {
+    session.openLink(actions);
+    return [];
+  }
+
+  // The version is unknown, so none of the actions can be read.
+  return actions;
 }

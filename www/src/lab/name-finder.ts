@@ -1,4 +1,7 @@
-// Finds the names of shapes in a text.
+// Finds the words in a caption that name something in the picture, such as "broker 2", "the producer" or a record's
+// value. Each thing in the picture is a shape, which has an id (views/cluster/shapes.ts).
+//
+// Each possible name in a scene is a regular expression, for English and Chinese. `nameFinder` joins them into one.
 
 import { escapeRegExp } from "../basics/escape-regexp.js";
 import type { CellText, ClientView, LessonInfo, Scene } from "../engine/index.js";
@@ -10,7 +13,9 @@ import { memberTone, nodeTone, troubleOf, type Tone } from "../views/cluster/ton
 interface Name {
   /** A regular expression without groups that capture. */
   pattern: string;
+  /** The ids of the shapes that the name refers to. */
   shapes: string[];
+  /** The colour in which the name is written. */
   tone: Tone;
   /** The key of the records with this name, if they all have the same one. */
   key?: string | undefined;
@@ -29,20 +34,20 @@ const MARK_TONES: Partial<Record<string, Tone>> = {
 };
 
 /**
- * The words that can follow a record or client called "a". The article "a" is followed by a noun instead.
- * The last alternative matches a verb, as in "a reads the".
+ * Matches the words that show a preceding "a" to be the name of a record or client, as in "a is lost" or "a and b".
+ * The article "a" would be followed by a noun. The last alternative matches a verb, as in "a reads the".
  */
 const AFTER_NAME =
   "and|or|to|is|was|has|had|in|at|on|from|again|first|twice|before|after|now|still|[a-z]+s(?= (?:the|an?|all|only|its|two|four)\\b)";
 
-/** A label that is blank, a number or "null". A number in a caption is as likely to be a count or an offset. */
+/** Matches a label that is not used as a name: blank, "null", or a number, which could be a count or an offset. */
 const AMBIGUOUS_LABEL = /^[\d\s]*$|^null$/;
 
 /** A pattern that matches `text` as a name, but not as an ordinary English word. */
 function literal(text: string): string {
   const escaped = escapeRegExp(text);
 
-  // In "the first" and "too small", a word is not the record with that value.
+  // A record may have the value "first" or "small". In "the first" and "too small", the word does not mean that record.
   const isWord = /^[a-z]{2,}$/.test(text);
   if (isWord) return `(?<!\\b(?:[Tt]he|an?|its|too|is) )${escaped}`;
 
@@ -53,6 +58,7 @@ function literal(text: string): string {
   return escaped;
 }
 
+/** The names of the offsets that are marked on logs, such as "high watermark". */
 function boundaryNames({ partitions, groups }: Scene): Name[] {
   const name = (kind: BoundaryKind, tone: Tone, pattern: string, isDrawn: boolean): Name => ({
     pattern,
@@ -76,9 +82,10 @@ function boundaryNames({ partitions, groups }: Scene): Name[] {
   ];
 }
 
+/** The names of brokers: by id, and by role ("leader", "followers", "ISR") where that is unambiguous. */
 function nodeNames({ nodes, partitions }: Scene): Name[] {
   const names = nodes.map((node) => ({
-    // Also the numbers in "brokers 2 and 3".
+    // The first alternative matches "broker 2". The second matches the 3 in a list, as in "brokers 2 and 3".
     pattern: `[Bb]rokers? ${node.id}|(?<=[Bb]rokers? \\d+(?:, \\d+|、\\d+)*(?:, |、| and | 和 ))${node.id}`,
     shapes: [shape.card(node.id)],
     tone: nodeTone(node, partitions),
@@ -92,7 +99,7 @@ function nodeNames({ nodes, partitions }: Scene): Name[] {
   const followers = replicas.filter(({ node }) => node !== leader).map(({ node }) => shape.card(node));
   return [
     ...names,
-    // The old leader, a leader epoch and a leader election are something else.
+    // "The old leader", "leader epoch" and "leader election" do not refer to the current leader's card.
     {
       pattern: "(?<![Oo]ld |former |[Ee]ligible |[Uu]nclean |旧 |原 )[Ll]eader(?! epoch| election| 纪元| 选举)",
       shapes: leader === undefined ? [] : [shape.card(leader)],
@@ -110,7 +117,7 @@ function clientTone(client: ClientView, scene: Scene): Tone {
 }
 
 function clientNames(scene: Scene, lesson: LessonInfo): Name[] {
-  const name = (pattern: string, client: ClientView): Name => ({
+  const nameOf = (pattern: string, client: ClientView): Name => ({
     pattern,
     shapes: [shape.card(client.name)],
     tone: clientTone(client, scene),
@@ -118,21 +125,22 @@ function clientNames(scene: Scene, lesson: LessonInfo): Name[] {
   // A role, as in "the producer", names a client only if no other client has that role.
   const byRole = (pattern: string, role: ClientView["role"]): Name[] => {
     const [client, ...others] = scene.clients.filter((client) => client.role === role);
-    return client && others.length === 0 ? [name(pattern, client)] : [];
+    return client && others.length === 0 ? [nameOf(pattern, client)] : [];
   };
 
   const spellings = scene.clients.flatMap((client) => {
     const label = lesson.clients.find(({ name }) => name === client.name)?.label;
     const labels = label ? [label.en, label.en.toLowerCase(), label.zh] : [];
-    // Unlike a name, a label can follow an article: "the shop".
+    // A label may follow an article, as in "the shop", which `literal` would exclude. Only a single letter needs
+    // `literal`.
     const patterns = labels.map((text) => (text.length > 1 ? escapeRegExp(text) : literal(text)));
     return [literal(client.name), ...patterns].map((pattern) => ({ pattern, client }));
   });
-  // "Billing 2" is tried before "Billing".
+  // Longer patterns come first, so that "Billing 2" is not matched as "Billing".
   spellings.sort((a, b) => b.pattern.length - a.pattern.length);
 
   return [
-    ...spellings.map(({ pattern, client }) => name(pattern, client)),
+    ...spellings.map(({ pattern, client }) => nameOf(pattern, client)),
     ...byRole("(?<=[Tt]he )producer(?! id| epoch)|生产者(?!纪元| ID)", "producer"),
     ...byRole("(?<=[Tt]he )consumer(?! group)|消费者", "consumer"),
   ];
@@ -147,12 +155,13 @@ function recordNames(scene: Scene, cells: CellText): Name[] {
     for (const label of labels) {
       if (!label || AMBIGUOUS_LABEL.test(label)) continue;
 
-      // Records with the same label share one name.
+      // Records with the same label share one name, so this record is added to the earlier ones.
       const { shapes = [], tone = "good", key } = names.get(label) ?? {};
+      const haveSameKey = shapes.length === 0 || key === record.key;
       names.set(label, {
         pattern: literal(label),
         shapes: [...shapes, shape.record(record)],
-        key: shapes.length === 0 || key === record.key ? record.key : undefined,
+        key: haveSameKey ? record.key : undefined,
         tone: MARK_TONES[record.mark ?? ""] ?? tone,
       });
     }
@@ -192,7 +201,9 @@ export function nameFinder(
 /** The shapes that a name would refer to in a caption. */
 export function shapesNamed(name: string, scene: Scene, lesson: LessonInfo): string[] {
   const find = nameFinder(scene, lesson);
-  // The comma tells the record "a" from the article, and "the" makes "producer" mean the only one.
-  const found = [find(`${name},`), find(`the ${name},`)].find((names) => names.length > 0) ?? [];
+  // The patterns expect a sentence, so the name gets some context. With a comma after it, "a" is read as a record and
+  // not as the article. With "the" before it, "producer" is read as the only producer.
+  let found = find(`${name},`);
+  if (found.length === 0) found = find(`the ${name},`);
   return found.flatMap(({ name }) => name.shapes);
 }

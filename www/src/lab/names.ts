@@ -1,4 +1,5 @@
-// Gives each name in a caption the colour of its shape, and highlights the shape on pointing.
+// Gives each name in a caption, such as "broker 2", the colour of its shape in the picture. While the pointer is on the
+// name, that shape is highlighted. name-finder.ts finds the names.
 
 import { html, type TemplateResult } from "lit";
 
@@ -46,7 +47,7 @@ function highlightOnly({ currentTarget }: PointerEvent, shapes: string[]): void 
 }
 
 function endHighlight(event: PointerEvent): void {
-  // A finger leaves as soon as it is lifted, so its highlight stays until the next one.
+  // A touch raises `pointerleave` as soon as the finger is lifted, so its highlight stays until the next touch.
   if (event.pointerType !== "touch") highlightOnly(event, []);
 }
 
@@ -56,14 +57,18 @@ function highlight(root: ParentNode, shapes: string[]): Element[] {
   return elements;
 }
 
-/** Highlights what a caption would mean by each name, until the next move. Returns the names that have no shape. */
+/**
+ * Highlights the shapes with these names, which are written as in a caption. The highlights stay until the reader moves
+ * to another position. Returns the names that have no shape.
+ */
 export function highlightNamed(root: ParentNode, names: string[], scene: Scene, lesson: LessonInfo): string[] {
   clearHighlights(root);
   return names.filter((name) => highlight(root, shapesNamed(name, scene, lesson)).length === 0);
 }
 
 /**
- * Removes all highlights. A move needs this, because a name that is removed under the pointer gets no `pointerleave`.
+ * Removes all highlights. This is needed when the caption changes, because an element that is removed while the pointer
+ * is on it gets no `pointerleave` event.
  */
 export function clearHighlights(root: ParentNode): void {
   for (const element of root.querySelectorAll(".highlighted")) element.classList.remove("highlighted");

@@ -22,28 +22,30 @@ import type { FittedScene } from "./scene-fitter.js";
 type Parts = (TemplateResult | string)[];
 
 /**
- * Renders a caption's bold text and code. `plain` is applied to the text outside code, and to code that is one word.
+ * Renders a caption's bold text and code. `decorate` can add markup, such as the colours of names. It is applied to all
+ * text outside code, and to code that is a single word.
  */
-export function markup(text: string, plain = (part: string): Parts => [part]): Parts {
-  const marked = (parts: Parts): Parts => parts.flatMap((part) => (typeof part === "string" ? plain(part) : part));
-  return marked(
+export function markup(text: string, decorate = (part: string): Parts => [part]): Parts {
+  const decorateAll = (parts: Parts): Parts =>
+    parts.flatMap((part) => (typeof part === "string" ? decorate(part) : part));
+  return decorateAll(
     renderMarkup(text, {
-      bold: (parts: Parts) => html`<b>${marked(parts)}</b>`,
-      code: (code) => html`<code>${/^[\w-]+$/.test(code) ? plain(code) : code}</code>`,
+      bold: (parts: Parts) => html`<b>${decorateAll(parts)}</b>`,
+      code: (code) => html`<code>${/^[\w-]+$/.test(code) ? decorate(code) : code}</code>`,
     }),
   );
 }
 
-/** The caption. If `namesShapes` is set, the cluster is in view, and names get the colours of their shapes. */
+/** Draws the caption. If the cluster is in view, the names in the caption get the colours of their shapes there. */
 export function narration(
   player: Player,
   { scene, keys }: FittedScene,
   language: Language,
-  namesShapes: boolean,
+  isClusterInView: boolean,
 ): TemplateResult {
   const { step, playback } = player;
   const { shots, lesson } = player.run.state;
-  const stepScene = namesShapes ? shots?.at(-1)?.scene : undefined;
+  const stepScene = isClusterInView ? shots?.at(-1)?.scene : undefined;
   const marked = (text: string): Parts => markup(text, stepScene && nameMarker(stepScene, lesson, keys));
 
   let content: TemplateResult;
@@ -51,7 +53,8 @@ export function narration(
   else if (step) content = stepText(marked(step.text[language]), step, player, scene, language);
   else content = eventText(player, scene, language);
 
-  // The caption keeps its room while it is hidden, so that the picture does not move when it appears.
+  // During a step's animation the caption is hidden ("pending"). It keeps its space, so that the picture does not move
+  // when it appears.
   return html`<div class="caption">
     <div class="narration" aria-live=${playback.playing && !step ? "off" : "polite"}>
       ${keyed(playback.shotInterval === undefined, html`<div class=${playback.shotInterval ? "pending" : ""}>${content}</div>`)}
@@ -60,7 +63,7 @@ export function narration(
   </div>`;
 }
 
-/** A caption for measuring, as high as that of `step`. Without a step, it is the lesson's opening. */
+/** A caption that is only measured, and is as tall as that of `step`. Without a step, it is the lesson's opening. */
 export function captionSample(
   player: Player,
   step: StepView | undefined,
@@ -89,6 +92,7 @@ export function stepList({ steps }: TimelineInfo, language: Language): TemplateR
   </ol>`;
 }
 
+/** Draws a step's caption, followed by its prediction question or, at the last step, the verdict on the prediction. */
 function stepText(text: Parts, step: StepView, player: Player, scene: Scene, language: Language): TemplateResult {
   const { question } = step;
   const { lesson, timeline } = player.run.state;
@@ -148,15 +152,17 @@ function whyLink({ run }: Player, scene: Scene, language: Language): TemplateRes
   return nothing;
 }
 
+/** Draws the caption outside a lesson's steps: an experiment's opening or conclusion, or else the latest event. */
 function eventText(player: Player, scene: Scene, language: Language): TemplateResult {
   const text = labMessages[language];
   const { session, state } = player.run;
   const { lesson, position, timeline, opening } = state;
 
+  // `lesson.scripted` means that the reader has changed nothing but knobs.
   const isWithoutSteps = lesson.scripted && lesson.stepCount === 0;
-  const isAsWritten = isWithoutSteps && lesson.knobs.every((knob) => knob.value === knob.default);
-  if (opening && isAsWritten) return html`<p>${lesson.opening?.question[language] || lesson.about[language]}</p>`;
-  if (position.atEnd && isAsWritten) return conclusion(player, scene, language);
+  const isUnchanged = isWithoutSteps && lesson.knobs.every((knob) => knob.value === knob.default);
+  if (opening && isUnchanged) return html`<p>${lesson.opening?.question[language] || lesson.about[language]}</p>`;
+  if (position.atEnd && isUnchanged) return conclusion(player, scene, language);
 
   const latest = position.atEnd ? text.runEnds : captions?.caption(session?.latestMarks() ?? [], timeline, language);
   const changeNotice = lesson.scripted

@@ -1,10 +1,14 @@
-// Draws a storyboard's scene with fewer columns and chips. The engine has chosen which stay; the others become gaps.
+// Reduces a storyboard's scene to the width that is available, without the engine.
+//
+// A log has one column for each offset or range of offsets, and a client lists its records as chips. To get fewer of
+// them, neighbours are merged into a gap, which stands for several records. The engine has chosen in advance which
+// neighbours to merge for each width, and has stored that in the field `narrower`.
 
 import type { ListItem, PartitionView, RecordList, RecordMark, Scene, SceneOptions } from "../engine/index.js";
 
 export type Width = Pick<SceneOptions, "columns" | "chips" | "withoutCells">;
 
-/** `narrower` lists, for each width from this one up, the index at which each group of items starts. */
+/** The smallest width for which the engine stores a grouping. It is that of `narrower[0]`. */
 const WIDTH_MIN = 4;
 
 export function narrow(scene: Scene, { columns, chips }: Width): Scene {
@@ -28,12 +32,16 @@ type Replica = PartitionView["replicas"][number];
 /** A column of a partition, with its index before narrowing. */
 type Column = PartitionView["columns"][number] & { index: number };
 
-/** Divides items into the groups that the engine has chosen for a width. A group of several items becomes a gap. */
+/**
+ * Divides items into the groups that the engine has chosen for a width. `narrower` lists the index at which each group
+ * starts: `[0, 3, 4]` divides five items into groups of 3, 1 and 1. Without an entry, each item is a group of its own.
+ */
 function groups<T>(items: T[], narrower: number[][] | undefined, width: number): Group<T>[] {
   const starts = narrower?.[width - WIDTH_MIN] ?? [...items.keys()];
   return starts.map((start, index) => items.slice(start, starts[index + 1]) as Group<T>);
 }
 
+/** The mark, such as "lost", that all of some records have. If they differ, their gap has no mark. */
 function sharedMark([first, ...others]: (RecordMark | undefined)[]): RecordMark | undefined {
   return others.every((mark) => mark === first) ? first : undefined;
 }
@@ -49,6 +57,7 @@ function narrowPartition({ narrower, ...partition }: PartitionView, width: numbe
   };
 }
 
+/** Whether a group is a single column with a single offset. Any other group is drawn as a gap. */
 function isCell([first, ...others]: Group<Column>): boolean {
   return others.length === 0 && first.to - first.from === 1;
 }
@@ -61,6 +70,7 @@ function narrowReplica(replica: Replica, columns: Group<Column>[]): Replica {
 
   const gapMark = (group: Group<Column>): RecordMark | undefined => {
     const isInLog = ({ from, to }: Column): boolean => from < replica.logEnd && to > replica.logStart;
+    // A column that lies outside this replica's log and has no mark does not affect the gap's mark.
     const relevant = group.filter((column) => markOf(column) ?? isInLog(column));
     return sharedMark(relevant.map(markOf));
   };

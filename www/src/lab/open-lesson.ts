@@ -27,9 +27,12 @@ interface Opener extends RunListener {
 
 export interface OpenLesson {
   run: Run | StoredRun;
-  /** Actions of the link that this version cannot read. */
+  /** The actions of the link that this version cannot read. */
   unread: string[];
-  /** Loads the engine, and resolves to a run that has caught up with the stored one, unless that is closed. */
+  /**
+   * Set if `run` is a stored run. Loads the engine, and resolves to a run in which the reader's choices so far are
+   * repeated. Resolves to undefined if the lesson is closed meanwhile.
+   */
   startEngine?: () => Promise<Run | undefined>;
 }
 
@@ -59,7 +62,8 @@ export async function openLesson(request: LessonRequest, opener: Opener): Promis
     await stored.go(start);
     const startEngine = once(async () => {
       const run = await openRun();
-      return (await run?.catchUpWith(stored)) ? run : undefined;
+      const hasCaughtUp = await run?.catchUpWith(stored);
+      return hasCaughtUp ? run : undefined;
     });
     return { run: stored, unread: [], startEngine };
   }

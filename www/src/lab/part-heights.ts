@@ -1,12 +1,18 @@
-// Gives the parts of a picture heights that do not change with their content, so that the cards after them stay in
-// place.
+// Keeps the heights of cards steady while their content changes, so that the cards after them do not move.
+//
+// A part is an element of the picture with the attribute `data-part`, such as a card. In a lesson, all pictures are
+// known in advance, and `ReservedHeights` gives each part the greatest height that it will need. In any other run,
+// `KeptHeights` keeps a part from shrinking.
 
 import { render, type TemplateResult } from "lit";
 
 import { Memo } from "../basics/memo.js";
 import type { Samples } from "./lesson-samples.js";
 
-/** About two rows of records. In a live run, a card that has held a burst of them does not stay that tall. */
+/**
+ * The most empty space that a card keeps below its content, in pixels: about two rows of records. Without this limit, a
+ * card would stay tall after a single burst of records.
+ */
 const EMPTY_HEIGHT_MAX = 64;
 
 /** The attribute of a part whose height is reserved. sizes.css.ts uses it. */
@@ -28,7 +34,7 @@ function contentHeight(card: HTMLElement): number {
   return Math.max(...bottoms) - card.getBoundingClientRect().top;
 }
 
-/** Renders each template in turn over `parent`, and measures it. The browser never paints them. */
+/** Renders each template in turn in a temporary child of `parent`, and measures it. The browser never paints them. */
 export function measureEach<Result>(
   parent: Element,
   templates: Iterable<TemplateResult>,
@@ -62,7 +68,7 @@ export class ReservedHeights {
     return this.#measurement.of([...inputs, layout, cluster.clientWidth], () => ({ heights: new Map() }));
   }
 
-  /** Measures further samples for up to `budgetMs`. Returns false if none was left. */
+  /** Measures further samples for up to `budgetMs`. Returns false if all had been measured before this call. */
   measure(cluster: Element, samples: Samples, budgetMs = Infinity): boolean {
     const measurement = this.#measurementOf(cluster, samples);
     measurement.unmeasured ??= samples.pictures();
@@ -82,7 +88,8 @@ export class ReservedHeights {
   /** Gives each part its greatest height. Returns false, and changes nothing, until all samples are measured. */
   apply(cluster: Element, samples: Samples): boolean {
     const { heights, unmeasured } = this.#measurementOf(cluster, samples);
-    if (unmeasured?.length !== 0) return false;
+    const isComplete = unmeasured !== undefined && unmeasured.length === 0;
+    if (!isComplete) return false;
 
     for (const part of partsIn(cluster)) {
       part.style.minHeight = `${heights.get(part.dataset["part"]) ?? 0}px`;
@@ -92,13 +99,15 @@ export class ReservedHeights {
   }
 }
 
-/** The heights that the parts had in the previous render. A run whose future is unknown uses these instead. */
+/** The heights that the parts had in the previous render. They serve a run whose later pictures are unknown. */
 export class KeptHeights {
   readonly #heights = new Memo<Heights>();
 
-  /** The cards that match `selector` do not shrink until an item of `period` changes. */
-  keep(cluster: Element, selector: string, period: unknown[]): void {
-    const heights = this.#heights.of([...period, cluster.clientWidth, cluster.className], () => new Map());
+  /**
+   * Keeps the cards that match `selector` from shrinking. The heights are forgotten when one of `cacheKeys` changes.
+   */
+  keep(cluster: Element, selector: string, cacheKeys: unknown[]): void {
+    const heights = this.#heights.of([...cacheKeys, cluster.clientWidth, cluster.className], () => new Map());
     const parts = partsIn(cluster);
     for (const part of parts) part.toggleAttribute(RESERVED, false);
 

@@ -1,4 +1,5 @@
-// Starts the motion in a lab's picture after each render: a step's animation, or else the flights of records.
+// Starts the animations in a lab's picture after each render. During a lesson's step, messages travel between cards
+// (traffic). Outside steps, records fly to their new places (flights).
 
 import type { RunState } from "../run/run-state.js";
 import { Emphasis } from "../views/cluster/emphasis.js";
@@ -12,6 +13,7 @@ export class PictureMotion {
   readonly #flights = new Motion();
   readonly #emphasis = new Emphasis();
   #traffic: Animation[] = [];
+  /** What the previous render has shown. */
   #shown: { state: RunState; shotInterval: ShotInterval | undefined } | undefined;
 
   update(root: ParentNode, { run, playback }: Player): void {
@@ -25,20 +27,23 @@ export class PictureMotion {
 
     if (hasMoved || before.shotInterval !== shotInterval) {
       const isForward = before?.state.lesson === state.lesson && before.state.position.event < state.position.event;
-      this.#flights.update(root, state.step === undefined && isForward);
+      const animatesFlights = state.step === undefined && isForward;
+      this.#flights.update(root, animatesFlights);
 
       const hasAnimationJustEnded = !hasMoved && before.shotInterval !== undefined;
-      this.#emphasis.update(root, shotInterval !== undefined || hasAnimationJustEnded);
+      const emphasizesChanges = shotInterval !== undefined || hasAnimationJustEnded;
+      this.#emphasis.update(root, emphasizesChanges);
 
       for (const animation of this.#traffic) animation.cancel();
       this.#traffic = shotInterval ? moveTraffic(root, shotInterval) : [];
     }
 
+    // While playback is paused, the messages stop where they are.
     for (const animation of this.#traffic) animation.playbackRate = playing ? 1 : 0;
   }
 }
 
-/** Whether two states are at the same place of the same branch, even if only one of them is from the engine. */
+/** Whether two states are at the same position of the same branch. Either may come from a storyboard or the engine. */
 export function isSamePlace(a: RunState, b: RunState): boolean {
   const branch = ({ branches }: RunState): number | undefined => branches.find(({ current }) => current)?.id;
   return branch(a) === branch(b) && a.position.event === b.position.event && a.step === b.step;

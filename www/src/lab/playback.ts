@@ -1,4 +1,8 @@
-// Plays a run: a lesson's steps through their storyboard, anything else evenly through its events.
+// Plays a run over time. `Player` decides what to play.
+//
+// A lesson plays step by step: the step's animation, which is a list of shot intervals, and then a pause for reading
+// its caption. Outside steps, a run plays beat by beat. A beat is an instant at which something is drawn, and each gets
+// the same time. A replay plays a range of steps: one after Next, or several after a knob has changed.
 
 import { START } from "../run/run-state.js";
 import type { ShotInterval } from "../views/cluster/step-animation.js";
@@ -10,14 +14,15 @@ const SPEEDS = [1, 4, 0.25];
  * The time to read a caption after its step's animation. A replay passes quickly over steps that the reader has seen.
  */
 const READING_MS = { base: 1000, perCharacter: 30, inReplay: 1500 };
-/** A run plays in about this time, but never slower than the minimum rate. */
+/** Outside steps, a whole run plays in about this time. */
 const RUN_SECONDS = 30;
+/** A run with few beats plays at this rate, and so ends sooner. */
 const BEATS_PER_SECOND_MIN = 4;
-/** After a hidden tab or a slow frame, playback continues instead of jumping ahead. */
+/** A longer time between frames, as in a hidden tab, counts as only this, so that playback does not jump ahead. */
 const FRAME_MS_MAX = 100;
 
 /** What a playback needs of its player. */
-interface Played {
+interface PlayerAccess {
   readonly run: Run | StoredRun;
   /** The animation that leads to the current step. It is empty if it is not to be shown. */
   shotIntervals(): ShotInterval[];
@@ -25,18 +30,20 @@ interface Played {
 
 export class Playback {
   speed = 1;
-  readonly #played: Played;
+  readonly #player: PlayerAccess;
   readonly #changed: () => void;
+  /** Set while something plays. Aborting it ends the playing loop. */
   #playing: AbortController | undefined;
   /** The step at which the current replay stops. */
   #replayEnd: number | undefined;
+  /** The timestamp of the latest animation frame, in milliseconds. */
   #frameTime = 0;
   /** What remains of the current step's animation. */
   #shotIntervals: ShotInterval[] = [];
   #intervalElapsedMs = 0;
 
-  constructor(played: Played, changed: () => void) {
-    this.#played = played;
+  constructor(player: PlayerAccess, changed: () => void) {
+    this.#player = player;
     this.#changed = changed;
   }
 
@@ -62,7 +69,7 @@ export class Playback {
 
   /** Whether a replay has further steps to play. */
   get isReplaying(): boolean {
-    return this.#replayEnd !== undefined && this.#replayEnd !== this.#played.run.state.step;
+    return this.#replayEnd !== undefined && this.#replayEnd !== this.#player.run.state.step;
   }
 
   /** Stops playing, and moves the picture to the end of the step, or of the replay. */
@@ -70,10 +77,10 @@ export class Playback {
     const step = this.isReplaying ? this.#replayEnd : undefined;
     this.pause();
     this.#shotIntervals = [];
-    if (step !== undefined) await this.#played.run.go({ step });
+    if (step !== undefined) await this.#player.run.go({ step });
   }
 
-  /** Shows one interval of the current step's animation. Without one, it shows the step's own scene. */
+  /** Shows one interval of the current step's animation, without playing. `undefined` shows the step's final scene. */
   hold(shotInterval: ShotInterval | undefined): void {
     this.#shotIntervals = shotInterval ? [shotInterval] : [];
   }
@@ -91,7 +98,7 @@ export class Playback {
   /** Plays a lesson from the current step, or from the first if the lesson has ended. */
   playSteps(): void {
     void this.#play(async (signal) => {
-      const { step: current = 0, lesson } = this.#played.run.state;
+      const { step: current = 0, lesson } = this.#player.run.state;
       const last = lesson.stepCount - 1;
       const hasEnded = !this.shotInterval && current === last;
 
@@ -102,7 +109,7 @@ export class Playback {
   }
 
   #readingMs(step: number): number {
-    const { text, question } = this.#played.run.state.timeline.steps[step] ?? {};
+    const { text, question } = this.#player.run.state.timeline.steps[step] ?? {};
     const characters = (text?.en.length ?? 0) + (question?.text.en.length ?? 0);
     return READING_MS.base + characters * READING_MS.perCharacter;
   }
@@ -131,10 +138,11 @@ export class Playback {
   /** Plays a run outside a lesson's steps, giving each beat the same time. */
   playEvents(beats: () => Float64Array): void {
     void this.#play(async (signal) => {
-      const { run } = this.#played;
+      const { run } = this.#player;
       if (run.state.position.atEnd) await run.go(START);
       if (signal.aborted) return;
 
+      // `beat` is a fractional index. The run moves whenever its whole part grows.
       let beat = beatAt(beats(), run.state.position.us);
       while (!signal.aborted && !run.state.position.atEnd) {
         const elapsedMs = await this.#nextFrame();
@@ -148,18 +156,22 @@ export class Playback {
     });
   }
 
-  /** Moves to a step. Its animation begins before the move is reported, so that its own scene is not drawn first. */
+  /**
+   * Moves to a step, and begins its animation. The animation is set up before the move causes a render. Otherwise the
+   * step's final scene would appear for a moment before it.
+   */
   #enter(step: number, signal: AbortSignal): Promise<boolean> {
-    return this.#played.run.go({ step }, () => {
+    return this.#player.run.go({ step }, () => {
       if (!signal.aborted) this.#beginAnimation();
     });
   }
 
   #beginAnimation(): void {
-    this.#shotIntervals = this.#played.shotIntervals();
+    this.#shotIntervals = this.#player.shotIntervals();
     this.#intervalElapsedMs = 0;
   }
 
+  /** Plays the remaining intervals of the current step's animation. */
   async #animate(signal: AbortSignal): Promise<void> {
     this.#frameTime = performance.now();
     while (this.shotInterval) {
@@ -182,6 +194,7 @@ export class Playback {
     return Math.min(this.#frameTime - previous, FRAME_MS_MAX);
   }
 
+  /** Ends whatever is playing, and runs `loop` in its place. The loop must return once its signal is aborted. */
   async #play(loop: (signal: AbortSignal) => Promise<void>): Promise<void> {
     this.pause();
     const playing = new AbortController();

@@ -14,12 +14,13 @@ import type { Run } from "./run.js";
 import { SceneFitter, type FittedScene } from "./scene-fitter.js";
 import type { StoredRun } from "./stored-run.js";
 
-/** These are drawn from a scene. The others read the session. */
+/** These tabs are drawn from a scene alone. The other tabs read from the engine's session. */
 const SCENE_VIEWS: readonly Tab[] = ["cluster", "output", "chart"];
 
-/** Steps that are closer in time are the same moment of two runs. */
+/** When two branches are compared, a step counts as unchanged if its time differs by no more than this. */
 const SAME_STEP_US = 50_000;
 
+/** The commands that a stored run, which has only storyboards, cannot carry out. */
 const ENGINE_COMMANDS: readonly Command["do"][] = [
   "seek",
   "seek-event",
@@ -41,11 +42,14 @@ export class Player {
   fold = true;
   /** The reader's answer to the prediction question. */
   prediction: number | undefined;
-  /** The branch that was shown before a link in the text changed the knobs, one after another. */
+  /**
+   * The branch that was shown before a <step-link> changed the knobs. Each knob that it changes starts a branch, so the
+   * comparison uses this branch instead of the previous one.
+   */
   branchBeforeLink: number | undefined;
   /** The tab that the reader or the host page chose; otherwise the lesson decides. */
   chosenView: Tab | undefined;
-  /** The program whose line the reader has asked for last. */
+  /** The program that the Code tab shows, after the reader has followed a link to one of its lines. */
   shownProgram: string | undefined;
   /** The topics that are drawn where no step names any. Empty means all. */
   topics: string[] = [];
@@ -70,7 +74,7 @@ export class Player {
     return step === undefined ? undefined : timeline.steps[step];
   }
 
-  /** Whether the view changes on the way to the current step. */
+  /** Whether the current step has an animation in the current view, and thus a scene before its own. */
   get hasLeadIn(): boolean {
     return shotsFor(this.view, this.run.state.shots ?? []).length > 1;
   }
@@ -95,7 +99,10 @@ export class Player {
 
   get isAtEnd(): boolean {
     const { step, lesson, position } = this.run.state;
-    return step === undefined ? position.atEnd : step === lesson.stepCount - 1 && !this.earlierShot;
+    if (step === undefined) return position.atEnd;
+
+    // The last step is reached only when its animation has ended.
+    return step === lesson.stepCount - 1 && !this.earlierShot;
   }
 
   /** Whether the reader has reached the end, or has changed the view or the run. */
@@ -119,7 +126,7 @@ export class Player {
     return session !== undefined || isSceneView(view) || (view === "sequence" && state.sequence !== undefined);
   }
 
-  /** The instants at which something is drawn. The scrubber and playback give each the same room. */
+  /** The instants at which something is drawn. The slider gives each the same width, and playback the same time. */
   get beats(): Float64Array {
     const { timeline } = this.run.state;
     return this.#beats.of([timeline, this.fold], () => {
@@ -144,10 +151,11 @@ export class Player {
     if (shot && storyboard) return this.#sceneFitter.fitShot(shot, storyboard, lesson, space);
 
     if (!run.session) throw new Error("a stored run is always at a step");
-    const reached = this.step ?? timeline.steps.findLast(({ event }) => event <= position.event);
-    return this.#sceneFitter.fit(run, space, { topics: reached?.topics ?? this.topics });
+    const latestStep = this.step ?? timeline.steps.findLast(({ event }) => event <= position.event);
+    return this.#sceneFitter.fit(run, space, { topics: latestStep?.topics ?? this.topics });
   }
 
+  /** The lines of the program that the cluster view quotes in this scene, if it quotes one. */
   #programOf(scene: Scene): string[] {
     const client = application(scene)?.name;
     const { lesson } = this.run.state;
@@ -171,6 +179,7 @@ export class Player {
 
   /** Carries out a command. Rejects if Kafka refuses a setting. */
   async handle(command: Command): Promise<void> {
+    // While the engine replays a branch, its session cannot be read. Only a further change is accepted.
     if (this.run.replaying && command.do !== "apply") return;
 
     switch (command.do) {
@@ -190,6 +199,7 @@ export class Player {
         return;
       case "predict":
         this.prediction = command.choice;
+        // Pausing first ends a replay at this step. `stop` alone would jump to the replay's last step.
         this.playback.pause();
         return this.playback.stop();
       case "open-gap":
@@ -214,7 +224,7 @@ export class Player {
     if (!skipsAnimation) await this.#navigate(command);
   }
 
-  /** Shows the scene at the run's position, which is what the session describes. */
+  /** Skips any animation, so that the picture shows the same instant that the session describes. */
   showStepResult(): Promise<void> {
     this.holdsFirstStep = false;
     return this.playback.stop();
@@ -234,7 +244,10 @@ export class Player {
     const isInEventMode = step === undefined && lesson.stepCount > 0;
     // `isAtStart` depends on `holdsFirstStep`, so it is read first.
     const wasAtStart = this.isAtStart;
-    if (command.do !== "apply" && command.do !== "switch") this.holdsFirstStep = command.do === "first";
+    // Restart returns to the scene before the first step, and other moves leave it. A change of branch keeps the
+    // position.
+    const changesBranch = command.do === "apply" || command.do === "switch";
+    if (!changesBranch) this.holdsFirstStep = command.do === "first";
 
     switch (command.do) {
       case "move":
@@ -268,12 +281,13 @@ export class Player {
     }
   }
 
-  /** Next or Back. Only a move to a later step is animated. */
+  /** Carries out Next (1) or Back (-1). Only a move to a later step is animated. */
   #move(direction: 1 | -1, wasAtStart: boolean): Promise<void> | undefined {
     const { run } = this;
     const { step, lesson } = run.state;
     if (step === undefined) return run.session ? run.stepBy(this.stepBy, direction, this.fold) : undefined;
 
+    // From the scene before the first step, Next plays step 0. Back from step 0 returns to that scene.
     const next = wasAtStart && direction > 0 ? 0 : step + direction;
     this.holdsFirstStep = next < 0;
     if (direction < 0 || next >= lesson.stepCount) return this.#goToStep(Math.max(0, next));
@@ -300,8 +314,9 @@ export class Player {
   }
 
   /**
-   * Plays the steps up to the current one again, from the first that differs from those of the previous run.
-   * With `stepsThrough`, only that first step is played, and the reader continues from there.
+   * After a knob has changed, plays the steps again from the first that differs up to the current one. `previous` holds
+   * the steps before the change. With `stepsThrough`, only the first differing step is played, and the reader continues
+   * from there.
    */
   #replayDifference(previous: StepView[], stepsThrough = false): void {
     const { step, timeline } = this.run.state;

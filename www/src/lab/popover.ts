@@ -56,10 +56,12 @@ export class Popover<Content> implements ReactiveController {
     const element = lab.querySelector<HTMLElement>(".popover");
     if (!element) return;
     // A record's details must not cover the picture that they are about.
+    // They are laid over a pane that the lab keeps free for them.
     const pane = element.matches(".record") ? lab.querySelector(".pane:not(.picture)") : null;
     const move = async (): Promise<void> => (pane ? dock(element, pane, lab) : place(element, bounds, lab));
 
-    // Its content renders in later microtasks and may change size afterwards.
+    // The popover's content renders later and may change its size, so the popover is positioned again after each
+    // resize.
     const observer = new ResizeObserver(() => {
       if (this.#opened === opened) requestAnimationFrame(() => void move());
       else observer.disconnect();
@@ -89,6 +91,7 @@ export class Popover<Content> implements ReactiveController {
     this.#host.requestUpdate();
   }
 
+  /** Draws the popover if it is open. `view` returns a CSS class for the kind of content, and the content's markup. */
   render(text: LabMessages, view: (content: Content) => [kind: string, body: TemplateResult]): unknown {
     if (!this.#opened) return nothing;
     const [kind, body] = view(this.#opened.content);

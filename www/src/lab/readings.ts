@@ -1,4 +1,5 @@
-// Selects a run's counters: the lesson's own, or the most telling totals of an experiment that has none.
+// Selects the counters below the picture. An experiment can define its own. Otherwise they are chosen from the run's
+// totals, such as the number of acknowledged or lost records.
 
 import type { Outcome as EngineOutcome, Reading, Totals } from "../engine/index.js";
 import { clusterMessages } from "../messages/cluster.js";
@@ -14,21 +15,22 @@ interface LabeledReading {
 }
 
 export interface Outcome extends EngineOutcome {
-  /** Real clients' duplicates are only inferred from equal content. */
+  /** With real clients, duplicates are only inferred from equal content, and their label says so. */
   hasRealClients?: boolean;
 }
 
 type Total = keyof LabMessages["totals"];
+/** The totals that indicate a problem if they are above 0. */
 const ALARMS: Total[] = ["lost", "lostWithAcksAll", "duplicates", "skipped", "missed", "repeated", "failed"];
 
-/** The totals to show, in order. Alarms displace the usual totals, except for the first. */
+/** The totals to show, in order. If there are too many, alarms replace the usual totals, of which one always stays. */
 function totalsShown(totals: Totals): Total[] {
   const alarms = ALARMS.filter((name) => (totals[name] ?? 0) > 0);
 
   const usual: Total[] = [];
   if (totals.sent > 0) {
     usual.push("acknowledged");
-    // Without this total, the difference between its two neighbours would read as lost.
+    // Without this total, a reader would take the difference between "acknowledged" and "inLog" for lost records.
     if (totals.deleted) usual.push("deleted");
     usual.push("inLog");
   }
@@ -39,16 +41,17 @@ function totalsShown(totals: Totals): Total[] {
   return [...usual.slice(0, room), ...alarms].slice(0, COUNTERS_MAX);
 }
 
-/** `also` names an outcome whose totals are listed too, so that two outcomes can be compared. */
+/** The counters of an outcome. If `comparedWith` is given, they include each total that this other outcome shows. */
 export function readingsOf(
   { counters, totals, hasRealClients }: Outcome,
   language: Language,
-  also?: Outcome,
+  comparedWith?: Outcome,
 ): LabeledReading[] {
   const text = labMessages[language];
 
-  // With acks=0 nothing is acknowledged. A reader can set that in any lesson, so an author's label is corrected too.
-  const hasAcksZero = totals.hasAcksZero || also?.totals.hasAcksZero;
+  // With acks=0 nothing is acknowledged, so the label "acknowledged" becomes "reported as sent". A reader can set
+  // acks=0 in any lesson, so this also applies to a counter that an author has defined.
+  const hasAcksZero = totals.hasAcksZero || comparedWith?.totals.hasAcksZero;
   const corrected = (label: string): string =>
     hasAcksZero && label === text.totals.acknowledged ? clusterMessages[language].reportedAsSent : label;
 
@@ -59,7 +62,7 @@ export function readingsOf(
       alarm: alarm && typeof value === "number" && value > 0,
     }));
 
-  const names = new Set([...totalsShown(totals), ...(also ? totalsShown(also.totals) : [])]);
+  const names = new Set([...totalsShown(totals), ...(comparedWith ? totalsShown(comparedWith.totals) : [])]);
   return [...names].map((name) => ({
     label: hasRealClients && name === "duplicates" ? text.possiblyDuplicated : corrected(text.totals[name]),
     value: totals[name],

@@ -1,4 +1,10 @@
-// Measures the room that a lab has, and takes it to full screen and back.
+// Measures the space that the page gives a lab's picture, and switches the lab to full screen and back.
+//
+// Fitting takes several renders. The lab renders with `space`, then calls `measure` or `measureLesson`. If the measured
+// space differs, that call requests another render, until the two agree and the space is settled.
+//
+// A lesson also keeps its picture still from step to step. For that, samples of all its steps are measured
+// (lesson-samples.ts), and the greatest heights are reserved (part-heights.ts).
 
 import type { ReactiveController, ReactiveElement } from "lit";
 
@@ -9,14 +15,16 @@ import { placeLines } from "../views/cluster/lines.js";
 import type { Samples } from "./lesson-samples.js";
 import { KeptHeights, ReservedHeights, measureEach } from "./part-heights.js";
 
-/** The brokers' room in a 720 px column, until it has been measured. */
+/** The space for the brokers until it has been measured. It is what they get in a text column of 720 px. */
 export const DEFAULT_SPACE: Space = { width: 324, height: 350 };
 /** Full screen shows two views if it is at least this wide. */
 const SPLIT_WIDTH_MIN = 1100;
-/** The cluster view's padding: at the top, and in all. */
+/** The cluster view's padding at the top, in pixels. */
 const PADDING_TOP = 10;
+/** The cluster view's padding at the top and the bottom together. */
 const PADDING = PADDING_TOP + 2;
 const LEGEND_HEIGHT = 26;
+/** The longest time for which samples are measured before the browser may paint a frame. */
 const MEASURING_SLICE_MS = 25;
 
 const heightOf = (element: Element | null | undefined): number => element?.getBoundingClientRect().height ?? 0;
@@ -33,13 +41,17 @@ interface PictureElements {
 
 /** The height that the picture of a lesson has, without its padding. */
 interface LessonHeights {
-  /** The height beside the tallest caption and counters. */
+  /** The height that is left at the step with the tallest caption and counters. */
   least: number;
   /** The height at the lesson's opening, with its bottom padding. */
   opening: number;
 }
 
-/** Centres the picture as the stylesheet centres the book's static picture of the opening, as far as there is room. */
+/**
+ * Centres the picture vertically, where the stylesheet puts the book's static picture of the opening. The offset is
+ * reduced if the picture would otherwise not fit at some step. `estimated` is the picture's height as the layout has
+ * computed it, and `actual` is its height in the browser.
+ */
 function setTopOffset(cluster: HTMLElement, heights: LessonHeights, estimated: number, actual: number): void {
   const centred = (heights.opening - estimated) / 2;
   const spare = Math.floor(heights.least - Math.max(estimated, actual));
@@ -52,11 +64,13 @@ export class Room implements ReactiveController {
   readonly #kept = new KeptHeights();
   readonly #reserved = new ReservedHeights();
   readonly #rowHeights = new Memo<number[]>();
-  /** The sides whose cards were too tall for this lesson in this room. */
+  /**
+   * The sides (producers, consumers) whose cards were too tall for this lesson in this space, and are drawn compact.
+   */
   readonly #lessonFit = new Memo<{ tight: Side[] }>();
   #observer: ResizeObserver | undefined;
-  /** The state for which `space` was last computed. */
-  #measured: unknown;
+  /** Identifies the content for which `space` was last computed. It is cleared to force a fresh measurement. */
+  #measuredKey: unknown;
   /** The picture, once its first layout is complete. */
   #shown: Element | undefined;
   /** While this is set, no sample is measured before the next frame. */
@@ -94,25 +108,27 @@ export class Room implements ReactiveController {
   }
 
   /**
-   * Fits the picture into its room. Call this after each render.
-   * `state` changes with the position. Cards do not shrink while `period` has the same items.
+   * Fits the picture into the available space. Call this after each render.
+   * `contentKey` must change whenever the picture shows another position. Client cards keep their heights until one of
+   * `heightKeys` changes.
    */
-  measure(state: unknown, ...period: unknown[]): void {
+  measure(contentKey: unknown, ...heightKeys: unknown[]): void {
     const picture = this.#picture;
     if (!picture) return;
 
     const { cluster, brokers } = picture;
 
     this.#shown = cluster;
-    // Below the brokers, a card that shrinks moves no log, and room is short.
-    this.#kept.keep(cluster, isStacked(brokers) ? ".producer" : ".client", period);
+    // In a stacked layout, only the producers keep their heights. They are above the logs, which would move otherwise.
+    // The other clients are below the logs, where shrinking moves nothing and saves space.
+    this.#kept.keep(cluster, isStacked(brokers) ? ".producer" : ".client", heightKeys);
     cluster.style.removeProperty("--top");
-    this.#fit(state, picture, cluster.clientHeight - PADDING - LEGEND_HEIGHT, []);
+    this.#fit(contentKey, picture, cluster.clientHeight - PADDING - LEGEND_HEIGHT, []);
   }
 
   /**
-   * Does the job of `measure` at a lesson's step. The picture gets the room that the longest caption leaves, and
-   * keeps one place in it.
+   * Fits the picture at a lesson's step. Call this instead of `measure`. The picture gets the space that the longest
+   * caption leaves, so that it has the same size and position at every step.
    */
   measureLesson(samples: Samples, isPlaying: boolean): void {
     const picture = this.#picture;
@@ -124,14 +140,22 @@ export class Room implements ReactiveController {
     const heights = this.#lessonHeights(lab, cluster, samples);
     const fit = this.#lessonFit.of([...samples.inputs, cluster.offsetWidth, heights.least], () => ({ tight: [] }));
 
-    // The samples are measured only once the room has settled, because they depend on its layout.
-    const isSettled = fit === this.#measured && brokers.clientWidth >= this.space.width;
-    // A first render is a long task already. Stacked cards cannot wait, since they move the logs.
-    const canWait = cluster !== this.#shown && !isPlaying && !isStacked(brokers);
-    if (!isSettled && canWait) this.#pause(cluster);
-    if (isSettled && !this.#reserve(cluster, samples, canWait)) {
-      placeLines(cluster);
-      return;
+    // The samples depend on the layout, so they are measured only once the space has settled.
+    const isSettled = fit === this.#measuredKey && brokers.clientWidth >= this.space.width;
+
+    // The first render is a long task already, so measuring is then spread over later frames. That is not possible
+    // during playback, nor in a stacked layout, where a card that gets its height late would move the logs.
+    const isFirstLayout = cluster !== this.#shown;
+    const canWait = isFirstLayout && !isPlaying && !isStacked(brokers);
+
+    if (isSettled) {
+      const isReserved = this.#reserve(cluster, samples, canWait);
+      if (!isReserved) {
+        placeLines(cluster);
+        return;
+      }
+    } else if (canWait) {
+      this.#pause(cluster);
     }
 
     const partHeight = (selector: string): number => heightOf(cluster.querySelector(selector));
@@ -139,6 +163,8 @@ export class Room implements ReactiveController {
     const legendHeight = partHeight(".legend");
     setTopOffset(cluster, heights, partHeight(".space"), contentHeight);
 
+    // A side is tight if its cards do not fit. It then stays tight, and the space is measured afresh with compact
+    // cards.
     const isTight = (side: Side): boolean => {
       if (isStacked(brokers)) return contentHeight > heights.least && cluster.matches(".dense");
       return partHeight(`.${side}`) + legendHeight > heights.least;
@@ -146,7 +172,7 @@ export class Room implements ReactiveController {
     const tight = SIDES.filter((side) => fit.tight.includes(side) || (isSettled && isTight(side)));
     if (tight.length > fit.tight.length) {
       fit.tight = tight;
-      this.#measured = undefined;
+      this.#measuredKey = undefined;
     }
 
     this.#fit(fit, picture, heights.least - legendHeight, fit.tight);
@@ -154,17 +180,22 @@ export class Room implements ReactiveController {
     if (!this.#host.isUpdatePending) this.#shown = cluster;
   }
 
-  /** The picture shares the lab's height with the rows below it, whose height differs from step to step. */
+  /**
+   * Computes the heights that the picture can have. It shares the lab's height with the rows below it (comparison,
+   * counters and caption), whose height differs from step to step.
+   */
   #lessonHeights(lab: Element, cluster: Element, samples: Samples): LessonHeights {
     const rows = [...lab.querySelectorAll(".comparison, .counters, .caption")];
-    const currentRows = rows.reduce((sum, row) => sum + heightOf(row), 0);
+    const currentRowsHeight = rows.reduce((sum, row) => sum + heightOf(row), 0);
+    // The first sample is that of the opening, and one for each step follows.
     const rowsByStep = this.#rowHeights.of([...samples.inputs, lab.clientWidth], () =>
       measureEach(lab, samples.rows(), heightOf),
     );
 
-    // A record's details can take the place of the caption.
+    // While a record's details take the place of the caption, the picture simply keeps its current height.
     const hasCaption = heightOf(lab.querySelector(".caption")) > 0;
-    const heightWith = (otherRows: number): number => heightOf(cluster) + (hasCaption ? currentRows - otherRows : 0);
+    const heightWith = (rowsHeight: number): number =>
+      heightOf(cluster) + (hasCaption ? currentRowsHeight - rowsHeight : 0);
     return {
       least: Math.round(heightWith(Math.max(...rowsByStep))) - PADDING,
       opening: heightWith(rowsByStep[0] ?? 0) - PADDING_TOP,
@@ -191,6 +222,7 @@ export class Room implements ReactiveController {
 
     this.#isPaused = true;
     cluster.ariaBusy = "true";
+    // A busy picture is hidden by the stylesheet, unless it replaces a static picture that was visible already.
     cluster.toggleAttribute("data-replaces-picture", this.#host.querySelector(":scope > .picture") !== null);
 
     void new Promise(requestAnimationFrame).then(nextTask).then(() => {
@@ -207,26 +239,28 @@ export class Room implements ReactiveController {
   }
 
   /**
-   * Updates `space`, and renders again if it has changed. For one state the room only shrinks, so that wrapping or a
-   * scrollbar cannot make the layout oscillate.
+   * Updates `space`, and renders again if it has changed. While `contentKey` stays the same, the space only shrinks.
+   * Otherwise wrapped text or a scrollbar could make the layout oscillate.
    */
-  #fit(state: unknown, { cluster, brokers }: PictureElements, height: number, tight: Side[]): void {
+  #fit(contentKey: unknown, { cluster, brokers }: PictureElements, height: number, tight: Side[]): void {
     placeLines(cluster);
 
     const clientsHeight = isStacked(brokers) ? heightOf(brokers.parentElement) - heightOf(brokers) : 0;
     const space = { width: brokers.clientWidth, height: Math.round(height - clientsHeight), tight };
     const excess = brokers.clientHeight - space.height;
 
-    if (state === this.#measured) {
+    if (contentKey === this.#measuredKey) {
       space.width = Math.min(space.width, this.space.width);
       space.height = Math.min(space.height, this.space.height);
-      // The layout estimates its height, and wrapped labels can make it taller.
+      // The layout only estimates its height. If wrapped labels have made it taller, it gets that much less space,
+      // unless it is at its smallest size ("dense") already.
       if (excess > 0 && !cluster.matches(".dense")) space.height -= excess;
     } else if (excess > 0) {
+      // The next render has the same key, and takes the branch above.
       this.#host.requestUpdate();
     }
 
-    this.#measured = state;
+    this.#measuredKey = contentKey;
     if (JSON.stringify(space) === JSON.stringify(this.space)) return;
     this.space = space;
     this.#host.requestUpdate();
@@ -235,14 +269,14 @@ export class Room implements ReactiveController {
   /** Where the Fullscreen API is missing or refused, as on an iPhone, the lab still covers the viewport. */
   toggleFullScreen(): void {
     this.fullScreen = !this.fullScreen;
-    this.#measured = undefined;
+    this.#measuredKey = undefined;
     const ignore = (): void => undefined;
     if (this.fullScreen) this.#host.requestFullscreen?.().catch(ignore);
     else if (document.fullscreenElement) document.exitFullscreen().catch(ignore);
   }
 
   readonly #resized = (): void => {
-    this.#measured = undefined;
+    this.#measuredKey = undefined;
     this.#host.requestUpdate();
   };
 

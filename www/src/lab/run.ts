@@ -1,5 +1,8 @@
-// One open experiment: moves a session to where the reader wants to be, and keeps what is drawn there.
-// A move waits only for as much simulation as it needs, and a later move cancels an earlier one.
+// One experiment that is open in the engine. `Run` moves the engine's session to the position that the reader asks for,
+// and keeps the state that is drawn there.
+//
+// A move waits only until the simulation has reached its target. The rest of the run is then simulated in the
+// background. A later move cancels an earlier one. After a change of branch, the engine first replays the run.
 
 import {
   loadPartsFor,
@@ -60,8 +63,9 @@ export class Run implements OpenRun {
   }
 
   /**
-   * Repeats what the reader has done without the engine, including what they do meanwhile.
-   * Resolves to false if the run was closed.
+   * Repeats the changes that the reader has made in the stored run, and moves to its step. The reader can continue to
+   * use the stored run meanwhile, so this loops until that run's state stays the same. Resolves to false if this run
+   * was closed.
    */
   async catchUpWith(stored: StoredRun): Promise<boolean> {
     let repeated = 0;
@@ -97,6 +101,7 @@ export class Run implements OpenRun {
 
     // Replaying a link can change the knobs, and with them the steps, so the lesson is read after the replay.
     if (this.replaying) {
+      // Even with a condition that always holds, `workUntil` waits for the replay to end.
       const replayed = await workUntil(session, () => true, signal);
       if (!replayed || signal.aborted) return false;
     }
@@ -122,6 +127,7 @@ export class Run implements OpenRun {
 
   /** Moves the session to a target that has been simulated, and returns the state there. */
   #seekState(lesson: LessonInfo, target: Target, isOpening: boolean): RunState {
+    // The timeline and the branches no longer change once the branch has been simulated to its end.
     const isUnchanged = this.#isComplete && !this.replaying;
     const timeline = isUnchanged ? this.state.timeline : this.session.timeline();
     const branches = isUnchanged ? this.state.branches : this.#branches();
@@ -139,13 +145,18 @@ export class Run implements OpenRun {
     const signal = this.#restart();
     const from = this.state.position.event;
 
+    // Steps the session unless it has moved already, so that this can be called repeatedly. Returns whether it has
+    // moved.
     const tryToMove = (): boolean => {
       if (this.session.position().event === from) this.session.step(kind, direction, fold);
       return this.session.position().event !== from;
     };
 
-    // The next event may not have been simulated yet.
-    if (direction > 0 && !(await workUntil(this.session, tryToMove, signal))) return;
+    // The next event may not have been simulated yet, so the simulation continues until the step succeeds.
+    if (direction > 0) {
+      const progress = await workUntil(this.session, tryToMove, signal);
+      if (!progress) return;
+    }
     if (signal.aborted) return;
 
     const boundary = direction > 0 ? { us: Infinity } : START;
@@ -181,7 +192,8 @@ export class Run implements OpenRun {
   async #makeStoryboard({ stepCount }: LessonInfo, signal: AbortSignal): Promise<void> {
     const { session } = this;
     const steps = new Array<StepShots>();
-    await workUntil(session, () => this.#covers({ step: stepCount - 1 }, 0), signal);
+    const hasAllSteps = (): boolean => session.timeline().steps.length >= stepCount;
+    await workUntil(session, hasAllSteps, signal);
 
     while (!signal.aborted && steps.length < session.timeline().steps.length) {
       steps.push({ shots: session.shots(steps.length) });
@@ -191,8 +203,8 @@ export class Run implements OpenRun {
   }
 
   /**
-   * The session's branches. It has no outcome for one that the reader left before the engine arrived, so that comes
-   * from the storyboard.
+   * The session's branches with their outcomes. The session has never simulated a branch that the reader left before
+   * the engine was loaded, so the outcome of such a branch comes from its storyboard.
    */
   #branches(): BranchInfo[] {
     return this.session.branches().map((branch) => {
@@ -235,6 +247,7 @@ export class Run implements OpenRun {
   async #computeRest(signal: AbortSignal): Promise<void> {
     try {
       const { session } = this;
+      // With a condition that never holds, `workUntil` works until the run ends.
       const progress = await workUntil(session, () => false, signal);
       if (!progress || signal.aborted) return;
 
@@ -252,18 +265,22 @@ export class Run implements OpenRun {
   }
 }
 
+/** A destination in which "first" and "last" have been resolved to a step or a time. */
 type Target = Exclude<Destination, "first" | "last">;
 
 function isStep(destination: Destination): destination is Extract<Destination, { step: number }> {
   return typeof destination === "object" && "step" in destination;
 }
 
-/** Whether a destination means the opening, in an experiment without narration. Every step does. */
+/** Whether a destination leads to the opening if the experiment has no steps. "first" and any step number do. */
 function isOpening(destination: Destination): boolean {
   return destination === "first" || isStep(destination);
 }
 
-/** Where the new branch is shown. `samePlace` corresponds to the reader's place in the previous branch. */
+/**
+ * The position at which the branch that an action starts is shown. After a knob, it is `samePlace`, which corresponds
+ * to the reader's position in the previous branch. After a setting, it is the end, and otherwise the action itself.
+ */
 function destinationAfter(action: UserAction, samePlace: Destination): Destination {
   if (action.kind === "knob") return samePlace;
   return action.kind === "setting" ? "last" : "here";

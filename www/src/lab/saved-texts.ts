@@ -1,5 +1,7 @@
-// What the reader has typed, by name, under one key of the browser's storage. A text that a button or another tab
-// replaces becomes a backup.
+// Keeps the texts that the reader has typed, such as Java programs, in the browser's storage. Each text has a name.
+// When a button or another browser tab replaces a text, the old text becomes a backup that the reader can restore.
+//
+// One storage key holds all texts, and a second one all backups, oldest first. Both are encoded as URL parameters.
 
 import { readStored, store, storedKeys } from "../dom/storage.js";
 
@@ -52,7 +54,8 @@ export class SavedTexts {
   set(name: string, text: string): void {
     if (text === (this.get(name) ?? "")) return;
 
-    // Another tab may have changed the text.
+    // If another tab has stored a different text since this tab read it, that text is backed up before it is
+    // overwritten.
     const stored = this.#read(TEXTS);
     if (stored.get(name) !== this.#texts.get(name)) this.#backUp(name, stored.get(name) ?? "");
 
@@ -69,7 +72,7 @@ export class SavedTexts {
     this.set(name, "");
   }
 
-  /** Copies all of the other's texts and backups, as backups. */
+  /** Adds all texts and backups of `other` to the backups of `name`. */
   addBackups(name: string, other: SavedTexts): void {
     for (const text of [...other.#backups.values(), ...other.#texts.values()]) this.#backUp(name, text);
   }
@@ -97,6 +100,9 @@ export class SavedTexts {
     this.#setBackups(name, [...this.#backupsExcept(name, text), text]);
   }
 
+  /**
+   * Reloads `#backups`, which another tab may have changed, and returns the backups of `name` that differ from `text`.
+   */
   #backupsExcept(name: string, text: string): string[] {
     this.#backups = this.#read(BACKUPS);
     return this.#backups.getAll(name).filter((backup) => backup !== text);
@@ -108,12 +114,15 @@ export class SavedTexts {
     this.#write(BACKUPS, this.#backups);
   }
 
-  #read(part: string): URLSearchParams {
-    return new URLSearchParams(unstored.get(this.#key + part) ?? readStored(this.#key + part));
+  #read(suffix: string): URLSearchParams {
+    const key = this.#key + suffix;
+    return new URLSearchParams(unstored.get(key) ?? readStored(key));
   }
 
-  #write(part: string, texts: URLSearchParams): void {
-    if (store(this.#key + part, texts.toString())) unstored.delete(this.#key + part);
-    else unstored.set(this.#key + part, texts.toString());
+  #write(suffix: string, texts: URLSearchParams): void {
+    const key = this.#key + suffix;
+    const isStored = store(key, texts.toString());
+    if (isStored) unstored.delete(key);
+    else unstored.set(key, texts.toString());
   }
 }

@@ -1,4 +1,10 @@
 // Keeps a playground's scenario in the browser, as a share link, so that it survives a reload.
+//
+// All storage keys of one experiment have the same prefix, and these suffixes:
+//
+// - none: the scenario.
+// - `:origin`: the link that the page was opened with when the scenario was saved.
+// - `:java` and `:files`, followed by the text of that link: what the reader has typed in the editors.
 
 import { readStored, savedWorkKey, store } from "../dom/storage.js";
 import { parseLink, type Link } from "../run/parse-link.js";
@@ -8,9 +14,11 @@ export const FILE_NAME = "experiment.toml";
 
 export class SavedWork {
   readonly #key: string;
-  /** The link that the page was opened with. Work on it is kept apart from the reader's own. */
+  /**
+   * The share link that the page was opened with. Changes to a shared run are saved apart from the reader's own work.
+   */
   readonly origin: Link | undefined;
-  /** The Java in the editor by program, whether or not it has run. No change of the run removes it. */
+  /** The text in the Java editor, by program. It is kept whether or not it has run, and whatever happens to the run. */
   readonly java: SavedTexts;
   /** The experiment file in the editor, under `FILE_NAME`, until it is run. */
   readonly files: SavedTexts;
@@ -19,7 +27,8 @@ export class SavedWork {
     this.#key = savedWorkKey(name) + (origin ? ":link" : "");
     this.origin = origin;
 
-    // Up to release 0.3.0, all links shared their texts, and the file had a key of its own.
+    // Migrate what release 0.3.0 and earlier have stored. They kept the edited file under `:draft`, and the Java of all
+    // links under one key.
     const draft = this.#read(":draft");
     if (draft) this.#migrate(":draft", ":files", new URLSearchParams({ [FILE_NAME]: draft }).toString());
     if (origin) this.#migrate(":java", ":java", this.#read(":java"));
@@ -32,13 +41,13 @@ export class SavedWork {
     return this.origin?.text ?? "";
   }
 
-  /** Moves texts from an old key to that of the link to which they belong. */
-  #migrate(from: string, to: string, texts: string): void {
+  /** Stores `texts` under the new suffix and the link to which they belong. If that succeeds, it clears the old key. */
+  #migrate(oldSuffix: string, newSuffix: string, texts: string): void {
     if (!texts) return;
 
     const origin = this.#read(":origin") || this.#originText;
-    const isCopied = this.#write(to + origin, texts);
-    if (isCopied) this.#write(from, "");
+    const isCopied = this.#write(newSuffix + origin, texts);
+    if (isCopied) this.#write(oldSuffix, "");
   }
 
   /** The saved scenario, unless it was saved for another origin. */

@@ -26,7 +26,7 @@ export interface Opening {
   program?: string | undefined;
 }
 
-/** What replaces the lab's own experiment, as a link states it. */
+/** An experiment that replaces the lab's own: a built-in one (`preset`), or a file compressed as in a link (`file`). */
 export type Base = Partial<Pick<Link, "preset" | "file">>;
 
 export interface Scenario {
@@ -36,7 +36,11 @@ export interface Scenario {
   unread: string[];
 }
 
-/** Opens `base` from its start, or else what the opening's link says. Await `loadCodecs` before an action. */
+/**
+ * Opens a session. With `base`, it starts that experiment afresh. Otherwise it opens the run in `opening.link`, or else
+ * the lab's own experiment. The compression codecs may still be loading, so await `loadCodecs` before applying an
+ * action.
+ */
 export async function openScenario(
   opening: Pick<Opening, "source" | "seed" | "knobs" | "link">,
   language: Language,
@@ -47,17 +51,19 @@ export async function openScenario(
   const link = base ? undefined : opening.link;
   const { preset = "", file = "" } = base ?? link ?? {};
 
-  const compiled = file
-    ? decompressFile(file, language).then((toml) => compile(source.name, FILE_NAME, toml))
-    : (preset ? builtIn(preset, text) : source).load();
+  let compiled: Promise<Uint8Array>;
+  if (file) compiled = decompressFile(file, language).then((toml) => compile(source.name, FILE_NAME, toml));
+  else if (preset) compiled = builtIn(preset, text).load();
+  else compiled = source.load();
   await Promise.all([compiled, loadEngine()]);
 
-  // The codecs download while the cluster starts, instead of delaying the engine. Only a link's commands need them
-  // sooner, and the caller reports a failure.
+  // The codecs are requested only now, so that they do not delay the engine's download. A link's actions may need them
+  // at once. Without a link they load in the background, and the caller reports a failure when it awaits them.
   if (link) await loadCodecs();
   else loadCodecs().catch(() => undefined);
 
-  // The first call of each function compiles it, so starting the engine, the session and the run are each a long task.
+  // The browser compiles each WebAssembly function at its first call. So starting the engine, the session and the run
+  // each take long, and each gets a task of its own.
   await nextTask();
 
   // The lab's seed and knobs apply only to the lab's own experiment.

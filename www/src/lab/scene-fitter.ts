@@ -1,4 +1,7 @@
 // Fits a scene into the available space, and caches the result until the scene or the space changes.
+//
+// The layout decides how many columns a log has, and how many records (chips) a client lists. That is the scene's
+// `Width`. But the layout depends on the labels in the scene, so a scene may have to be requested twice.
 
 import { Memo } from "../basics/memo.js";
 import type { Around, LessonInfo, Scene, SceneOptions, Shot } from "../engine/index.js";
@@ -41,7 +44,7 @@ export class SceneFitter {
   #keys: string[] = [];
   #labels = NO_LABELS;
   #width = FIRST_WIDTH;
-  /** Fitting a picture into its room draws one scene several times. */
+  /** The latest scene from the session. It is cached because finding the available space takes several renders. */
   readonly #scene = new Memo<Scene>();
   readonly #fitted = new Memo<FittedScene>();
   readonly #lessonScenes = new Memo<Scene[]>();
@@ -97,6 +100,7 @@ export class SceneFitter {
     sceneOf: SceneOf,
   ): Omit<FittedScene, "us"> {
     const scenes = this.#lessonScenes.of([storyboard], () => {
+      // The labels and key colours are collected from all scenes, so that they are the same at every step.
       const scenes = storyboard.flatMap(({ shots }) => shots.map(({ scene }) => scene));
       this.#labels = NO_LABELS;
       this.#keys = [];
@@ -125,7 +129,10 @@ export class SceneFitter {
     return { layout, keys: this.#keys, scene: isSameWidth ? scene : sceneOf(width) };
   }
 
-  /** Cells only grow, so that they do not jump back and forth. */
+  /**
+   * Records the label widths and the keys of a scene. Widths only grow, so that cells do not change size back and
+   * forth.
+   */
   #addLabels(scene: Scene, lesson: LessonInfo): void {
     this.#labels = widestLabels(scene, lesson, this.#labels);
     this.#keys = withKeysOf(scene, lesson, this.#keys);

@@ -26,12 +26,16 @@ export interface Source {
   key: string;
   /** How the source is written in a <step-lab>. */
   written: { experiment: string } | { src: string } | { inline: string };
+  /** Loads the lesson's stored storyboards, with which it can start without the engine. */
   storyboards?(seed: bigint | undefined): Promise<Storyboards | undefined>;
-  /** The compiled experiment. Without `listings`, a lab's own file gets the author's listings from the page. */
+  /**
+   * Loads the compiled experiment. A listing is a code block of the page that a client runs. Without `listings`, an
+   * author's file is compiled with the listings as the author wrote them.
+   */
   load(listings?: Listing[]): Promise<Uint8Array>;
   /**
-   * The files that `steplog run` needs besides a built-in experiment's name. Without `listings`, they include the
-   * page's listings as the reader has edited them.
+   * The files that a reader must download to repeat the run with `steplog run`: an author's experiment file, and the
+   * Java listings. Without `listings`, these are the page's listings as the reader has edited them.
    */
   files?(listings?: Listing[]): Promise<TextFile[]>;
 }
@@ -43,10 +47,11 @@ export interface SourceAttributes extends Element {
   mode: string;
 }
 
+/** The source that a <step-lab> specifies: a file written inside it, a URL (`src`) or a built-in experiment. */
 export function writtenSource(lab: SourceAttributes, text: LabMessages): Source {
   const { src } = lab;
   const script = inlineScript(lab);
-  // Beside another source, a code block is only what the lab shows while it loads.
+  // If an attribute names the experiment, a code block inside the lab is only a placeholder that shows while it loads.
   const hasOtherSource = Boolean(lab.experiment || src);
   const inline = script || (hasOtherSource ? "" : inlineCodeBlock(lab));
   if (!inline && !hasOtherSource && hasUnrenderedFence(lab)) throw new Error(text.errors.unrenderedFence);
@@ -54,7 +59,7 @@ export function writtenSource(lab: SourceAttributes, text: LabMessages): Source 
   const experiment = builtInName(lab, inline, text);
 
   const storyboard = lab.storyboard ? new URL(lab.storyboard, lab.baseURI) : undefined;
-  // For a watched or inlined file, our own pages give the name that its author knows.
+  // A page that steplog generates from a file gives that file's name here, so that errors can use it.
   const file = lab.getAttribute("data-file-name");
 
   if (inline) {
@@ -98,7 +103,7 @@ export function fileSource(url: URL, file: string, text: LabMessages, storyboard
   };
 }
 
-/** `hint` comes before an error in the file, but not before a failure to load the engine. */
+/** Compiles an experiment file. If the file has an error, `hint` is put before the error's message. */
 async function compileFile(
   name: string,
   file: string,
@@ -115,6 +120,7 @@ async function compileFile(
   });
 }
 
+/** The source of a built-in experiment. For an unknown name, it throws an error that suggests a similar one. */
 export function builtIn(name: string, text: LabMessages): Source {
   if (experimentNames.includes(name))
     return {
@@ -128,6 +134,7 @@ export function builtIn(name: string, text: LabMessages): Source {
 
   const typed = name.slice(0, NAME_CHARACTERS_MAX);
   const nearest = closest(typed, experimentNames);
+  // A typo changes at most one character, plus a third of the name.
   const isLikelyTypo = distance(typed, nearest) <= 1 + typed.length / 3;
   const suggestion = isLikelyTypo ? nearest : undefined;
   throw new Error(text.errors.experiment(typed, suggestion, landingPage() ?? "`steplog list`"));

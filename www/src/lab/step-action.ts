@@ -6,10 +6,11 @@ import { clientLabels, fixSpacing } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
 import { columnsOf, shortLabel } from "../views/cluster/labels.js";
 
-/** A longer list is only counted, so that the button stays short. */
+/** The longest list of names in a label, in characters. A longer list is replaced by a count, such as "5 records". */
 const LIST_COLUMNS_MAX = 14;
 
 export interface NamedAction {
+  /** The cards that the action affects, by client name or node id. */
   cards: string[];
   /** The text of the button that plays the step. */
   label: string;
@@ -28,6 +29,7 @@ function subjectOf(action: Action, lesson: LessonInfo, language: Language): stri
   };
 
   if (action.kind === "send") {
+    // `action.records` may hold only some of the records. They are then counted instead of listed.
     const listed = action.count > action.records.length ? [] : action.records;
     const labels = listed.map((record) => shortLabel(record, lesson.cells));
     return listOrCount(labels, text.records(action.count));
@@ -45,7 +47,7 @@ export function actionOf(step: StepView | undefined, lesson: LessonInfo, languag
   const action = step?.action;
   if (!action) return undefined;
 
-  // Each form has an underscore in the place of its subject.
+  // `forms` holds the text for the button and the text during the step. An underscore in each stands for the subject.
   const text = actionMessages[language];
   const forms = action.kind === "fault" ? text.faults[action.verb] : text[action.kind];
   const subject = subjectOf(action, lesson, language);

@@ -1,10 +1,12 @@
-// A lesson without the engine: moves between the steps and the knob values of its stored storyboards.
+// Plays a lesson without the engine, from its stored storyboards: one for each choice of knob values.
+// `StoredRun` has the interface of `Run`, but can only move between steps and change knobs.
 
 import type { BranchInfo, UserAction } from "../engine/index.js";
 import { counterpart, type Destination, type RunState } from "../run/run-state.js";
 import { knobsOf, type Storyboard, type Storyboards } from "./storyboards.js";
 
 export class StoredRun {
+  // These three fields are constant, and exist so that callers can treat a `StoredRun` like a `Run`.
   readonly session = undefined;
   readonly replaying = false;
   readonly unapplied: string[] = [];
@@ -13,7 +15,7 @@ export class StoredRun {
   readonly changes: ({ action: UserAction } | { branch: number })[] = [];
   state: RunState;
   readonly #changed: () => void;
-  /** A branch's id is its index, as in a session. */
+  /** The storyboard of each branch that the reader has visited. A branch's id is its index, as in a session. */
   readonly #branches: Storyboard[];
   #current: Storyboard;
   #previous: Storyboard | undefined;
@@ -26,7 +28,7 @@ export class StoredRun {
     this.state = this.#stateAt(0);
   }
 
-  /** Whether a destination is a step. Any other needs the engine. */
+  /** Whether a stored run can move to a destination. It has only steps: a time or an event needs the engine. */
   static canReach(destination: Destination): boolean {
     return typeof destination === "object" ? "step" in destination : destination !== "here";
   }
@@ -41,8 +43,11 @@ export class StoredRun {
 
   /** Moves to a step. `arrived` is called before the new state is reported. */
   async go(destination: Destination, arrived?: () => void): Promise<boolean> {
-    const step = typeof destination === "object" && "step" in destination ? destination.step : 0;
-    this.state = this.#stateAt(destination === "last" ? Infinity : step);
+    let step = 0;
+    if (destination === "last") step = Infinity;
+    else if (typeof destination === "object" && "step" in destination) step = destination.step;
+
+    this.state = this.#stateAt(step);
     arrived?.();
     this.#changed();
     return true;
@@ -71,6 +76,7 @@ export class StoredRun {
     return this.storyboards.find({ ...knobsOf(this.#current.lesson), [action.name]: action.value });
   }
 
+  /** The state at the step `wanted` of the current branch, or at its last step if it has fewer. */
   #stateAt(wanted: number): RunState {
     const { lesson, timeline, steps } = this.#current;
     const step = Math.min(wanted, steps.length - 1);

@@ -10,16 +10,17 @@ import { comparable } from "./comparable.js";
 declare const STORYBOARDS: StoryboardIndex;
 
 export interface StoryboardIndex {
-  /** Identifies the engine and the experiments that they were made from. */
+  /** Identifies the engine and the experiments from which the built-in storyboards were made. */
   version: string;
+  /** The names of the built-in lessons that have storyboards. */
   lessons: string[];
 }
 
 export type Knobs = Record<string, string>;
 
 /**
- * The first line of a storyboard file, which is lines of JSON. A storyboard for each variant follows. The first
- * variant has the default knobs.
+ * The first line of a storyboard file. Each line of that file is a JSON value. After the header comes one `Storyboard`
+ * for each variant, which is a choice of knob values. The first variant has the default values.
  */
 export interface StoryboardsHeader {
   version: string;

@@ -1,5 +1,12 @@
-// Selects the few pictures of a lesson in which its parts are tallest, by their rows and without rendering them.
-// The rows are read from the templates, so they follow any change of a card. Where a row wraps, only the browser knows.
+// Selects the few pictures of a lesson that the browser has to measure to find each card's greatest height.
+// Rendering all pictures would be slow, so this file compares their Lit templates instead:
+//
+// 1. A part is a template with `data-part`, such as a card. Its content is flattened into a list of rows: one for each
+//    nested template, and one for each value in a template. A row's size is roughly the length of its text.
+// 2. If another picture has the same rows in that part, each at least as long, the part is at least as tall there.
+// 3. A picture is dropped if that is true for all of its parts.
+//
+// The remaining pictures must still be measured, because only the browser knows where a row wraps.
 
 import type { TemplateResult } from "lit";
 import { isTemplateResult } from "lit/directive-helpers.js";
@@ -7,21 +14,22 @@ import { isTemplateResult } from "lit/directive-helpers.js";
 import { sum } from "../basics/sum.js";
 import { columnsOf } from "../views/cluster/labels.js";
 
-/** The place of a value in its template. Attributes other than `height` take no room. */
+/** Where a `${value}` stands in its template: in the content, in a `height` attribute, or in another attribute. */
 type Slot = "content" | "height" | "attribute";
 
-/** One template, which is one kind of row. */
+/** Describes one template literal. All rows that it produces share this object. */
 interface Kind {
   /** Whether the template is a part of the picture whose height is reserved. */
   isPart: boolean;
   slots: Slot[];
 }
 
-/** A row, or the content of one of its slots. */
+/** A whole template, or one value in it. */
 interface Row {
   kind: Kind;
+  /** The index of the value in the template. It is absent in the row for the whole template. */
   slot?: number;
-  /** Columns of text, or the value of a `height` attribute. */
+  /** The length of the text in monospace columns, or the value of a `height` attribute. */
   size: number;
 }
 
@@ -30,6 +38,7 @@ const kinds = new Map<TemplateStringsArray, Kind>();
 /** The slot of the value that follows this markup. */
 function slotAfter(markup: string): Slot {
   if (/\sheight=$/.test(markup)) return "height";
+  // After an unclosed `<`, the value is inside a tag.
   return markup.lastIndexOf("<") > markup.lastIndexOf(">") ? "attribute" : "content";
 }
 
@@ -46,7 +55,9 @@ function kindOf({ strings }: TemplateResult): Kind {
 function partsOf(picture: TemplateResult): Map<string, Row[]> {
   const parts = new Map<string, Row[]>();
 
-  /** Adds a value's rows to `outer`. Returns the columns of its text, and one more for each template. */
+  /**
+   * Adds the rows of a value to `outer`. Returns the value's size: the length of its text, plus 1 for each template.
+   */
   function add(value: unknown, path: string, outer: Row[]): number {
     if (typeof value === "number" || typeof value === "string") return columnsOf(String(value));
     if (Array.isArray(value)) return sum(value.map((item, index) => add(item, `${path} ${index}`, outer)));
@@ -73,17 +84,17 @@ function partsOf(picture: TemplateResult): Map<string, Row[]> {
   return parts;
 }
 
-/** Whether `room` has these rows in their order, each at least as long. It then wraps into at least as many lines. */
-function fitsInto(rows: Row[], room: Row[] = []): boolean {
+/** Whether `otherRows` includes all of `rows` in their order, each at least as long, and so is at least as tall. */
+function fitsInto(rows: Row[], otherRows: Row[] = []): boolean {
   let found = 0;
-  for (const { kind, slot, size } of room) {
+  for (const { kind, slot, size } of otherRows) {
     const row = rows[found];
     if (row?.kind === kind && row.slot === slot && row.size <= size) found++;
   }
   return found === rows.length;
 }
 
-/** The pictures to measure. A picture is left out if each of its parts has more and longer rows in another. */
+/** The pictures to measure. A picture is left out if each of its parts is at least as tall in some other picture. */
 export function tallest(pictures: TemplateResult[]): TemplateResult[] {
   const kept = new Map(pictures.map((picture) => [picture, partsOf(picture)]));
   for (const [picture, parts] of kept) {

@@ -1,4 +1,4 @@
-// Who waits for what, as the start of a sentence that a duration or a setting completes.
+// Describes who waits for what. The text is the start of a sentence, to which the caller adds a duration or a setting.
 
 import type { LessonInfo, Wait, WaitKind } from "../engine/index.js";
 import { clientLabels, fixSpacing } from "../messages/client-labels.js";
@@ -6,7 +6,10 @@ import { clusterMessages } from "../messages/cluster.js";
 import type { Language } from "../messages/language.js";
 import { trafficMessages } from "../messages/traffic.js";
 
-/** The subject of these waits is a broker, a transaction or a topic, which may have the same name as a client. */
+/**
+ * The subject of these waits is a broker, a transaction or a topic. It is shown as it is, and not replaced by the label
+ * of a client that happens to have the same name.
+ */
 const WITHOUT_CLIENT: WaitKind[] = ["broker-heartbeat", "follower", "transaction", "retention"];
 
 /** The displayed name of a card, which is identified by a client's name or a node id. */

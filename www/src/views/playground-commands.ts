@@ -1,4 +1,5 @@
-// What the parts of the playground and the live view request, beside the commands that they share with a lesson.
+// The commands that the parts of the playground and the live view send to their host. They work like those in
+// commands.ts, which has the commands that a lesson needs too.
 
 import type { RecordRow } from "../engine/index.js";
 import type { Card } from "./cluster/card.js";
@@ -6,7 +7,7 @@ import type { NodeId } from "./flow/graph.js";
 
 export type Panel =
   "console" | "sequence" | "files" | "charts" | "history" | "editor" | "java" | "findings" | "faults" | "records";
-/** A node of the flow names the brokers' picture with only what belongs to that node. */
+/** The picture to show. A node of the flow view selects the brokers' picture, limited to what belongs to that node. */
 export type PictureName = "flow" | "brokers" | NodeId;
 export type FormName = "topic" | "partitions" | "producer" | "consumer" | "shareConsumer";
 

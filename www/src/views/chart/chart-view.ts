@@ -1,4 +1,4 @@
-// A lesson's bars. Those with the same unit share a scale.
+// The Chart tab: a bar for each value that the lesson measures. Bars with the same unit share a scale.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 
@@ -13,12 +13,12 @@ const amount = ({ value }: Reading): number => (typeof value === "number" ? Math
 export function chartView(scene: Scene, { details }: LessonInfo, language: Language): TemplateResult {
   const { bars } = scene;
   const row = (bar: Reading): TemplateResult => {
-    const most = Math.max(1, ...bars.filter(({ unit }) => unit === bar.unit).map(amount));
+    const scaleMax = Math.max(1, ...bars.filter(({ unit }) => unit === bar.unit).map(amount));
     return html`<dt>${bar.label[language]}</dt>
       <dd>
         <svg aria-hidden="true">
           <rect class="track" width="100%" height="100%" rx="5" />
-          <rect width="${(100 * amount(bar)) / most}%" height="100%" rx="5" />
+          <rect width="${(100 * amount(bar)) / scaleMax}%" height="100%" rx="5" />
         </svg>
       </dd>
       <dd><b>${valueText(bar.value)}</b> ${bar.value === undefined ? "" : bar.unit}</dd>`;

@@ -1,11 +1,12 @@
-// Shows the last records of the first log, and marks the text that a codec can replace by a reference to earlier text
-// of the batch.
+// Illustrates compression in the Chart tab. It shows the last records of the first log, and marks the text that repeats
+// earlier text of the same batch. A codec can replace such text by a reference.
 
 import { html, nothing, type TemplateResult } from "lit";
 
 import type { Scene } from "../../engine/index.js";
 import type { ClusterMessages } from "../../messages/cluster.js";
 
+/** How many records are shown at most. */
 const RECORDS = 3;
 /** The shortest match of LZ4 and Snappy. */
 const MATCH_MIN = 4;
@@ -15,6 +16,7 @@ function marked(value: string, earlier: string): unknown[] {
   const parts: unknown[] = [];
   let rest = value;
   while (rest) {
+    // Find the longest prefix of the remaining text that occurs in `earlier`.
     let length = 0;
     while (length < rest.length && earlier.includes(rest.slice(0, length + 1))) length++;
 

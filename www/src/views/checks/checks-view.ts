@@ -152,6 +152,7 @@ export class StepChecks extends LitElement {
       ${textOf<ViolationEvent, Violation>(text.violation, violation.what, violation)}`;
   }
 
+  /** Loads and draws the instructions for repeating this run on the reader's own machine. */
   async #steps(): Promise<TemplateResult> {
     const { lesson, language } = this;
     try {

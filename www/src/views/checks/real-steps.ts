@@ -1,5 +1,5 @@
-// <step-real-steps>: how a reader runs a block or a lab on their own machine. It offers steplog only if the page says
-// where to get it.
+// <step-real-steps>: instructions for running a code block or a lab on the reader's own machine, with Apache Kafka or
+// with steplog. The instructions for steplog appear only if the page says where to download it.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property } from "lit/decorators.js";
@@ -19,7 +19,9 @@ import { downloadButton } from "../code/download-button.js";
 
 export { planOfLab } from "../../chapter/for-real/kafka-steps.js";
 
-/** What is to run: `subject` with steplog, or `plan` and `blocks` on Apache Kafka. */
+/**
+ * What the reader wants to run. The instructions for steplog use `subject`, and those for Kafka `plan` and `blocks`.
+ */
 export interface RealRun {
   subject: Subject;
   plan: ClusterPlan;
@@ -101,16 +103,17 @@ export class RealSteps extends LitElement {
     const { language } = this;
     const text = realStepsMessages[language];
     const address = downloadAddress();
+    // The first method that is offered is expanded.
     const withSteplog = address
-      ? this.#method(text.withSteplog, steplogSteps(address, subject, language), true)
+      ? this.#method(text.withSteplog, steplogSteps(address, subject, language), { isOpen: true })
       : nothing;
-    const withKafka = this.#method(text.withKafka, kafkaSteps(plan, blocks, language), !address);
+    const withKafka = this.#method(text.withKafka, kafkaSteps(plan, blocks, language), { isOpen: !address });
 
     return html`${hasInvalidAddress() ? html`<p role="alert">${text.invalidAddress}</p>` : nothing} ${withSteplog}
     ${withKafka}`;
   }
 
-  #method(title: string, steps: Step[], isOpen: boolean): TemplateResult {
+  #method(title: string, steps: Step[], { isOpen }: { isOpen: boolean }): TemplateResult {
     return html`<details class="way" ?open=${isOpen}>
       <summary>${title}</summary>
       <ol>

@@ -1,9 +1,11 @@
-// Tells a built-in experiment's expected values from an author's own.
+// Decides whether an experiment's expected values were recorded from Apache Kafka, or written by the file's author.
 
 import { experimentNames } from "../../engine/assets.js";
 import type { Checks, LessonInfo } from "../../engine/index.js";
 
-/** A source with this in its path quotes a KIP about an earlier Kafka, and is no recording. */
+/**
+ * If a fact's source has this in its path, the value is quoted from a KIP about an earlier Kafka, and was not recorded.
+ */
 const QUOTED = "/facts/kip-";
 
 /**

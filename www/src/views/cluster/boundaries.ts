@@ -1,4 +1,5 @@
-// The offsets that are marked on a log, such as the high watermark, and where their labels go so that none overlap.
+// The offsets that are marked on a log, such as the high watermark. Each such boundary is drawn as a vertical bar with
+// a label below the log. This file selects the boundaries, and places their labels so that none overlap.
 
 import type { PartitionView, ReplicaView } from "../../engine/index.js";
 import type { Picture } from "./cluster-view.js";
@@ -16,6 +17,7 @@ export interface Boundary {
 }
 
 export interface PlacedBoundary extends Boundary {
+  /** The bar's position, in pixels from the left edge of the log. */
   x: number;
   /** The label's line below the log, from 0. */
   line: number;
@@ -53,15 +55,19 @@ export function boundariesOf(
   for (const { id, offsets, protocol } of groups) {
     if (protocol === "share" || !details.includes("committed-offsets")) continue;
     const progress = offsets.find((offset) => partitionName(offset.partition) === partitionName(partition));
-    const name = live ? `${id} ${text.committedBy}` : id;
-    add("committedOffset", progress?.committed, groups.length > 1 ? name : undefined);
+    // If there are several groups, the label says whose committed offset it is.
+    const groupLabel = live ? `${id} ${text.committedBy}` : id;
+    add("committedOffset", progress?.committed, groups.length > 1 ? groupLabel : undefined);
     add("pendingOffset", progress?.pending);
   }
 
   return boundaries;
 }
 
-/** The places for a label's left edge: on either side of its bar, or else as near as the strip allows. */
+/**
+ * The possible left edges of a label: on either side of its bar. If neither fits into the log's width, the nearest that
+ * does.
+ */
 function candidateLefts(barX: number, width: number, stripWidth: number): number[] {
   const before = barX - LABEL_GAP - width;
   const after = barX + LABEL_GAP;
@@ -76,6 +82,7 @@ export function placeBoundaries(
   stripWidth: number,
 ): PlacedBoundary[] {
   const sorted = boundaries.filter(({ isHidden }) => !isHidden).toSorted((a, b) => a.offset - b.offset);
+  // Bars that would coincide are drawn side by side.
   const bars = sorted.map((boundary, index) => {
     const x = xOf(boundary.offset);
     const earlierAtX = sorted.slice(0, index).filter(({ offset }) => xOf(offset) === x).length;
@@ -87,9 +94,11 @@ export function placeBoundaries(
     const width = Math.min(stripWidth, columnsOf(bar.label) * LABEL_CHARACTER);
     const lefts = candidateLefts(bar.x, width, stripWidth);
     const isFree = (line: number, left: number): boolean =>
-      placed.every(
-        (other) => other.line !== line || other.left > left + width + LABEL_GAP || left > other.left + other.width,
-      );
+      placed.every((other) => {
+        const isBeforeOther = left + width + LABEL_GAP < other.left;
+        const isAfterOther = left > other.left + other.width;
+        return other.line !== line || isBeforeOther || isAfterOther;
+      });
 
     for (let line = 0; ; line++) {
       const left = lefts.find((candidate) => isFree(line, candidate));
@@ -99,6 +108,7 @@ export function placeBoundaries(
     }
   }
 
+  // A hidden boundary has a bar, but no label to place.
   const hidden = boundaries.filter(({ isHidden }) => isHidden);
   return [...placed, ...hidden.map((bar) => ({ ...bar, x: xOf(bar.offset), line: 0, left: 0, width: 0 }))];
 }

@@ -1,4 +1,7 @@
 // The middle of the cluster view: brokers with their logs, controllers and transactions.
+//
+// A replica's log is drawn as a strip of its records or, where space is short, as a tile with only its end offset.
+// A pill is a small coloured label in a card's header, such as "leader".
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -35,7 +38,11 @@ interface Log {
 
 export function brokers(picture: Picture): TemplateResult {
   const { scene, layout, details } = picture;
-  const lines = layout.tiles || !details.includes("isr") ? [] : summaries(picture);
+  const showsIsr = details.includes("isr") && !layout.tiles;
+  const lines = showsIsr ? summaries(picture) : [];
+
+  // The layout lists the cards of all steps. One that is absent from this scene gets a placeholder, so that nothing
+  // moves.
   const nodeCards = layout.cards.nodes.map((id) => {
     const node = scene.nodes.find((node) => node.id === id);
     return node ? nodeCard(node, picture) : placeholder(shape.card(id));
@@ -88,7 +95,7 @@ function nodeCard(node: NodeView, picture: Picture): TemplateResult {
     const replica = partition.replicas.find((candidate) => candidate.node === node.id);
     return replica ? [{ partition, replica, role: roleOf(partition, node) }] : [];
   });
-  // If logs have no names, each node has only one, and the card's header describes it.
+  // The layout omits the names of logs only if each node has a single log. The card's header then describes that log.
   const onlyLog = layout.names === "none" ? logs[0] : undefined;
   const tiled = logs.filter(({ partition, replica }) => isTile(partition, replica, layout));
   const strips = logs
@@ -153,6 +160,7 @@ function expiringSession(
   </p>`;
 }
 
+/** The name of the topic, if all partitions in the scene belong to the same one. */
 function onlyTopic({ scene: { partitions } }: Picture): string | undefined {
   const topic = partitions[0]?.topic;
   return partitions.every((partition) => partition.topic === topic) ? topic : undefined;
@@ -180,7 +188,10 @@ function tile({ partition, replica: { logEnd }, role }: Log, picture: Picture): 
   </span>`;
 }
 
-/** Draws a log with its name, and its role below that. Without replication, it has the colour of its only reader. */
+/**
+ * Draws a log with its name. A note below the name gives the replica's role, or says that nobody reads the partition.
+ * The log of an unreplicated partition with exactly one reader has that consumer's colour.
+ */
 function namedLog({ partition, replica, role }: Log, picture: Picture): TemplateResult {
   const { scene, text } = picture;
   const name = partitionName(partition);
@@ -199,7 +210,7 @@ function namedLog({ partition, replica, role }: Log, picture: Picture): Template
     tone = memberTone(reader, scene);
   }
 
-  // Where no record is sent, the assignment is all there is to see.
+  // A lesson that has only consumers and no records is about the assignment, so the whole log gets its reader's colour.
   const isAboutAssignment =
     !picture.live && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
   const isTinted = reader && isAboutAssignment;

@@ -1,4 +1,5 @@
-// What the cards of brokers and clients have in common.
+// The parts that the cards of brokers and clients have in common: the header, the pills (small coloured labels) and the
+// marks of cut network links. A card is identified by a client's name, or by a node's id as a string.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -11,12 +12,12 @@ import { command, opens } from "../commands.js";
 import type { Picture } from "./cluster-view.js";
 import { troubleOf, type Tone } from "./tones.js";
 
-/** Matches the slash in the name of a program's further client, such as `App/consumer-2`. */
+/** Matches the slash in the name of an additional client that a program has created, such as `App/consumer-2`. */
 const FURTHER_CLIENT = /\/(?=(producer|consumer|share-consumer)(-\d+)?$)/;
 /** Matches before a capital letter inside a long class name. */
 const CAMEL_CASE_BREAK = /(?<=\w{5}[a-z])(?=[A-Z])/;
 
-/** Lets a name wrap at such a slash, and between the words of a class name. */
+/** Lets a name wrap at the slash of `App/consumer-2`, and between the words of a class name. */
 function wrappable(name: string): unknown[] {
   const parts = name.replace(FURTHER_CLIENT, " / ").split(CAMEL_CASE_BREAK);
   return parts.map((part, index) => (index > 0 ? html`<wbr />${part}` : part));
@@ -26,6 +27,7 @@ export function pill(label: string, tone: Tone, hint?: string): TemplateResult {
   return html`<span class="pill ${tone}" title=${hint ?? nothing}>${label}</span>`;
 }
 
+/** Whether a partition has a leader that is not down. */
 export const hasLeader = ({ leader }: PartitionView, { nodes }: Scene): boolean =>
   nodes.some(({ id, status }) => id === leader && troubleOf(status) !== "down");
 
@@ -42,12 +44,13 @@ function cutPeers(name: string, { scene }: Picture): string[] {
 
 const isClient = (name: string, { scene }: Picture): boolean => scene.clients.some((client) => client.name === name);
 
-/** Whether the cut link between two cards is marked at `name`, and not at `peer`. */
+/** A cut link is marked on only one of its two cards. This returns whether that is the card `name`, and not `peer`. */
 function marksCut(name: string, peer: string, picture: Picture): boolean {
   // The end that has lost more links, such as an isolated broker, gets the mark.
   const moreCuts = cutPeers(name, picture).length - cutPeers(peer, picture).length;
   if (moreCuts !== 0) return moreCuts > 0;
 
+  // Otherwise a client gets it rather than a node. Between two of a kind, the alphabetically first gets it.
   if (isClient(name, picture) !== isClient(peer, picture)) return isClient(name, picture);
   return peer.localeCompare(name) > 0;
 }
@@ -59,6 +62,7 @@ function markedPeers(name: string, picture: Picture): string[] {
 /** Whether a card has the cross of a cut link. */
 export const isCut = (name: string, picture: Picture): boolean => markedPeers(name, picture).length > 0;
 
+/** The pill on a card with cut links. It says "isolated" if all links are cut, and otherwise names the other ends. */
 export function cutPill(name: string, picture: Picture): TemplateResult | typeof nothing {
   if (!isCut(name, picture)) return nothing;
 
@@ -69,6 +73,7 @@ export function cutPill(name: string, picture: Picture): TemplateResult | typeof
   if (isIsolated) return pill(text.isolated, "bad");
 
   const peers = markedPeers(name, picture);
+  // A single broker is written as "broker 2". In a list, nodes appear by their id alone.
   const onlyBroker = scene.nodes.find(({ id, broker }) => broker && peers.join() === String(id));
   const names = onlyBroker
     ? text.broker(onlyBroker.id)
@@ -80,8 +85,8 @@ export function cutPill(name: string, picture: Picture): TemplateResult | typeof
 export type Card = { node: number } | { client: string };
 
 /**
- * The attributes with which a click on a card plays the next step, if that step begins at the card. The lab's main
- * button does the same for the keyboard.
+ * If the next step's action affects this card, a click on the card plays that step. This returns the tooltip, the
+ * listener and the play icon for that. Keyboard users have the lab's Next button instead.
  */
 export function cardAction(card: string, { action }: Picture): { title: unknown; click: unknown; mark: unknown } {
   if (!action?.cards.includes(card)) return { title: nothing, click: nothing, mark: nothing };
@@ -91,6 +96,7 @@ export function cardAction(card: string, { action }: Picture): { title: unknown;
   return { title: action.label, click, mark: html`<span class="cue">${icon("play")}</span>` };
 }
 
+/** Draws a card's name, its pills and a button, which opens the settings or, in a live run, the menu of actions. */
 export function cardHeader(
   kind: "producer" | "broker" | "consumer",
   name: string,

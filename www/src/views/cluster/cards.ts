@@ -1,4 +1,5 @@
-// The cards that any scene of a lesson has. Each keeps its place in the scenes that lack it.
+// Lists the cards that occur in any scene of a lesson. In a scene that lacks one of them, a placeholder keeps its
+// space.
 
 import { html, type TemplateResult } from "lit";
 
@@ -26,7 +27,8 @@ export function cardsOf(scenes: Scene[], isLive: boolean, namedGroups: string[])
     inAnyScene((scene) => scene.nodes.filter((node) => isDrawn(node, scene)).map(({ id }) => id));
 
   const brokers = nodeIds(({ broker }) => broker);
-  // A healthy dedicated controller is no part of most lessons.
+  // Most lessons are not about the controller. So a dedicated controller is drawn only in a live run, while it is not
+  // running, or if it is one of several.
   const controllers = nodeIds(
     ({ broker, status }, scene) => !broker && (isLive || status !== "running" || hasQuorum(scene)),
   );
@@ -49,5 +51,7 @@ export function cardsOf(scenes: Scene[], isLive: boolean, namedGroups: string[])
   };
 }
 
-/** Stands in for a part that this scene lacks. lab/part-heights.ts gives it the part's height in other scenes. */
+/**
+ * An empty element for a card that this scene lacks. lab/part-heights.ts gives it that card's height in other scenes.
+ */
 export const placeholder = (part: string): TemplateResult => html`<div data-part=${part}></div>`;

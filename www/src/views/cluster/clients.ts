@@ -1,4 +1,5 @@
-// The card of a producer or a consumer.
+// Draws the card of a producer or a consumer. A card has lists of records, such as "buffered" and "acknowledged", in
+// which each record is a small button called a chip.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -21,12 +22,13 @@ import { memberTone, troubleOf } from "./tones.js";
 
 type ListName = keyof Picture["text"]["lists"];
 
+/** The stage of a record's way that each consumer list stands for (see motion.ts). All other lists are a producer's. */
 const HOPS: Partial<Record<ListName | "thread", Hop>> = {
   received: Hop.Received,
   thread: Hop.Processed,
   processed: Hop.Processed,
 };
-/** The cards of a side with more clients than this only count ordinary records. */
+/** With more producers, or more consumers, than this, a list without anomalies is shown only as a count. */
 const CLIENTS_WITH_RECORDS_MAX = 3;
 
 function mainList(client: ClientView): ListName {
@@ -42,9 +44,12 @@ export function listsOf(client: ClientView): [ListName, RecordList][] {
   return LIST_NAMES.flatMap((name) => {
     const list = client[name];
     if (!list) return [];
+
+    if (isEmpty) return name === main && client.role !== "raw" ? [[name, list]] : [];
+
+    // If everything that was received has also been processed, the list of processed records is enough.
     const repeatsProcessed = name === "received" && lastOf(list) === lastOf(client.processed);
-    const isShown = isEmpty ? name === main && client.role !== "raw" : list.total > 0 && !repeatsProcessed;
-    return isShown ? [[name, list]] : [];
+    return list.total > 0 && !repeatsProcessed ? [[name, list]] : [];
   });
 }
 
@@ -125,7 +130,9 @@ function recordLists(client: ClientView, picture: Picture): TemplateResult[] {
   return [...unprocessed, ...threads(client, picture), ...processed];
 }
 
-/** A producer's id, or its epoch if it is transactional. */
+/**
+ * Draws a producer's id, or its epoch if it is transactional. A fenced producer also shows the newer epoch: "0 < 1".
+ */
 function producerId({ producerIdAndEpoch, transactionalId, error }: ClientView, { scene, text }: Picture): unknown {
   if (!producerIdAndEpoch) return nothing;
 
@@ -151,7 +158,7 @@ function listLabel(client: ClientView, name: ListName, list: RecordList, { text 
   if (marksOf(list).includes("skipped")) return text.processedOrSkipped;
   if (name === "buffered" && client.status === "crashed") return text.neverSent;
 
-  // Only a retry puts a record behind a later one.
+  // Record ids grow in the order of sending. So if a record waits behind a later one, it is being retried.
   const ids = list.items.flatMap((item) => ("record" in item ? (item.record.record ?? []) : []));
   const isOutOfOrder = ids.some((id, index) => id < (ids[index - 1] ?? id));
   if ((name === "buffered" || name === "inFlight") && isOutOfOrder) return text.retryQueue;
@@ -172,6 +179,7 @@ function recordList(client: ClientView, name: ListName, list: RecordList, pictur
   </div>`;
 }
 
+/** Draws the records that each thread is processing, with its progress. An idle thread is drawn only in a pool. */
 function threads(client: ClientView, picture: Picture): TemplateResult[] {
   const { threads = [], processed } = client;
   if (!processed || isOnlyCounted(client, processed, picture)) return [];
@@ -200,12 +208,14 @@ export function isOnlyCounted(client: ClientView, list: RecordList, { scene, liv
   // The records of an internal topic are binary.
   const isInternal = list.items.some((item) => "record" in item && item.record.partition?.topic.startsWith("__"));
   if (isInternal) return true;
+
+  // A marked record, such as a lost one, must stay visible.
   if (marksOf(list).some(Boolean)) return false;
 
   const side = scene.clients.filter(({ role }) => consumes(role) === consumes(client.role));
-  // In the playground, the cards' controls take the room of a second list.
-  const isSecond = live !== undefined && list === client.received && client.processed !== undefined;
-  return side.length > CLIENTS_WITH_RECORDS_MAX || isSecond;
+  // In the playground, a card has controls, which leave no space for received records in addition to processed ones.
+  const isSecondList = live !== undefined && list === client.received && client.processed !== undefined;
+  return side.length > CLIENTS_WITH_RECORDS_MAX || isSecondList;
 }
 
 const marksOf = ({ items }: RecordList): RecordView["mark"][] =>
@@ -223,7 +233,7 @@ export function chips(
   return list.items.map((item) => {
     if ("gap" in item) return html`<span class="chip gap ${item.mark ?? ""}" title=${text.more(item.gap)}>⋯</span>`;
 
-    // A duplicate is in the list twice, and each copy needs a place of its own.
+    // A duplicate is in the list twice. The copies are numbered, so that the animations can tell them apart.
     const copy = copies.get(identity(item.record)) ?? 0;
     copies.set(identity(item.record), copy + 1);
     return chip(item.record, `${client.name} ${name} ${copy}`, HOPS[name] ?? Hop.Producer, picture);

@@ -16,31 +16,34 @@ import { legend } from "./legend.js";
 import { lines, placeLines } from "./lines.js";
 import { consumers, producers } from "./sides.js";
 
+/** Everything that the parts of the cluster view need to draw one scene. */
 export interface Picture {
   scene: Scene;
   layout: Layout;
+  /** Whether a record is labelled with its key, its value or both. */
   cells: LessonInfo["cells"];
+  /** The optional parts that the lesson shows, such as "isr" or "epochs". */
   details: LessonInfo["details"];
-  /** The first keys, in the order of their colours. Empty if keys are not drawn. */
+  /** The record keys that have a colour of their own, in the order of the colours. Empty if keys are not drawn. */
   keys: string[];
   text: ClusterMessages;
   labelOf: LabelOf;
   /** The scene's instant. */
   us: number;
-  /** The program of the scene's one application, if it has one. */
+  /** The lines of the program that is quoted below the logs (see excerpt.ts). */
   program?: string[];
   /** The line at which the program crashed, from 0. Without it, a line is marked only while the process is down. */
   crashLine?: number | undefined;
   /** A sample is only measured, so it leaves out what has no effect on a card's height. */
   isSample?: boolean;
   /**
-   * For a picture that cannot be measured: the producers' cards of these scenes lie unseen behind this scene's, to
-   * reserve their height.
+   * The scenes of later steps, for a static picture that no script can measure. Their producers' cards are drawn
+   * invisibly behind those of this scene, which reserves their height.
    */
   laterScenes?: Scene[] | undefined;
   /** The cards whose click plays the next step, and what that does. */
   action?: { cards: string[]; label: string } | undefined;
-  /** The controls that the playground adds to the cards. */
+  /** Set only in a live run, such as the playground's. It supplies the controls that are added to the cards. */
   live?: {
     openMenu(card: Card): (event: Event) => void;
     clientControls(client: ClientView): unknown;

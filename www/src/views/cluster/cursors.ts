@@ -1,4 +1,5 @@
-// Where consumers read a log: a cursor at each position, and the backlog.
+// Draws how far consumers have read a log: a cursor at each consumer's position, and a shaded range for the backlog,
+// which is the records from there to the high watermark.
 
 import { svg, type SVGTemplateResult } from "lit";
 
@@ -8,6 +9,7 @@ import type { Picture } from "./cluster-view.js";
 import { isMarker, partitionName } from "./labels.js";
 import { memberTone } from "./tones.js";
 
+/** Whether consumers read from this replica. */
 const isRead = ({ leader, replicas }: PartitionView, { node }: ReplicaView): boolean =>
   node === leader || replicas.length === 1;
 
@@ -26,11 +28,13 @@ export const hasLag = (picture: Picture): boolean =>
     (group) => isDrawn(group, picture) && group.offsets.some(({ lag }) => typeof lag === "number"),
   );
 
+/** Whether a group is a consumer group that appears in the picture. Share groups are drawn by shares.ts. */
 const isDrawn = ({ id, protocol }: GroupView, { scene, layout }: Picture): boolean =>
   protocol !== "share" && (layout.cards.namedGroups.includes(id) || scene.clients.some(({ group }) => group === id));
 
 /**
- * Where each shaded range starts: at each group's committed offset, as its lag does, or else at the slowest position.
+ * The offsets at which a log's shaded ranges start. If lag is drawn, each group has a range from its committed offset,
+ * which matches its lag. Otherwise there is one range, from the position of the slowest consumer.
  */
 export function backlogsOf(partition: PartitionView, replica: ReplicaView, picture: Picture): number[] {
   const { details } = picture;
@@ -61,6 +65,7 @@ export function backlogs(
 ): SVGTemplateResult[] {
   const starts = backlogsOf(partition, replica, picture).map(xOf);
   const end = xOf(replica.highWatermark);
+  // Several ranges are stacked, and share the height.
   const height = (picture.layout.rulerHeight + picture.layout.cellHeight + 3) / starts.length;
   return starts.map(
     (x, index) => svg`<rect class="backlog" x=${x} y=${index * height} width=${end - x} height=${height} rx="3" />`,

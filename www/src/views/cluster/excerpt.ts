@@ -1,4 +1,8 @@
-// A few lines of the application's program below the logs, where the order of processing and committing is the lesson.
+// Draws a few lines of a consumer's program below the logs, with the current line marked. It is for lessons about the
+// order of processing and committing.
+//
+// A line of the program can wrap into several rows. The excerpt has a fixed number of rows, and shows the lines that
+// fit.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -14,7 +18,10 @@ const CHARACTER_WIDTH = 7.05;
 const ROWS = { min: 4, max: 11 };
 /** Matches comments, and lines that only coordinate the experiment. */
 const BOOKKEEPING = /^\s*(#|\/\/|$|reach |wait |use |subscribe|print )/;
-/** Matches the lines that process or commit. Their order decides what a crash does. */
+/**
+ * Matches the lines that process a record or commit offsets. Their order decides whether a crash loses or repeats
+ * records.
+ */
 const DECIDING = /\b(commit\w*|handle)\b(?![."])|\bdb\.(insert|put|update)/;
 /** Matches where a line may wrap: after a space or an opening parenthesis, or before a member's dot. */
 const WRAP_POINT = /(?<=\S |\((?!\)))|(?=\.[a-z])/;
@@ -25,7 +32,7 @@ interface Line {
   number: number;
 }
 
-/** The only group member that processes records. */
+/** The client whose program is quoted: the only one that processes records, provided that it is in a group. */
 export function application({ clients }: Scene): ClientView | undefined {
   const found = clients.filter(({ processed }) => processed !== undefined);
   return found.length === 1 && found[0]?.group !== undefined ? found[0] : undefined;
@@ -47,7 +54,7 @@ export function excerptHeight(picture: Picture): number {
 
 /** The lines of a program that are worth showing. */
 function relevantLines(program: string[]): Line[] {
-  // What follows a restart repeats what precedes it.
+  // The lines after a restart repeat those before it, so they are left out.
   const restart = program.findIndex((code) => code.startsWith("restart"));
   const untilRestart = restart < 0 ? program : program.slice(0, restart + 1);
 
@@ -56,7 +63,7 @@ function relevantLines(program: string[]): Line[] {
     .filter(({ code, number }) => !BOOKKEEPING.test(code) || fillsBlock(program, number));
 }
 
-/** The rows of each line. An indent of four spaces for each level becomes two. */
+/** Wraps each line into rows. If the program is indented by four spaces, the indents are halved to save width. */
 function wrapLines(lines: Line[], program: string[], { layout }: Picture): string[][] {
   const columns = Math.floor((layout.stripWidth + layout.nameWidth) / CHARACTER_WIDTH);
   const indentsByTwo = program.some((code) => /^ {2}\S/.test(code));
@@ -74,7 +81,10 @@ export function excerpt(picture: Picture): TemplateResult | typeof nothing {
   const crashLine = picture.crashLine ?? (client.status === "crashed" ? client.line : undefined);
   const hasCrashed = crashLine !== undefined;
 
-  const current = lines.findLastIndex(({ number }) => number <= (crashLine ?? client.line ?? -1));
+  // `current` and `deciding` are indexes into `lines`. If the program is at an omitted line, the one before it is
+  // marked.
+  const programLine = crashLine ?? client.line;
+  const current = lines.findLastIndex(({ number }) => programLine !== undefined && number <= programLine);
   const deciding = hasCrashed ? lines.flatMap(({ code }, index) => (DECIDING.test(code) ? index : [])) : [];
   const shown = linesInView(wrapped, Math.max(0, current), deciding, room);
   // The excerpt has the same height whichever lines are in view.
@@ -136,10 +146,14 @@ function wrap(line: string, columns: number): string[] {
   return [...rows, row];
 }
 
-/** Whether this is the first line of a block that has only bookkeeping. Without it, the block would look empty. */
+/**
+ * Whether the line `number` begins a block whose lines would all be omitted as bookkeeping. Such a line is kept,
+ * because the block would look empty otherwise.
+ */
 function fillsBlock(program: string[], number: number): boolean {
   const indent = (line = ""): number => line.search(/\S/);
-  const head = program[number - 1] ?? "";
-  const next = program.slice(number).find((line) => !BOOKKEEPING.test(line));
-  return /[:：]$/.test(head) && !BOOKKEEPING.test(head) && indent(next) <= indent(head);
+  const header = program[number - 1] ?? "";
+  const opensBlock = /[:：]$/.test(header) && !BOOKKEEPING.test(header);
+  const nextShown = program.slice(number).find((line) => !BOOKKEEPING.test(line));
+  return opensBlock && indent(nextShown) <= indent(header);
 }

@@ -16,6 +16,7 @@ export function moveFocus(event: KeyboardEvent): void {
   if (isOnRecord && (key === "Enter" || key === " ")) {
     target.dispatchEvent(new MouseEvent("click", { bubbles: true }));
   } else if (key === "ArrowDown") {
+    // If the view itself has the focus, `index` is -1, and the search begins at the first record.
     const below = records.slice(index + 1).find(inOtherRow);
     below?.focus();
   } else if (isOnRecord && key === "ArrowUp") {

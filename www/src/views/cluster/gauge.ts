@@ -1,4 +1,5 @@
-// How near a client is to the limits that decide what it does next, such as "until N bytes or T ms".
+// Draws gauges on a client's card. A gauge shows how near the client is to the limits that end a wait, such as
+// `batch.size` and `linger.ms`. It has one bar, called a level, for each limit.
 
 import { css, html, type TemplateResult } from "lit";
 
@@ -47,7 +48,7 @@ export function gauge({ kind, partition, bytes, ms }: Gauge, client: string, { t
   </div>`;
 }
 
-/** Fills the level of the wait's setting, if it is drawn. */
+/** Animates the bar of the setting that a client waits for, if that bar is drawn. The animation takes `ms`. */
 export function fillGauge(root: ParentNode, { subject, setting, fromUs, untilUs }: Wait, ms: number): Animation[] {
   if (!setting) return [];
 

@@ -1,12 +1,14 @@
-// JSON objects mostly start and end alike, so a short label shows the field in which they differ.
+// Chooses the field by which a record with a long JSON value is labelled. JSON values mostly start and end alike, so
+// the label shows the field in which they differ: `id` for `{"type":"order","id":7}` and `{"type":"order","id":8}`.
 
 import type { Scene } from "../../engine/index.js";
 
 /**
- * Matches a complete scalar field at any depth, and captures its name and its string or other value. The engine cuts a
- * long value, so `JSON.parse` cannot be used.
+ * Matches a complete field with a scalar value, at any depth. It captures the name, and then either a string value or
+ * another value, such as a number. The engine truncates long values, so `JSON.parse` cannot be used.
  */
 const FIELD = /"((?:[^"\\]|\\.)*)"\s*:\s*(?:"((?:[^"\\]|\\.)*)"|([\w.+-]+)(?=\s*[,}]))/g;
+/** Matches names such as `id`, `order_id` and `orderId`. */
 const ID_NAME = /(^|_)id$|I[dD]$/;
 
 export interface Field {
@@ -16,7 +18,10 @@ export interface Field {
   values: ReadonlySet<string>;
 }
 
-/** The fields of a JSON object. Its first field stands for its type, so a `path` is equal only within one type. */
+/**
+ * The fields of a JSON object. `path` identifies a field across records. It consists of the name of the object's first
+ * field, which tells kinds of object apart, and of the field's own index and name.
+ */
 function fieldsOf(text: string): { path: string; name: string; value: string }[] {
   const matches = text.startsWith("{") ? [...text.matchAll(FIELD)] : [];
   return matches.map(([, name = "", string, other = ""], index) => ({
@@ -26,6 +31,7 @@ function fieldsOf(text: string): { path: string; name: string; value: string }[]
   }));
 }
 
+/** The distinct values of each field, by its path. */
 type Values = Map<string, Set<string>>;
 
 export function valuesByPath(texts: string[]): Values {
@@ -50,7 +56,10 @@ export function valuesInLogs(scene: Scene): Values {
   return values;
 }
 
-/** The field with the most `known` values; among equals an id, or else the first. */
+/**
+ * The field of `text` that has the most distinct values in `known`. Among equals, a field named like an id wins, and
+ * otherwise the first.
+ */
 export function distinguishingField(text: string, known: Values | undefined): Field | undefined {
   const fields = fieldsOf(text).map(({ path, name, value }) => ({
     name,
@@ -58,6 +67,7 @@ export function distinguishingField(text: string, known: Values | undefined): Fi
     values: known?.get(path) ?? new Set([value]),
   }));
 
+  // The count is doubled, so that the bonus for an id only breaks ties.
   const rank = ({ name, values }: Field): number => 2 * values.size + (ID_NAME.test(name) ? 1 : 0);
   return fields.sort((a, b) => rank(b) - rank(a))[0];
 }

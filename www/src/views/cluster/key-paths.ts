@@ -1,4 +1,4 @@
-// On a producer's card: each key, the rule that applies to it, and the partition that results.
+// Draws on a producer's card how each key selects a partition: the key, the partitioner's rule and the result.
 
 import { html, nothing, type TemplateResult } from "lit";
 

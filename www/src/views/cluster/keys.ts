@@ -8,13 +8,16 @@ import { recordsOf, shortLabel } from "./labels.js";
 const KEY_COLORS = 5;
 const KEY_COLUMNS_MAX = 8;
 
-/** What stands above a record's cell, if anything. */
+/** The label of a record's key, which is drawn above its cell. Undefined if it has no key, or keys are not drawn. */
 export function keyLabel({ key }: RecordView, details: LessonInfo["details"], columns = Infinity): string | undefined {
   if (!key || !details.includes("keys")) return undefined;
   return shortLabel({ key }, "key", undefined, Math.min(columns, KEY_COLUMNS_MAX));
 }
 
-/** Adds a scene's keys to those known, in the order in which they were sent, so that each keeps its colour. */
+/**
+ * Appends a scene's new keys to the `known` ones, in the order in which they were sent. A key's index is its colour, so
+ * known keys keep theirs. The list ends when all colours are taken.
+ */
 export function withKeysOf(scene: Scene, { cells, details }: LessonInfo, known: string[]): string[] {
   const drawsKeys = cells !== "value" || details.includes("keys");
   if (!drawsKeys || known.length === KEY_COLORS) return known;
@@ -24,7 +27,7 @@ export function withKeysOf(scene: Scene, { cells, details }: LessonInfo, known: 
   return [...new Set([...known, ...keys])].slice(0, KEY_COLORS);
 }
 
-/** The class of a key's colour. Each of the first keys has its own, and later keys share those by a hash. */
+/** The CSS class of a key's colour. A key that is not among `keys` gets one of their colours, chosen by a hash. */
 export function keyClass({ key }: { key?: string | undefined }, { keys }: Pick<Picture, "keys">): string {
   if (!key || keys.length === 0) return "";
 

@@ -3,7 +3,7 @@
 import type { CellText, ClientRole, RecordView, Scene, TopicPartition } from "../../engine/index.js";
 import { distinguishingField, valuesInLogs, type Field } from "./json-label.js";
 
-/** A longer label loses its middle, because labels usually differ at the end. */
+/** The default width of a label. A longer one loses its middle, because labels usually differ at the end. */
 const LABEL_COLUMNS_MAX = 11;
 
 /** A client's lists of records. */
@@ -41,7 +41,8 @@ export function recordLabel({ key, value, mark }: RecordView, cells: CellText): 
   if (mark === "commit-marker") return "COMMIT";
   if (mark === "abort-marker") return "ABORT";
   if (cells === "key") return key ?? "null";
-  return cells === "both" && key !== undefined ? `${key}:${value ?? "null"}` : (value ?? "null");
+  if (cells === "both" && key !== undefined) return `${key}:${value ?? "null"}`;
+  return value ?? "null";
 }
 
 /** Width in monospace columns: CJK characters and emoji take two. */
@@ -66,18 +67,23 @@ function truncate(text: string, columns: number, kept: "start" | "end"): string 
 }
 
 /**
- * Labels a record by one JSON field. The name is shortened first, because a part of a number reads as another number.
+ * Labels a record by one JSON field, as `name:value`. If that is too long, the name is shortened and then dropped. The
+ * value is shortened last, because a part of a number would be read as another number.
  */
 function fieldLabel({ name, value, values }: Field, columns: number): string {
   const nameColumns = columns - columnsOf(value) - 1;
   if (nameColumns >= 2) return `${truncate(name, nameColumns, "start")}:${value}`;
 
+  // The value keeps its start if that still tells all values of the field apart, and otherwise its end.
   const starts = new Set([...values].map((other) => truncate(other, columns, "start")));
   const startsDiffer = starts.size === values.size;
   return truncate(value, columns, startsDiffer ? "start" : "end");
 }
 
-/** A record's label in at most `columns`. `scene` has the records from which the label should differ. */
+/**
+ * A record's label, shortened to at most `columns`. A long JSON value is labelled by one field, which is chosen so that
+ * it differs between the records of `scene`. Any other long label loses its middle.
+ */
 export function shortLabel(record: RecordView, cells: CellText, scene?: Scene, columns = LABEL_COLUMNS_MAX): string {
   let label = recordLabel(record, cells);
   if (columnsOf(label) <= columns) return label;
@@ -97,6 +103,7 @@ export function shortLabel(record: RecordView, cells: CellText, scene?: Scene, c
 }
 
 /** A key that is equal for a record in its producer, in every replica and in its consumers. */
-export function identity({ record, partition, offset }: RecordView): string {
-  return record === undefined && partition ? `${partitionName(partition)}@${offset}` : String(record);
+export function identity({ record: recordId, partition, offset }: RecordView): string {
+  if (recordId === undefined && partition) return `${partitionName(partition)}@${offset}`;
+  return String(recordId);
 }

@@ -1,4 +1,11 @@
-// Sizes in the cluster view: the largest cells with which the logs of every scene of a lesson fit into the stage.
+// Computes the sizes in the cluster view: the largest with which the logs of every scene of a lesson fit into the
+// space. The heights are estimated from constants, without the DOM. `layoutOf` is the entry point.
+//
+// - A strip is the drawing of one replica's log. It has a cell for each record, and above them a ruler with the
+//   offsets.
+// - A tile is a small box with only a replica's name and log end offset. It replaces a strip where space is short.
+// - A chip is a record in a list on a client's card.
+// - A density is one of a few fixed sets of sizes for cells and their text.
 
 import type { ClientView, LessonInfo, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
 import { cardsOf, type Cards } from "./cards.js";
@@ -31,7 +38,7 @@ export interface Layout {
   cellWidth: number;
   cellHeight: number;
   fontSize: number;
-  /** Longer labels are shortened. */
+  /** The width of a cell's label, in monospace columns. Longer labels are shortened. */
   labelColumns: number;
   rulerHeight: number;
   /** The height of the line with the batches' sizes below a log, or 0. */
@@ -40,8 +47,10 @@ export interface Layout {
   labelLines: number;
   /** The width of the partition names beside the logs; 0 if there is one partition, or they stand above the logs. */
   nameWidth: number;
+  /** Where the partition names are, relative to the logs. */
   names: "none" | "beside" | "above";
   stripWidth: number;
+  /** How many cells fit into a strip. */
   columns: number;
   /** How many records a client lists. */
   chips: number;
@@ -94,14 +103,16 @@ const SIZE_WIDTH = 40;
 const SQUARE_WIDTH_MAX = 40;
 const CELL_PADDING = 9;
 const CELL_PADDING_MIN = 3;
+/** The width of a monospace character, as a fraction of the font size. */
 const CHARACTER_EM = 0.61;
 /** A label that is too long gets a smaller font before it is shortened. */
 const FONT_MIN = 9;
+/** The width of a character in the ruler. */
 export const RULER_CHARACTER = 6.1;
 /** The room in the ruler before an offset, for a cursor, and around its key. */
 export const RULER_PADDING = 11;
 const STRIP_WIDTH_MIN = 120;
-/** Wider cells are not worth showing fewer columns than this. */
+/** If fewer columns than this would fit, the cells get the width and font of a smaller density. */
 const COLUMNS_WANTED = 7;
 /** The engine never elides a log to fewer columns. */
 const COLUMNS_MIN = 4;
@@ -115,7 +126,9 @@ const ROLE_NOTE_WIDTH = 74;
 const READER_NOTE_WIDTH = 62;
 
 // The records on a client's card.
+/** The width of one line of chips. */
 const CHIP_LINE = 128;
+/** What a chip adds to the width of its label. */
 const CHIP_MARGIN = 14;
 const CHIPS_MIN = 4;
 const CHIPS_MAX = 12;
@@ -123,13 +136,15 @@ const CHIPS_MAX = 12;
 const CLIENTS_WITH_ROOM = 2;
 
 // The largest density also enlarges the cards, so it is only for nearly empty pictures.
+/** The height that must remain unused at that density. */
 const HUGE_SPARE_MIN = 130;
+/** The most characters in a client's name, in a live run. */
 const HUGE_NAME_MAX = 9;
 const HUGE_CLIENTS_MAX = 2;
 
 /** More replicas than this are drawn as tiles. */
 const LOGS_MAX = 24;
-/** This many logs are drawn even if the picture has to scroll. */
+/** With at most this many replicas, followers keep their strips even if the picture then has to scroll. */
 const SCROLLED_LOGS_MAX = 3;
 
 /** What the scenes contain. Each count is the greatest of any scene. */
@@ -143,6 +158,7 @@ interface Contents {
   partitions: number;
   replicatedPartitions: number;
   replicas: number;
+  /** The rows below the logs that show the records' states in a share group. */
   shareRows: number;
   transactionalIds: number;
   hasGroup: boolean;
@@ -172,10 +188,11 @@ function contentsOf(scenes: Scene[], cards: Cards): Contents {
   };
 }
 
+/** The font size of a cell's label. It is below the layout's if the label would not fit otherwise. */
 export const fontSizeOf = (label: string, { fontSize, cellWidth }: Layout): number =>
   Math.min(fontSize, (cellWidth - CELL_PADDING_MIN) / (columnsOf(label) * CHARACTER_EM));
 
-/** The longest of the scene's labels and the known ones. */
+/** Widens the `known` label widths, so that they also fit the labels of this scene. */
 export function widestLabels(scene: Scene, lesson: LessonInfo, known: LabelWidths): LabelWidths {
   let { cell, ruler } = known;
   for (const record of scene.partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells))) {
@@ -227,7 +244,8 @@ export function layoutOf(
   const room = roomForLogs(contents, lesson, space);
   const tiles = replicas > LOGS_MAX;
   const mayScroll = replicas <= SCROLLED_LOGS_MAX && shareRows === 0;
-  const followerTiles = isLive && !tiles && replicatedPartitions > 0 && !mayScroll && fullHeight(DENSEST) > room;
+  const canTileFollowers = isLive && !tiles && replicatedPartitions > 0;
+  const followerTiles = canTileFollowers && !mayScroll && fullHeight(DENSEST) > room;
 
   // The largest density that fits.
   const spareAt = (density: Density): number =>
@@ -287,6 +305,7 @@ function roomForLogs(contents: Contents, { details }: LessonInfo, space: Space):
   return space.height - metadataLogs - rejection - cards - contents.shareRows * SHARE_ROW_HEIGHT;
 }
 
+/** Decides for the producers and for the consumers whether their cards are drawn wide and low, to save height. */
 function compactSides({ scenes, cards, clients }: Contents, { tight = [] }: Space, isLive: boolean): Layout["compact"] {
   const withGauges = clients.filter(({ gauges }) => gauges);
   const hasManyConsumers = cards.consumers.length > (isLive ? 1 : CLIENTS_WITH_ROOM);
@@ -322,6 +341,7 @@ function allowsHuge(
   return !isLive || (!cards.hasDatabase && !hasLongName);
 }
 
+/** How many records a client's list shows: one to three lines of chips, depending on how crowded its side is. */
 function chipsPerList({ producers, consumers }: Cards, { tight = [] }: Space, labels: LabelWidths): number {
   let lines = 3;
   if (Math.max(producers.length, consumers.length) > CLIENTS_WITH_ROOM) lines = 1;
@@ -336,6 +356,7 @@ function cellWidthMin({ shareRows }: Contents, { details }: LessonInfo): number 
   return details.includes("batch-sizes") ? SIZE_WIDTH : 0;
 }
 
+/** The greatest width of a cell at which `COLUMNS_MIN` cells still fit into a strip. */
 const widestCell = (stripWidth: number): number => Math.floor((stripWidth - CELL_GAP) / COLUMNS_MIN) - CELL_GAP;
 const rulerWidth = ({ ruler }: LabelWidths): number => Math.ceil(ruler * RULER_CHARACTER) + RULER_PADDING;
 
@@ -356,6 +377,7 @@ function cellSize(
   const columnsOfSize = (size: Density): number => Math.floor((stripWidth - CELL_GAP) / (widthOf(size) + CELL_GAP));
 
   const sizes = DENSITIES.slice(DENSITIES.indexOf(density));
+  // If no size gives enough columns, the second smallest is used, or `density` itself if it is the smallest.
   const size = sizes.find((candidate) => columnsOfSize(candidate) >= COLUMNS_WANTED) ?? sizes.at(-2) ?? density;
   return {
     cellWidth: widthOf(size),
@@ -367,9 +389,10 @@ function cellSize(
 
 /** Whether a replica is drawn without its records. */
 export function isTile({ leader }: PartitionView, { node, cells, gapMarks }: ReplicaView, layout: Layout): boolean {
-  if (!layout.followerTiles || leader === undefined || leader === node) return layout.tiles;
+  const isFollower = leader !== undefined && leader !== node;
+  if (!layout.followerTiles || !isFollower) return layout.tiles;
 
-  // A follower keeps its log while that has records which the leader's lacks.
+  // A follower is still drawn as a strip while its log has records that the leader's log lacks.
   const marks = [...cells.map((cell) => cell?.mark), ...gapMarks];
   return !marks.includes("lost") && !marks.includes("diverged");
 }

@@ -91,10 +91,14 @@ function keyEntry(cells: RecordView[], picture: Picture): TemplateResult | typeo
   return html`<span><i class="key ${keyClass(example, picture)}">${keyLabel(example, details)}</i>${text.key}</span>`;
 }
 
-/** Why an election can lose records, or cannot. */
+/**
+ * Notes that explain a leader election in a lesson: that the leader's log counts even if a follower's is longer, or
+ * what the eligible leader replicas (ELR) are.
+ */
 function electionRules({ scene: { partitions, nodes }, details, text, live }: Picture): string[] {
   if (live || !details.includes("isr")) return [];
 
+  // A leader that has recovered as the only member of the ISR may have a shorter log than another replica.
   const isLeaderBehind = partitions.some((partition) => {
     const { leader, isr, replicas } = partition;
     const hasRecoveredAlone = isr.length === 1 && nodes.some(({ id, recoveredFrom }) => id === leader && recoveredFrom);

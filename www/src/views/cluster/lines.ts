@@ -1,4 +1,9 @@
-// Lines from a producer's rule to the partition that it selects, and from each partition to its readers.
+// Draws the arrows between clients and logs: from a producer's key or gauge to the partition that it selects, and from
+// each partition to the consumers that read it.
+//
+// `lines` renders an empty path for each arrow, whose data attributes name the shapes that it connects. After the
+// render, `placeLines` measures those shapes and sets the paths. In a narrow, stacked layout, the arrows run vertically
+// along the edge of the brokers, in parallel lanes.
 
 import { html, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
@@ -10,7 +15,7 @@ import { partitionName } from "./labels.js";
 import { shape, shapesIn } from "./shapes.js";
 import { memberTone } from "./tones.js";
 
-/** A reader cannot follow more lines than this, so then none is drawn. */
+/** With more lines than this, the picture would be unreadable, so none is drawn. */
 const LINES_MAX = 12;
 /** The distance from the top of a card to the middle of its name. */
 const NAME_Y = 20;
@@ -32,6 +37,7 @@ function linesOf(client: ClientView, picture: Picture): SVGTemplateResult[] {
   const { name, status, assignment, keyPaths = [], gauges = [] } = client;
 
   const paths: SVGTemplateResult[] = [];
+  // `end` is the shape at the client's end of the line: its card, or a key or gauge on it.
   const add = (end: string, target: TopicPartition, color: string): void => {
     const partition = scene.partitions.find((drawn) => partitionName(drawn) === partitionName(target));
     if (partition?.leader === undefined || !hasLeader(partition, scene)) return;
@@ -58,6 +64,8 @@ export function placeLines(cluster: Element): void {
 
   // All positions are read before the first path changes.
   const placed = paths.map((path) => {
+    // Lines with the same client end share a lane. `lane` is the distance from the brokers, which is at least two
+    // steps.
     const lane = LANE_PX * (2 + (ends.indexOf(path.dataset["end"]) % LANES_MAX));
     return measureLine(path, cluster, origin, lane);
   });
@@ -94,12 +102,15 @@ function measureLine(
   const logEnd = pointAfter(lastCell, origin);
   const brokers = boxOf(node.parentElement ?? node);
 
-  // A reader's line ends at its card, and a producer's line starts at a rule inside its card.
+  // A consumer's line ends at the card itself. A producer's line starts at a key or gauge inside its card.
   if (part === card) return { card, d: toReader(logEnd, boxOf(card), brokers, lane) };
   return { card, d: toLog(boxOf(card), middle(boxOf(part)), new DOMPoint(brokers.left, logEnd.y), lane) };
 }
 
-/** The point just to the right of a cell. The cell may be in flight, so this measures its column, which is not. */
+/**
+ * The point just to the right of a cell. An animation may be moving the cell, so the position is taken from the cell's
+ * column, which stays in place.
+ */
 function pointAfter(cell: SVGRectElement, origin: Origin): DOMPoint {
   const matrix = cell.closest<SVGGElement>("[transform]")?.getScreenCTM() ?? new DOMMatrix();
   const { a: scaleX, d: scaleY, e: left, f: top } = matrix;
@@ -117,17 +128,22 @@ const head = (direction: 1 | -1): string =>
 
 /** The path data of an arrow that runs straight up to `bendX`, and then curves to its end. */
 function curve(from: DOMPoint, bendX: number, to: DOMPoint): string {
-  const x = (bendX + to.x - HEAD_PX) / 2;
-  const end = to.x - HEAD_PX;
-  return `M${from.x} ${from.y}H${bendX}C${x} ${from.y} ${x} ${to.y} ${end} ${to.y}H${to.x}${head(1)}`;
+  const controlX = (bendX + to.x - HEAD_PX) / 2;
+  const curveEndX = to.x - HEAD_PX;
+  const bezier = `C${controlX} ${from.y} ${controlX} ${to.y} ${curveEndX} ${to.y}`;
+  return `M${from.x} ${from.y}H${bendX}${bezier}H${to.x}${head(1)}`;
 }
 
+/**
+ * The path data from a producer's card to a log: a curve from height `y` if it is beside the log, else down the lane.
+ */
 function toLog(card: DOMRect, y: number, log: DOMPoint, lane: number): string {
   const isBeside = card.right < log.x;
   if (isBeside) return curve(new DOMPoint(card.right, y), card.right, log);
   return `M${log.x - lane} ${card.bottom}V${log.y}H${log.x}${head(1)}`;
 }
 
+/** The path data from a log to a consumer's card: a curve if the card is beside the brokers, else along the lane. */
 function toReader(log: DOMPoint, card: DOMRect, brokers: DOMRect, lane: number): string {
   const y = card.top + Math.min(NAME_Y, card.height / 2);
   const isBeside = brokers.right < card.left;

@@ -3,7 +3,9 @@
 import { loadedWithEngine } from "../../engine/index.js";
 import { loadChunk } from "../../engine/load.js";
 
-/** The module is loaded with the engine, and with a storyboard that has a share consumer. */
+/**
+ * The module shares.ts, once it has loaded. It loads with the engine, or with a storyboard that has a share consumer.
+ */
 export let shares: typeof import("./shares.js") | undefined;
 
 export async function loadShares(): Promise<void> {

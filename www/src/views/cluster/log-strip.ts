@@ -1,4 +1,5 @@
-// One replica's log: cells under an offset ruler, with its boundaries.
+// Draws one replica's log as a strip: a row of columns under a ruler with the offsets, and bars at boundaries such as
+// the high watermark. A column holds a record's cell, a gap that stands for several records, or an empty slot.
 
 import { html, nothing, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
@@ -18,13 +19,15 @@ import { shape } from "./shapes.js";
 
 /** A short log is followed by empty slots up to this many columns, so that it looks like a log. */
 const SLOTS = 8;
-/** A narrower cell shows a transaction marker as a symbol. */
+/** In a cell that is narrower than this, a transaction marker is shown as a symbol instead of a word. */
 const MARKER_WORD_WIDTH = 46;
 export const MARKER_SYMBOLS: Partial<Record<string, string>> = { "commit-marker": "✓", "abort-marker": "✕" };
 const CROSSED_OUT: (CellState | undefined)[] = ["lost", "missed", "diverged", "aborted"];
-/** A lower cell has no room for a second line. */
+/** The least height of a cell that has room for a second line, with the sequence number. */
 const SEQUENCE_CELL_HEIGHT = 30;
+/** The height of the tab above a cell, which shows the record's key. */
 const TAB_HEIGHT = 14;
+/** A key on its tab is not shortened to fewer characters than this. */
 const KEY_COLUMNS_MIN = 3;
 
 export type CellState = NonNullable<RecordView["mark"]> | "unreplicated" | "unread" | "unflushed";
@@ -41,10 +44,14 @@ export function cellState(
   if (offset >= (replica.flushedOffset ?? Infinity)) return "unflushed";
 
   if (partition.replicas.length > 1) {
-    // A follower's high watermark is behind the leader's, which only confuses where neither is drawn.
+    // A record is unreplicated from the high watermark on. A follower's high watermark lags behind the leader's. If
+    // they are not drawn, that lag would be confusing, so a record is then unreplicated only if it is so on every
+    // replica.
     const compared = details.includes("high-watermarks") ? [replica] : partition.replicas;
     return compared.every(({ highWatermark }) => offset >= highWatermark) ? "unreplicated" : undefined;
   }
+
+  // A record is unread if no member of the group reads its partition now, and the group has not committed it.
   return offset >= (pausedAt(partition, scene) ?? Infinity) ? "unread" : undefined;
 }
 
@@ -100,6 +107,7 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
       ${column.to - column.from === 1 ? ruler(column.from, replica.cells[index], picture) : nothing}
       ${columnContent(column, index, partition, replica, picture)}
     </g>`;
+  // This is a function, so that a sample, which needs only the strip's size, can skip the work.
   const content = (): unknown[] => [
     backlogs(partition, replica, xOf, picture),
     layout.sizesHeight ? batchSizes(replica, xOf, layout) : nothing,
@@ -120,6 +128,7 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     ${picture.isSample ? nothing : content()}
   </svg>`;
 
+  // Below the leader's strip, there may be rows for share groups, and a line about a batch that it has rejected.
   const rejection = replica.node === partition.leader ? partition.rejection : undefined;
   if (!partition.shares && !rejection) return strip;
 
@@ -148,6 +157,7 @@ function columnContent(
   const isInLog = from < replica.logEnd && to > replica.logStart;
   if (to - from > 1 && (isInLog || gapMark)) return gap(partition, from, to, gapMark, picture);
 
+  // The replica has no record here. The slot is marked as missing if the leader has one.
   const isMissing = from < leaderLogEnd(partition);
   return svg`<rect class="slot ${isMissing ? "missing" : ""}" width=${cellWidth} height=${cellHeight} rx="5" />`;
 }
@@ -203,6 +213,7 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
   const symbol = width >= MARKER_WORD_WIDTH ? undefined : MARKER_SYMBOLS[record.mark ?? ""];
   const label = symbol ?? shortLabel(record, cells, picture.scene, isMarker(record) ? undefined : layout.labelColumns);
   const sequence = sequenceOf(record, picture);
+  // The leader has rejected a retried batch as a duplicate of this record.
   const isRepeated = record.offset === partition.rejection?.duplicateOf;
 
   return svg`<g
@@ -243,12 +254,15 @@ function gap(
   </g>`;
 }
 
+/** Draws a boundary, such as the high watermark: a vertical bar, and its label if the layout has lines for labels. */
 function boundary({ kind, label, isHidden, x, line, left, width }: PlacedBoundary, layout: Layout): SVGTemplateResult {
   const bottom = layout.rulerHeight + layout.cellHeight + layout.sizesHeight;
   const baseline = bottom + (line + 1) * LABEL_LINE - 2;
   const isBefore = left + width <= x;
-  // A bar reaches down to its label only if it cannot cross a label on the way.
-  const reachesLabel = layout.labelLines > 0 && line === 0 && (isBefore || left >= x);
+  const isBesideBar = isBefore || left >= x;
+  // The bar is extended to its label only if that is on the first line and beside the bar. Otherwise it could cross a
+  // label.
+  const reachesLabel = layout.labelLines > 0 && line === 0 && isBesideBar;
   const barEnd = reachesLabel ? baseline + 1 : bottom - layout.sizesHeight + 2;
   const labelX = isBefore ? left + width : left;
   const labelText = svg`<text x=${labelX} y=${baseline} text-anchor=${isBefore ? "end" : "start"}>${label}</text>`;

@@ -1,4 +1,6 @@
-// Moves records through the picture: one that is new in a log or a consumer flies in from where it came from.
+// Animates records between two renders. A record that is new in a log or a consumer flies there from its previous
+// place, such as its producer's card. The elements say which record and place they show in `data-record`, `data-place`
+// and `data-hop`.
 
 export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -12,10 +14,11 @@ export enum Hop {
 }
 
 const FLIGHT_MS = 380;
-/** The flights of one hop start when those of the previous hop are this far. */
+/** The flights of one hop start when those of the previous hop have covered this fraction of their time. */
 const HOP_OVERLAP = 0.8;
+/** The delay between the flights of records into the same card. */
 const STAGGER_MS = 45;
-/** Records after this many start together. */
+/** After this many records, the delay no longer grows, and the remaining records start together. */
 const STAGGERED_MAX = 6;
 
 type Drawn = HTMLElement | SVGElement;
@@ -33,7 +36,9 @@ export class Motion {
     this.follow(root, forward);
   }
 
-  /** Does the job of `update` while time runs: records that are in flight continue. */
+  /**
+   * Starts the flights of new records as `update` does, but lets earlier flights continue. Call this while time runs.
+   */
   follow(root: ParentNode, forward: boolean): void {
     const records = [...root.querySelectorAll<Drawn>("[data-record]")];
     const arrived = records.filter((record) => hopOf(record) > Hop.Producer && !this.#drawn.has(keyOf(record)));
@@ -43,7 +48,7 @@ export class Motion {
   }
 }
 
-/** The copy from which a record flies in: that in the leader's log, or else that in its producer. */
+/** The element from which a record flies in: the same record in the leader's log, or else in its producer. */
 function sourceOf(record: Drawn, records: Drawn[]): Drawn | undefined {
   const earlier = records.filter(
     (other) => other.dataset["record"] === record.dataset["record"] && hopOf(other) < hopOf(record),

@@ -11,7 +11,10 @@ export function readersOf(partition: PartitionView, scene: Scene): ClientView[] 
   return runningMembers(scene).filter(({ assignment }) => assignment.some((owned) => partitionName(owned) === name));
 }
 
-/** The committed offset of a partition that a running group has read, and that none of its members reads now. */
+/**
+ * The offset at which a group has stopped reading a partition, which is its committed offset. It is defined only if no
+ * running member is assigned the partition now, although the group has several members and at least one of them runs.
+ */
 export function pausedAt(partition: PartitionView, scene: Scene): number | undefined {
   if (readersOf(partition, scene).length > 0) return undefined;
   const groups = scene.groups.filter(

@@ -1,4 +1,7 @@
-// The route of a message between two cards. It runs in the space between the columns, so that it covers no card.
+// Computes the route along which a message is drawn between two cards. The route runs through the space between the
+// columns of cards, so that it covers no card. Its vertical part is called a lane.
+//
+// On a wide screen, the clients are in columns beside the brokers. On a narrow one, they are above and below them.
 
 /** The distance from the brokers' column to a lane that has no other column beside it. */
 const LANE_PX = 12;
@@ -12,17 +15,20 @@ const PADDING_PX = { x: 8, y: 2 };
 /** The sender or the receiver of a message. */
 export interface End {
   card: DOMRect;
-  /** The middle of the log that the message is for, or else of the card. */
+  /** The height at which the route meets the card: the middle of the message's log, or else of the card. */
   y: number;
-  /** The column of a client. A broker has none. */
+  /** The bounds of the column that contains a client's card. It is undefined for a broker. */
   side: DOMRect | undefined;
-  /** Whether that column has other clients, so that a line to the column would not say whose message it is. */
+  /** Whether that column has other clients too. The route must then lead to the card, and not only to the column. */
   isInStack: boolean;
 }
 
 interface Route {
+  /** The corners of the whole line. */
   line: DOMPoint[];
-  /** The part of the line that has room for a moving label. */
+  /**
+   * The part of the line along which the message's label moves. It leaves out a start that is too narrow for the label.
+   */
   way: DOMPoint[];
 }
 
@@ -31,7 +37,7 @@ const reversed = ({ line, way }: Route): Route => ({ line: line.toReversed(), wa
 
 /** The route between two ends, of which at least one is a broker. `sides` are the columns of clients. */
 export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): Route {
-  // From here on, `to` is a broker.
+  // A route to a client is computed in the opposite direction. So below this line, `to` is always a broker.
   if (to.side) return reversed(route(to, { ...from, side: undefined }, brokers, sides));
 
   // Every route ends in a vertical lane beside the brokers. If a column is beside them, the lane lies between the two.
@@ -42,6 +48,8 @@ export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): R
   const edge = isRight ? brokers.right : brokers.left;
   let lane = edge - LANE_PX;
   if (isBeside) lane = (edge + (isRight ? column.left : column.right)) / 2;
+
+  // The end of every route: along the lane from height `y` to the receiver's height, and then across to the brokers.
   const laneFrom = (y: number): DOMPoint[] => [
     new DOMPoint(lane, y),
     new DOMPoint(lane, to.y),
@@ -82,7 +90,10 @@ function insetEnd(end: DOMPoint, next: DOMPoint, label: DOMRect): DOMPoint {
   return new DOMPoint(end.x + (next.x - end.x) * fraction, end.y + (next.y - end.y) * fraction);
 }
 
-/** The points through which a label's centre moves, each with the share of the way that lies before it. */
+/**
+ * The points through which a label's centre moves. `share` is the fraction of the whole distance that lies before a
+ * point.
+ */
 export function travel(points: DOMPoint[], label: DOMRect): { point: DOMPoint; share: number }[] {
   const way = points.map((point, index) => {
     if (index === 0) return insetEnd(point, points[1] ?? point, label);

@@ -1,4 +1,5 @@
-// Names for the shapes of the picture. An element's `data-shape` is one, and captions and messages refer to it.
+// Ids for the shapes of the picture, such as cards, records and logs. An element has its id in the attribute
+// `data-shape`. Captions, lines and messages use the ids to find the elements that they refer to.
 
 import type { RecordView, TopicPartition } from "../../engine/index.js";
 import type { BoundaryKind } from "./boundaries.js";
@@ -12,6 +13,7 @@ export const shape = {
   boundary: (kind: BoundaryKind): string => `boundary ${kind}`,
   /** A gauge or a key on a client's card. */
   rule: (client: string, id: string | number): string => `rule ${client} ${id}`,
+  /** One bar of a gauge. */
   level: (client: string, setting: string): string => `level ${client} ${setting}`,
   isr: "isr",
   startOffset: "start offset",

@@ -1,5 +1,9 @@
-// Share groups in the cluster view: below a leader's log, one row for each group with the state of each record.
-// It is styled with attributes, because the style sheet is part of the first load.
+// Draws share groups in the cluster view. Below a leader's log, each group has a row with a badge for each record,
+// which shows the record's state and delivery count. Below the badges of locked records stands the member that holds
+// the lock.
+//
+// This file loads only when needed. It styles its elements with attributes, so that the stylesheet, which every page
+// loads, does not grow.
 
 import { html, nothing, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
@@ -43,14 +47,22 @@ const TONES: Record<RecordState, Tone> = {
   acknowledged: "good",
   archived: "bad",
 };
+
+// Sizes in pixels.
 const SYMBOL_SIZE = 12;
 const BADGE_HEIGHT = 18;
+/** The height of a line, and the width of a character, in the text below a lock. */
 const LOCK_LINE = 12;
 const LOCK_CHARACTER = 5.3;
+/** The height of the start offset's label. */
 const LABEL_HEIGHT = 14;
+/** The width of a character in a delivery count. */
 const COUNT_CHARACTER = 7.5;
 
-/** A column of the log, and the states of its records. If a gap has locked records, only their states are kept. */
+/**
+ * A column of the log, with the states of its records in `ranges`. If the column is a gap, which stands for several
+ * records, and some of them are locked, only the locked ranges are kept.
+ */
 interface Slot extends Column {
   x: number;
   ranges: ShareRange[];
@@ -58,11 +70,13 @@ interface Slot extends Column {
 }
 
 const secondsLeft = ({ untilUs }: LockView, us: number): number => Math.ceil(Math.max(0, untilUs - us) / 1e6);
+/** The locks of some ranges, with the one that expires first at the front. */
 const locksOf = (ranges: ShareRange[]): LockView[] =>
   ranges.flatMap(({ lock }) => lock ?? []).sort((a, b) => a.untilUs - b.untilUs);
 const rangesOf = ({ partitions }: Scene): ShareRange[] =>
   partitions.flatMap(({ shares = [] }) => shares.flatMap(({ ranges }) => ranges));
 
+/** The range that contains an offset. Without an offset, there is none. */
 export function rangeAt({ ranges }: ShareView, offset = -1): ShareRange | undefined {
   return ranges.find(({ from, to }) => from <= offset && offset < to);
 }
@@ -99,9 +113,10 @@ export function rows(
   if (replica.node !== leader) return [];
 
   const { stripWidth } = picture.layout;
-  // Inside a gap, the bar would cross a symbol, so it stands before the gap.
+  // If the start offset is inside a gap, its bar would cross the gap's badge, so it is drawn before the gap.
   const barAt = (offset: number): number => xOf(columns.find(({ to }) => offset < to)?.from ?? offset);
-  // Between two rows, a label reads as the heading of the lower one.
+  // With several groups, a label between two rows would be read as the heading of the lower row. So each label then
+  // stands above its row, instead of below it.
   const isLabelFirst = shares.length > 1;
 
   return shares.map((share) => {
@@ -153,17 +168,21 @@ function badge(
   const [first] = ranges;
   if (!first) return nothing;
 
+  // The states' symbols and the count, such as "×2", are centred in the badge.
   const { state, deliveryCount, lock } = first;
   const states = [...new Set(ranges.map((range) => range.state))];
   const hasCount = states.length === 1 && ranges.every((range) => range.deliveryCount === deliveryCount);
   const count = hasCount && deliveryCount > 0 ? `×${deliveryCount}` : "";
   const left = (layout.cellWidth - states.length * SYMBOL_SIZE - count.length * COUNT_CHARACTER) / 2;
+
+  // A locked record's badge is filled with its holder's colour, so the symbols on it get the background colour.
   const color = lock ? "var(--_bg)" : colorOf(state);
   const symbols = states.map((shown, index) => {
     const path = symbol(shown, left + index * SYMBOL_SIZE, 3, lock ? color : colorOf(shown));
     return svg`<g class=${TONES[shown]}>${path}</g>`;
   });
 
+  // The tooltip names the offsets and their states.
   const { separator, states: names } = shareMessages[language];
   const firstOffset = Math.max(from, first.from);
   const lastOffset = Math.min(to, ranges.at(-1)?.to ?? to) - 1;
@@ -236,6 +255,7 @@ function holders(slots: Slot[], picture: Picture): SVGTemplateResult[] {
   });
 }
 
+/** Draws a group's start offset as a bar with a label, in the style of a consumer group's committed offset. */
 function startOffset(
   { group, startOffset: offset }: ShareView,
   isLabelFirst: boolean,
@@ -248,7 +268,7 @@ function startOffset(
 
   return placed.map(({ x, left, width }) => {
     const isBefore = left + width <= x;
-    // The bar must not cross its label.
+    // If the label is not beside the bar but across it, the bar ends before the label's line.
     const inset = isBefore || left >= x ? 2 : LABEL_HEIGHT;
     const top = isLabelFirst ? inset : 0;
     const bottom = isLabelFirst ? LABEL_HEIGHT + BADGE_HEIGHT : SHARE_ROW_HEIGHT - inset;
@@ -306,7 +326,9 @@ export function lockedRecordsNote(
   return html`<p class="note held">${text.holds(records, secondsLeft(earliest, us))}</p>`;
 }
 
-/** The link after a lesson's last step, to the first record that was archived or delivered again. */
+/**
+ * A link that asks why a record was archived or delivered again. It refers to the first such record, if there is one.
+ */
 export function whyLink(scene: Scene, cells: CellText, language: Language): TemplateResult | undefined {
   for (const { shares = [], replicas } of scene.partitions) {
     for (const share of shares) {

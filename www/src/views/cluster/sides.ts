@@ -14,6 +14,7 @@ import type { Picture } from "./cluster-view.js";
 import { lagChart } from "./lag-chart.js";
 import { shape } from "./shapes.js";
 
+/** A database table shows only its latest rows. */
 const ROWS_MAX = 8;
 /** How many characters a shortened group id keeps of its end. */
 const GROUP_END_CHARACTERS = 10;
@@ -39,7 +40,8 @@ export function consumers(picture: Picture): TemplateResult {
 }
 
 /**
- * The clients with one `group.id`. The group's area extends around each while it is a member, so that no card moves.
+ * Draws the clients with one `group.id`, below the group's header. A client that joins or leaves keeps its place, and
+ * only the group's outline is drawn around it or not.
  */
 function subscribers(id: string, cards: ClientCard[], picture: Picture): TemplateResult {
   const { groups, clients } = picture.scene;
@@ -69,10 +71,13 @@ function groupHeader(
   const lag = lags.reduce((sum, value) => sum + value, 0);
   const rule = details.includes("assignor") && text.assignors[group?.assignor ?? ""];
 
+  const isRebalancing = group && !SETTLED_STATES.includes(group.state.toLowerCase());
+  const showsGeneration = details.includes("epochs") && !shareText;
+
   let state: unknown = nothing;
-  if (group && !SETTLED_STATES.includes(group.state.toLowerCase())) {
+  if (isRebalancing) {
     state = pill(text.rebalancing, "warn");
-  } else if (group && group.generation > 0 && !shareText && details.includes("epochs")) {
+  } else if (showsGeneration && group && group.generation > 0) {
     const generation = text.generation(group.generation, group.protocol === "classic");
     state = html`<span class="note" title=${text.terms.generation}>${generation}</span>`;
   }
@@ -106,12 +111,14 @@ function databaseCard(picture: Picture): TemplateResult {
 
 function table(name: string, rows: RowView[], uncommitted: RowView[], { text }: Picture): TemplateResult {
   const chip = (row: RowView): TemplateResult => {
+    const repeatsEarlierKey = rows.find(({ key }) => key === row.key) !== row;
+
     let state = "";
     let title = `${row.key} → ${row.value ?? "null"}`;
     if (uncommitted.includes(row)) {
       state = "open";
       title += ` (${text.uncommittedRow})`;
-    } else if (rows.find(({ key }) => key === row.key) !== row) {
+    } else if (repeatsEarlierKey) {
       state = "duplicate";
     }
     return html`<span class="chip ${state}" title=${title}>${row.key}</span>`;

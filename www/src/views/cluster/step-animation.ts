@@ -1,4 +1,8 @@
-// The animation from one step of a lesson to the next, as a sequence of intervals. Each shows the scene of one shot.
+// Plans the animation from one step of a lesson to the next, as a sequence of intervals.
+//
+// A step has a list of shots. A shot is a scene, with the wait and the rounds of messages that lead to it. A round is a
+// set of messages that are drawn in flight together. Each wait and each round gets an interval, and so does the rest
+// after them.
 
 import type { Scene, Shot, ShotMessage, Tab, Wait } from "../../engine/index.js";
 
@@ -13,6 +17,7 @@ const INTERVAL_MS = {
   otherChange: 560,
   leadIn: 250,
 };
+/** The intervals of a step are scaled so that their sum is within this range. */
 const STEP_MS = { min: 2000, max: 5000 };
 /** A step with few changes is not slowed down by more than this. */
 const SLOWDOWN_MAX = 1.6;
@@ -24,7 +29,7 @@ export interface ShotInterval {
   /** The messages that are in flight. */
   messages?: ShotMessage[];
   wait?: Wait;
-  /** The interval of the messages that a rest follows. Their description stays during the rest. */
+  /** In the rest after a round of messages, this is the interval of that round. Its description stays visible. */
   latest?: ShotInterval | undefined;
 }
 
@@ -70,7 +75,7 @@ export function shotIntervalsOf(shots: Shot[]): ShotInterval[] {
   return intervals.map((interval) => ({ ...interval, ms: interval.ms * scale }));
 }
 
-/** What a tab without cards draws of a scene, besides the counters. */
+/** For each animated tab other than Cluster, the part of a scene that the tab shows. */
 const DRAWN: Partial<Record<Tab, (scene: Scene) => unknown>> = {
   output: ({ output }) => output,
   chart: ({ bars }) => bars,
@@ -78,8 +83,8 @@ const DRAWN: Partial<Record<Tab, (scene: Scene) => unknown>> = {
 };
 
 /**
- * The shots that a tab animates. A tab without cards shows no messages, and only the shots in which it changes.
- * Sequence and Code show none.
+ * The shots that a tab animates. Cluster animates all, and Sequence and Code none. The other tabs show no messages, so
+ * they animate only the first shot, those with a wait, and those that change the tab's content or the counters.
  */
 export function shotsFor(view: Tab, shots: Shot[]): Shot[] {
   if (view === "cluster") return shots;

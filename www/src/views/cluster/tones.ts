@@ -1,4 +1,4 @@
-// The colours of nodes, replicas and consumers, which their names in a caption have too.
+// The colours (tones) of nodes, replicas and consumers. A caption writes their names in the same colours.
 
 import type { ClientView, NodeView, PartitionView, Scene, Status } from "../../engine/index.js";
 
@@ -8,6 +8,7 @@ const MEMBER_TONES: Tone[] = ["accent", "violet", "warn", "good"];
 
 /** The colour that links a consumer to its partitions and its cursors. */
 export function memberTone(member: ClientView, { clients }: Scene): Tone {
+  // Colours are assigned in turn: first to the clients that have a group, then to consumers without one.
   const members = [
     ...clients.filter(({ group }) => group !== undefined),
     ...clients.filter(({ group, role }) => group === undefined && role === "consumer"),
@@ -31,6 +32,10 @@ export const ROLE_TONES: Record<Role, Tone> = {
   removing: "warn",
 };
 
+/**
+ * The role of a node's replica. There is none if the partition is not replicated, or if the node is down and out of
+ * sync.
+ */
 export function roleOf(
   { leader, isr, elr, replicas, reassignment }: PartitionView,
   { id, status }: NodeView,
@@ -44,7 +49,9 @@ export function roleOf(
   return troubleOf(status) === "down" ? undefined : "outOfSync";
 }
 
-/** The colour of a node's card, or of its only role. */
+/**
+ * The colour of a node's name: that of its trouble, or else of its role if it has the same role in all its partitions.
+ */
 export function nodeTone(node: NodeView, partitions: PartitionView[]): Tone {
   const trouble = troubleOf(node.status);
   if (trouble) return trouble === "down" ? "bad" : "warn";

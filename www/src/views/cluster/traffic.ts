@@ -1,4 +1,5 @@
-// What is drawn between the cards from one scene to the next: messages on their way.
+// Draws the messages that travel between the cards during a step's animation. Each is an arrow with a label that moves
+// along it. `traffic` renders the elements, and `moveTraffic` then measures the cards and starts the animations.
 
 import { html, nothing, type TemplateResult } from "lit";
 import { keyed } from "lit/directives/keyed.js";
@@ -13,7 +14,7 @@ import { fails, type ShotInterval } from "./step-animation.js";
 
 /** A message travels for this fraction of its interval, and then stays to be seen. */
 const TRAVEL = { usual: 0.85, failed: 0.45 };
-/** The columns of a label that fits the lane beside the brokers on a phone. */
+/** The longest label, in monospace columns, that fits into the space beside the brokers on a phone. */
 const LANE_COLUMNS = 3;
 const ARROWHEAD_PX = 5;
 
@@ -91,10 +92,11 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: ShotI
 /** The keyframes that move a message's label, of this size, along its way. */
 function keyframesOf(message: ShotMessage, way: DOMPoint[], size: DOMRect, origin: DOMRect): Keyframe[] {
   const stops = travel(way, size);
-  // A lost message ends before its last turn.
+  // A lost message stops at the last corner of its route, and never reaches the card.
   if (message.isLost) stops.pop();
 
   const travelTime = fails(message) ? TRAVEL.failed : TRAVEL.usual;
+  // The offset of a keyframe is proportional to the distance. The last stop is reached at `travelTime`.
   const timePerShare = travelTime / (stops.at(-1)?.share || 1);
   const keyframes = stops.map(({ point, share }) => {
     const left = Math.max(0, point.x - origin.x - size.width / 2);
@@ -107,12 +109,14 @@ function keyframesOf(message: ShotMessage, way: DOMPoint[], size: DOMRect, origi
 /** The path data of an arrow through these points. Its last segment must be horizontal or vertical. */
 function arrow(points: DOMPoint[]): string {
   const [end = new DOMPoint(), before = end] = points.toReversed();
+  // (dx, dy) points back along the last segment. The two barbs end that far back, and as far to either side.
   const dx = ARROWHEAD_PX * Math.sign(before.x - end.x);
   const dy = ARROWHEAD_PX * Math.sign(before.y - end.y);
   const head = `M${end.x + dx + dy} ${end.y + dy + dx}L${end.x} ${end.y}L${end.x + dx - dy} ${end.y + dy - dx}`;
   return `M${points.map(({ x, y }) => `${x} ${y}`).join("L")}${head}`;
 }
 
+/** Measures the card at one end of a message. Returns undefined if that card is not drawn. */
 function endOf(root: ParentNode, name: string, { records }: ShotMessage): End | undefined {
   const [card] = shapesIn(root, shape.card(name));
   if (!card) return undefined;

@@ -1,4 +1,4 @@
-// A controller's part in an election, and the end of its metadata log.
+// Draws the KRaft quorum on the controllers' cards: each voter's part in an election, and the end of its metadata log.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -6,6 +6,7 @@ import type { NodeView } from "../../engine/index.js";
 import { pill } from "./card.js";
 import type { Picture } from "./cluster-view.js";
 
+/** The pill of a voter during an election: a candidate's votes so far, or for whom another voter has voted. */
 export function voterPill({ id, status }: NodeView, { scene, text }: Picture): TemplateResult | typeof nothing {
   const { voters = [] } = scene;
   const voter = voters.find(({ node }) => node === id);
@@ -13,10 +14,16 @@ export function voterPill({ id, status }: NodeView, { scene, text }: Picture): T
 
   const candidate = text.candidates[voter.role];
   if (candidate) return pill(text.votes(candidate, voter.votes, voters.length), "warn");
-  const { votedFor = id } = voter;
-  return votedFor === id || voter.role === "follower" ? nothing : pill(text.votedFor(votedFor), "plain");
+
+  // A follower's vote is no longer of interest, because the election is over.
+  const { votedFor } = voter;
+  const hasVotedForOther = votedFor !== undefined && votedFor !== id;
+  return hasVotedForOther && voter.role !== "follower" ? pill(text.votedFor(votedFor), "plain") : nothing;
 }
 
+/**
+ * Draws the last records of a voter's metadata log by their epochs. Records that only other voters have are "missing".
+ */
 export function metadataLog({ id }: NodeView, { scene, text }: Picture): TemplateResult | typeof nothing {
   const { voters = [] } = scene;
   const voter = voters.find(({ node }) => node === id);

@@ -106,7 +106,8 @@ export class StepCode extends LitElement {
     if (!["session", "lesson", "chosen"].some((name) => changed.has(name))) return;
 
     const candidates = this.#candidates;
-    // Group members and transactional clients have the programs in which the order of calls matters.
+    // Unless the reader has chosen a client, prefer a group member or a transactional client. Their programs are the
+    // most instructive, because the order of their calls matters.
     this.#client =
       candidates.find(({ name }) => name === this.chosen) ??
       candidates.find(({ config }) => config.some(([key]) => key === "group.id" || key === "transactional.id")) ??
@@ -125,7 +126,7 @@ export class StepCode extends LitElement {
     if (!client || !code) return html`<p>${text.empty}</p>`;
     if (client.isJava) return this.#javaProgram(client);
 
-    // The Java listing starts with the settings.
+    // The Java listing starts with the client's settings, so they need no line of their own then.
     const listsSettings = this.prefersJava && code.java !== undefined;
     return html`
       <div class="toolbar">${this.#chooser(client)} ${code.java ? this.#javaControls(code.java) : nothing}</div>
@@ -172,6 +173,7 @@ export class StepCode extends LitElement {
   #javaProgram(client: Client): TemplateResult {
     const { session, language } = this;
     const files = session.jvmFiles(client.name);
+    const withThreads = true;
     const copyButtons = files.map(
       (file) =>
         html`<step-copy .file=${file} .language=${language}>${files.length > 1 ? file.name : nothing}</step-copy>`,
@@ -185,7 +187,7 @@ export class StepCode extends LitElement {
         ${copyButtons}
       </div>
       ${client.config.length > 0 ? this.#settings(client) : nothing}
-      <step-java .process=${session.javaProcess(client.name, true)} .language=${language}></step-java>
+      <step-java .process=${session.javaProcess(client.name, withThreads)} .language=${language}></step-java>
       <p>${javaMessages[language].interpreter}</p>`;
   }
 
@@ -193,6 +195,7 @@ export class StepCode extends LitElement {
     const text = codeMessages[this.language];
     const java = this.prefersJava ? code.java : undefined;
     const { line, blocked } = this.clients.find(({ name }) => name === client.name) ?? {};
+    // `line` refers to the experiment's script. `lineOf` maps it to the line of the equivalent Java.
     const current = java && line !== undefined ? java.lineOf[line] : line;
 
     return listing({

@@ -1,4 +1,4 @@
-// <step-copy>: a button that copies a complete program, or what `hint` names.
+// <step-copy>: a button that copies the text of a file, such as a complete program or a command.
 
 import { LitElement, css, html, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -14,6 +14,7 @@ const FEEDBACK_MS = 2_000;
 @customElement("step-copy")
 export class StepCopy extends LitElement {
   @property({ attribute: false }) file!: { name: string; text: string };
+  /** The tooltip. The default one names the file. */
   @property() hint: string | undefined;
   @property() language: Language = "en";
   @state() private result: "copied" | "copyFailed" | undefined;

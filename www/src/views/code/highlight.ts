@@ -20,10 +20,14 @@ const TOKEN = new RegExp(
 
 type Part = TemplateResult | string;
 
-/** The parts of each line. A comment or a text block can span lines. */
+/**
+ * Highlights a program, and returns the parts of each line. All lines are scanned together, because a comment or a text
+ * block can span several.
+ */
 export function highlight(lines: string[]): Part[][] {
   const text = lines.join("\n");
   const parts: Part[][] = [[]];
+  // Appends a piece of text to the last line, and begins a new line at each line break in it.
   const add = (piece: string, draw: (line: string) => Part[]): void => {
     for (const [index, line] of piece.split("\n").entries()) {
       if (index > 0) parts.push([]);
@@ -45,6 +49,7 @@ export function highlight(lines: string[]): Part[][] {
 
 /** Lets a long line wrap after an opening parenthesis or between chained calls, instead of inside a name. */
 function breakable(code: string): Part[] {
+  // A line break is inserted as a separator after each such parenthesis. `code` has none of its own.
   const pieces = code.replace(/\((?!\))|\)(?=\.)/g, "$&\n").split("\n");
   return pieces.flatMap((piece, index) => (index === 0 ? [piece] : [html`<wbr />`, piece]));
 }

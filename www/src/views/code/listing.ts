@@ -1,4 +1,4 @@
-// A program's lines, with the current one marked and kept in view.
+// Draws a program's lines, with the current one marked and kept in view.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 import { guard } from "lit/directives/guard.js";
@@ -50,8 +50,12 @@ export function listing({ label, lines, isJava, current, gutter, note }: Listing
   </div>`;
 }
 
-/** Scrolls only when the current line changes, so that the reader can look around. */
+/**
+ * Keeps a listing's current line in view. It scrolls only when that line changes, so that the reader can scroll
+ * elsewhere.
+ */
 export class ListingScroll {
+  /** The program and the position of the line that was last scrolled to. */
   #revealed = "";
 
   /** Call after each render. `key` names the program. */

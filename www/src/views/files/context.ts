@@ -1,4 +1,4 @@
-// What the parts of the Files tab share.
+// The types that the parts of the Files tab share: what the tab shows (`Mode`), and what it is drawn from (`Context`).
 
 import { grouped } from "../../basics/format.js";
 import type { CellText, Directory, FileInfo, FilesFocus, LessonInfo } from "../../engine/index.js";
@@ -22,7 +22,7 @@ export interface Context {
   cells: CellText;
   details: LessonInfo["details"];
   text: FilesMessages;
-  /** Changes the mode. A past state of the directory lacks this, because its files cannot be opened. */
+  /** Switches the tab to another mode. It is absent in the pictures of a compaction, whose files cannot be opened. */
   go?: (mode: Mode) => void;
 }
 

@@ -1,4 +1,8 @@
-// The Files tab: a partition's directory on one broker at the position, or files that the reader has opened.
+// The Files tab. It shows a partition's directory on one broker, as it is at the current position of the run. The
+// reader can also open files from their own computer ("local" files).
+//
+// A lesson's step can direct the tab to a replica, a file or a lookup. That is the step's focus (`step.files`).
+// A `Directory` lives in the engine's memory, so each must be freed when it is replaced.
 
 import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -21,6 +25,8 @@ import { compactionPicture, lookupPicture, segmentsPicture, type Compaction } fr
 
 /** The value of the directory menu for the reader's own files. */
 const LOCAL = "local";
+/** How many notices about the reader's files are shown at most. */
+const NOTICES_MAX = 2;
 
 const keyOf = ({ node, name }: ReplicaDirectory): string => `${node}/${name}`;
 const isInternal = ({ name }: ReplicaDirectory): boolean => name.startsWith("__");
@@ -36,12 +42,12 @@ export class StepFiles extends LitElement {
   @property({ attribute: false }) session!: Session;
   @property({ attribute: false }) lesson!: LessonInfo;
   @property({ attribute: false }) position!: Position;
-  /** While a step plays: the event that is shown instead of the position. */
+  /** While a step is animated, the directory is shown as it was at this event, instead of at `position`. */
   @property({ attribute: false }) earlierEvent: number | undefined;
   /** The narration step at the position. */
   @property({ attribute: false }) step: StepView | undefined;
   @property() language: Language = "en";
-  /** The directory that the reader chose. */
+  /** The directory that the reader chose: the `keyOf` a replica, or `LOCAL`. */
   @state() private chosen: string | undefined;
   @state() private mode = SEGMENTS;
   @state() private lookupKey: LookupKey = "offset";
@@ -50,7 +56,9 @@ export class StepFiles extends LitElement {
   /** Why the reader's files could not be opened. */
   @state() private failure = "";
   #replicas: ReplicaDirectory[] = [];
+  /** The selected replica of the simulated cluster. */
   #replica: ReplicaDirectory | undefined;
+  /** The directory of that replica. */
   #simulated: Directory | undefined;
   #compaction: Compaction | undefined;
   #open: OpenFile | undefined;
@@ -84,7 +92,10 @@ export class StepFiles extends LitElement {
     this.local = undefined;
   }
 
-  /** The session cannot be read while it replays. Its next position causes another update. */
+  /**
+   * Skips updates while the session replays a branch, because it cannot be read then. Its next position causes an
+   * update.
+   */
   protected override shouldUpdate(): boolean {
     return this.isConnected && this.session.work(0).ready;
   }
@@ -92,6 +103,7 @@ export class StepFiles extends LitElement {
   protected override willUpdate(changed: PropertyValues): void {
     const { session, earlierEvent, position } = this;
     if (earlierEvent === undefined) return this.#readSession(changed);
+
     // The session is read at the earlier event, and then returned to its position.
     session.seekEvent(earlierEvent);
     try {
@@ -108,6 +120,9 @@ export class StepFiles extends LitElement {
     const stepKey = step ? JSON.stringify([step.event, focus]) : this.#followedStep;
     const isNewStep = stepKey !== this.#followedStep;
     this.#followedStep = stepKey;
+
+    // A new step overrides the reader's choice of a directory if it has a focus, or if the reader's own files are
+    // shown.
     if (isNewStep && (step?.files || this.chosen === LOCAL)) this.chosen = undefined;
 
     const hasMoved = ["session", "position", "earlierEvent", "chosen"].some((name) => changed.has(name));
@@ -203,6 +218,7 @@ export class StepFiles extends LitElement {
     const open = openFile(this.mode, context, this.#open);
     this.#open = open;
 
+    const notices = this.#local?.notices.slice(0, NOTICES_MAX);
     const canGoBack = open || this.mode.show === "compaction";
     const backButton = html`<button class="back" @click=${() => go(SEGMENTS)}>← ${text.back}</button>`;
     return html`<div class="toolbar">
@@ -210,7 +226,7 @@ export class StepFiles extends LitElement {
         ${open ? this.#fileActions(context, open) : this.#directoryActions(text)}
       </div>
       ${this.failure ? html`<p class="notice" role="alert">${this.failure}</p>` : nothing}
-      ${this.#local?.notices.slice(0, 2).map((notice) => html`<p class="notice" role="status">${notice(text)}</p>`)}
+      ${notices?.map((notice) => html`<p class="notice" role="status">${notice(text)}</p>`)}
       ${open ? inspector(open, context, this.language) : this.#picture(context)}`;
   }
 
@@ -222,7 +238,7 @@ export class StepFiles extends LitElement {
       return html`<p class="sentence" role="status">${context.text.notCompacted}</p>`;
     }
 
-    // The reader's files show their first batches, and a running log shows its newest.
+    // The reader's files show their first batches (position 0), and a simulated log shows its newest (`Infinity`).
     return this.#local ? segmentsPicture(context, 0) : segmentsPicture(context, Infinity, this.#replica);
   }
 
@@ -261,6 +277,10 @@ export class StepFiles extends LitElement {
     </select>`;
   }
 
+  /**
+   * The toolbar while no file is open: the lookup by offset or timestamp, and links to the compaction and to local
+   * files.
+   */
   #directoryActions(text: FilesMessages): TemplateResult {
     const { mode } = this;
     if (mode.show === "compaction") return html``;
@@ -311,6 +331,7 @@ export class StepFiles extends LitElement {
     return this.renderRoot.querySelector("input[type=file]");
   }
 
+  /** The toolbar while a file is open: buttons for its previous and next part, and its download. */
   #fileActions({ directory, text }: Context, { file, part }: OpenFile): TemplateResult {
     const moveButton = (position: number | undefined, label: string, symbol: string): TemplateResult => {
       const move = (): void => {
@@ -341,12 +362,13 @@ export class StepFiles extends LitElement {
       .find(Boolean);
     if (!pane || !target) return;
 
-    const outer = pane.getBoundingClientRect();
-    const inner = target.getBoundingClientRect();
-    if (inner.top < outer.top || inner.bottom > outer.bottom)
-      pane.scrollTop += inner.top - outer.top - (outer.height - inner.height) / 2;
-    if (inner.left < outer.left || inner.right > outer.right)
-      pane.scrollLeft += inner.left - outer.left - (outer.width - inner.width) / 2;
+    // In each direction in which the target is not wholly visible, it is centred.
+    const paneBox = pane.getBoundingClientRect();
+    const targetBox = target.getBoundingClientRect();
+    if (targetBox.top < paneBox.top || targetBox.bottom > paneBox.bottom)
+      pane.scrollTop += targetBox.top - paneBox.top - (paneBox.height - targetBox.height) / 2;
+    if (targetBox.left < paneBox.left || targetBox.right > paneBox.right)
+      pane.scrollLeft += targetBox.left - paneBox.left - (paneBox.width - targetBox.width) / 2;
   }
 }
 

@@ -1,4 +1,5 @@
-// One file: its batches or entries, and the bytes of the selected part beside their fields.
+// Draws one open file in the Files tab: its batches or index entries, and the bytes of one part beside their fields.
+// A part is the piece of the file that is decoded at a time, such as one batch.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -50,6 +51,7 @@ export function inspector({ file, part, field }: OpenFile, context: Context, lan
   </div>`;
 
   const damage = page?.damage;
+  // Kafka preallocates index files, so one can be longer than its last entry.
   const isPreallocated = isIndex && part.next === undefined && part.start + part.bytes.length < file.size;
   let note = "";
   if (damage && part.start >= damage.position) note = text.damageAt(text.damage[damage.kind], damage.position);
@@ -68,13 +70,16 @@ export function inspector({ file, part, field }: OpenFile, context: Context, lan
     ></step-bytes>`;
 }
 
+/** A button for one entry of an index file. It opens the batch that the entry points to. */
 function linkButton({ offset, position, timestamp }: LogLink, index: FileInfo, context: Context): TemplateResult {
   const { directory, files, text, go } = context;
 
   const segment = files.find((file) => isSegment(file) && file.baseOffset === index.baseOffset);
-  // An offset index entry leads to its position even if that is wrong, which shows a damaged index.
-  const target: Mode | undefined =
-    position === undefined ? batchAt(directory, offset) : segment && { show: "file", name: segment.name, position };
+  // An entry without a position, as in a time index, is looked up by its offset. An entry with a position leads there
+  // even if the position is wrong, so that the reader can see that the index is damaged.
+  let target: Mode | undefined;
+  if (position === undefined) target = batchAt(directory, offset);
+  else if (segment) target = { show: "file", name: segment.name, position };
 
   let label = text.linkToOffset(offset);
   if (position !== undefined) label = text.lookup.entry(offset, position);

@@ -1,4 +1,5 @@
-// On a segment's card: how near it is to being rolled or deleted.
+// Draws gauges on a segment's card, which show how near the segment is to being rolled or deleted.
+// A level is one bar of a gauge: a value, and the setting that limits it.
 
 import { html, type TemplateResult } from "lit";
 
@@ -15,6 +16,7 @@ const MS_MAX = 3_600_000;
 export function limitsOf({ file, page, state }: Card, limits: SegmentLimits, text: FilesMessages): TemplateResult[] {
   const { nowMs, segmentBytes, segmentMs, retentionMs } = limits;
   const times = page.batches.map(({ maxTimestamp }) => maxTimestamp);
+  // The card has only one page of the segment's batches. The segment's age is known only if that page has all of them.
   const hasAllTimes = times.length > 0 && times.length === page.total;
 
   const levels: TemplateResult[] = [];
@@ -26,6 +28,7 @@ export function limitsOf({ file, page, state }: Card, limits: SegmentLimits, tex
   if (state === "active") {
     if (segmentBytes <= BYTES_MAX)
       levels.push(level({ setting: "segment.bytes", value: file.size, limit: segmentBytes }, "B"));
+    // `segment.ms` counts from the first batch, and `retention.ms` from the newest.
     addAge("segment.ms", segmentMs, times[0] ?? 0);
   } else {
     addAge("retention.ms", retentionMs, Math.max(...times));

@@ -18,6 +18,7 @@ export interface LocalFiles {
 export async function readFiles(files: File[]): Promise<LocalFiles> {
   const local: LocalFiles = { directory: await emptyDirectory(), notices: [] };
   let room = TOTAL_BYTES_MAX;
+  // The smallest files are read first, so that only large ones are cut short by the total limit.
   for (const file of files.toSorted((a, b) => a.size - b.size)) {
     const { name, size } = file;
     const length = Math.min(size, FILE_BYTES_MAX, room);
@@ -39,7 +40,8 @@ export async function readFiles(files: File[]): Promise<LocalFiles> {
 }
 
 export function downloadFile(directory: Directory, { name, size }: FileInfo): void {
-  // The engine leaves out an index's preallocated zeros.
+  // The engine's bytes leave out an index's preallocated zeros, so they are copied into a buffer of the file's full
+  // size.
   const bytes = new Uint8Array(size);
   bytes.set(directory.bytes(name) ?? []);
   download(new File([bytes], name.replace("../", ""), { type: "application/octet-stream" }));

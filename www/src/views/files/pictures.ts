@@ -17,7 +17,8 @@ export function segmentsPicture(context: Context, position: number, replica?: Re
   const { files, text } = context;
   const segments = files.filter(isSegment);
 
-  // Compaction also leaves .deleted files, but those repeat offsets that the log still has.
+  // Segments that were deleted from the start of the log are drawn too. Compaction also leaves .deleted files, but
+  // those cover offsets that the log still has, and are left out.
   const start = segments[0]?.baseOffset ?? 0;
   const deleted = files.filter(({ name, baseOffset }) => name.endsWith(".log.deleted") && baseOffset < start);
   const cards = [...deleted, ...segments].slice(-CARDS_MAX).map((file): Card => {
@@ -40,6 +41,7 @@ function summary(segments: FileInfo[], truncatedBytes: number, text: FilesMessag
   return text.summary(count, size);
 }
 
+/** Draws how a broker finds an offset or a timestamp. A lesson can reveal the steps of that lookup one at a time. */
 export function lookupPicture(mode: Extract<Mode, { show: "lookup" }>, context: Context): TemplateResult {
   const { directory, files, text } = context;
   const { by, value, steps: shownSteps = Infinity } = mode;
@@ -55,12 +57,16 @@ export function lookupPicture(mode: Extract<Mode, { show: "lookup" }>, context: 
     const timestamps = by === "timestamp";
     if (!hasBegun || file.name !== lookup.segment) return { ...card(file, 0, context), timestamps };
 
-    // The last two steps are the offset index and the scan.
+    // The last two steps of a lookup are the offset index and the scan. Each is marked on the card once it is shown.
+    const showsIndexStep = shownSteps >= steps.length - 1;
+    const showsScanStep = shownSteps >= steps.length;
+
     const found = lookup.found.position;
     const indexed = lookup.indexEntry?.position;
     const chosen: Card = { ...card(file, found, context), timestamps, chosen: true };
-    if (shownSteps >= steps.length - 1) chosen.indexed = indexed;
-    if (shownSteps >= steps.length) {
+    if (showsIndexStep) chosen.indexed = indexed;
+    if (showsScanStep) {
+      // Without an index entry, the scan starts at the beginning of the segment.
       chosen.scanned = [indexed ?? 0, found];
       chosen.selected = found;
     }
@@ -100,10 +106,12 @@ export interface Compaction {
 }
 
 export function compactionPicture({ before, after }: Compaction, { cells, details, text }: Context): TemplateResult {
+  // The offsets of a batch from before the compaction that no longer exist after it.
   const removed = (batch: BatchInfo): number[] => {
     const lookup = after.findOffset(batch.baseOffset);
     const kept = lookup && after.page(lookup.segment, lookup.found.position, 1).batches[0];
-    // A cleaned batch lists its first records, which include every listed record that was kept.
+    // The engine lists only a batch's first records. Compaction only removes records, so a record that was listed
+    // before and has been kept is also listed afterwards.
     const offsets = batch.records.map(({ offset }) => offset);
     return offsets.filter((offset) => !kept?.records.some((record) => record.offset === offset));
   };
@@ -132,8 +140,10 @@ export function compactionPicture({ before, after }: Compaction, { cells, detail
     ${legend(allCards, text)}`;
 }
 
+/** The card of a segment, with the page of batches at `position`. */
 function card(file: FileInfo, position: number, { directory, files }: Context): Card {
-  // Only a simulated directory has files of its parent. The reader's own files do not tell which segment is active.
+  // The reader's own files do not tell which segment is active, so only a simulated directory has an active one. It is
+  // recognized by files from the parent directory, which the reader's files never include.
   const isSimulated = files.some(({ name }) => name.startsWith("../"));
 
   let state: Card["state"];

@@ -1,4 +1,4 @@
-// One segment as a card: its name, its batches with their records, and its other files.
+// Draws one segment as a card: its name, a page of its batches with their records, and links to its index files.
 
 import { html, nothing, type TemplateResult } from "lit";
 import { classMap } from "lit/directives/class-map.js";
@@ -11,13 +11,15 @@ import { limitsOf } from "./limits.js";
 /** How many batches of one segment are drawn. */
 export const PAGE_BATCHES = 16;
 
+/** What is highlighted on a card. A position is a byte offset in the segment file. */
 export interface Emphasis {
-  /** The batches from the first position to the second. */
+  /** The positions of the first and the last batch that a lookup has scanned. */
   scanned?: [number, number] | undefined;
   /** The position of the batch that is open, or that a lookup has found. */
   selected?: number | undefined;
   /** The position that a lookup's index entry points to. */
   indexed?: number | undefined;
+  /** Whether each batch shows its greatest timestamp. */
   timestamps?: boolean;
   /** The offsets in a batch that compaction has removed. */
   removed?: (batch: BatchInfo) => number[];
@@ -29,7 +31,7 @@ export interface Card extends Emphasis {
   state?: "active" | "deleted" | undefined;
   /** Whether a lookup has chosen this segment. */
   chosen?: boolean | undefined;
-  /** What recovery has cut from the segment's end. */
+  /** How many bytes recovery has truncated from the segment's end. */
   truncatedBytes?: number;
   note?: string;
   limits?: SegmentLimits | undefined;
@@ -39,7 +41,7 @@ export function segmentCard(card: Card, context: Context): TemplateResult {
   const { file, state, chosen } = card;
   const { text, go } = context;
 
-  // The leading zeros of the name are styled apart.
+  // The leading zeros of a name such as `00000000000000000042.log` get a style of their own.
   const [, zeros = "", rest = file.name] = /^(0*)(\d.*)$/.exec(file.name) ?? [];
   const name = html`<span class="zeros">${zeros}</span>${rest}`;
   const heading = go
@@ -76,7 +78,7 @@ function indexLinks(segment: FileInfo, { files, go }: Context): TemplateResult[]
 
 /** A page of a segment's batches, and the damage that follows the last. */
 export function strip(card: Card, context: Context): TemplateResult {
-  const { file, page, selected = -1, truncatedBytes } = card;
+  const { file, page, selected, truncatedBytes } = card;
   const { text, go } = context;
   const { batches, total, skipped, previous, next, damage } = page;
   const opens = (position: number) => (): void => go?.({ show: "file", name: file.name, position });
@@ -94,7 +96,8 @@ export function strip(card: Card, context: Context): TemplateResult {
 
   let damaged: unknown = nothing;
   if (damage) {
-    const classes = classMap({ batch: true, damaged: true, selected: selected >= damage.position });
+    const isSelected = selected !== undefined && selected >= damage.position;
+    const classes = classMap({ batch: true, damaged: true, selected: isSelected });
     damaged = html`<button class=${classes} ?disabled=${!go} @click=${opens(damage.position)}>
       ${damageLabel(text.damage[damage.kind], damage.position)}
     </button>`;
@@ -117,12 +120,15 @@ function damageLabel(label: string, position: number): TemplateResult {
   return html`<span class="records">${record}</span> <span class="position">${position}</span>`;
 }
 
-/** The offset at which a batch starts unless offsets before it were removed, or NaN if that is not known. */
+/**
+ * The offset at which the page's batch `index` would start if no offsets before it had been removed. It is NaN for the
+ * first batch of a later page, whose predecessor is not known.
+ */
 function expectedOffset({ file, page: { batches, skipped } }: Card, index: number): number {
   const previous = batches[index - 1];
   if (previous) return previous.lastOffset + 1;
 
-  // A segment keeps the name of its first offset.
+  // The first batch of a segment is expected at the base offset, which is the file's name.
   return skipped === 0 ? parseInt(file.name, 10) : NaN;
 }
 
@@ -130,11 +136,16 @@ function expectedOffset({ file, page: { batches, skipped } }: Card, index: numbe
 export function hasGap(card: Card): boolean {
   return card.page.batches.some(({ baseOffset, lastOffset, recordCount }, index) => {
     const offsetCount = lastOffset - baseOffset + 1;
-    return expectedOffset(card, index) < baseOffset || (recordCount > 0 && recordCount < offsetCount);
+    const hasGapBefore = expectedOffset(card, index) < baseOffset;
+    const hasGapInside = recordCount > 0 && recordCount < offsetCount;
+    return hasGapBefore || hasGapInside;
   });
 }
 
-/** Draws the offsets from `from` to before `to`, which have no record. `from` may be NaN. */
+/**
+ * Draws the missing offsets from `from` up to, but not including, `to`. Draws nothing if there are none, or `from` is
+ * NaN.
+ */
 function gap(from: number, to: number): TemplateResult | typeof nothing {
   if (Number.isNaN(from) || from >= to) return nothing;
   return html`<span class="record gap"><i>${to - from > 1 ? `${from}–${to - 1}` : from}</i><b></b></span>`;
@@ -148,7 +159,10 @@ function cell(offset: unknown, label: string, classes = {}): TemplateResult {
   return html`<span class=${classMap({ record: true, ...classes })}><i>${offset}</i><b>${label}</b></span>`;
 }
 
-/** A batch's listed records with the gaps between them, and then what stands for the rest of the batch. */
+/**
+ * The cells of a batch: the records that the engine has listed, the gaps between them, and one cell for whatever
+ * remains.
+ */
 function batchCells(batch: BatchInfo, removed: number[], { cells, details, text }: Context): unknown[] {
   const { baseOffset, lastOffset, records, recordCount, commits } = batch;
   const content: unknown[] = [];
@@ -161,10 +175,18 @@ function batchCells(batch: BatchInfo, removed: number[], { cells, details, text 
     nextOffset = record.offset + 1;
   }
 
-  if (commits !== undefined) content.push(cell(baseOffset, commits ? text.commit : text.abort, { control: true }));
-  else if (recordCount <= 0) content.push(cell(baseOffset, text.noRecords, { control: true }));
-  else if (recordCount > records.length) content.push(cell(`…${lastOffset}`, `+${recordCount - records.length}`));
-  else content.push(gap(nextOffset, lastOffset + 1));
+  if (commits !== undefined) {
+    // The batch is a transaction marker.
+    content.push(cell(baseOffset, commits ? text.commit : text.abort, { control: true }));
+  } else if (recordCount <= 0) {
+    content.push(cell(baseOffset, text.noRecords, { control: true }));
+  } else if (recordCount > records.length) {
+    // The records that are not listed are only counted.
+    content.push(cell(`…${lastOffset}`, `+${recordCount - records.length}`));
+  } else {
+    // All records are listed. Any offsets after the last one have been removed.
+    content.push(gap(nextOffset, lastOffset + 1));
+  }
   return content;
 }
 

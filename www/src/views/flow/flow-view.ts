@@ -1,4 +1,5 @@
-// An application from left to right: producers, topics, and groups with their members folded.
+// <step-flow>: an overview of an application in three columns: producers, topics and consumers. A group is one node for
+// all its members. A line (link) joins each client to the topics that it uses.
 
 import { LitElement, html, nothing, svg, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -21,6 +22,7 @@ import { columnsOf, isSameNode, type NodeId } from "./graph.js";
 
 /** How many characters a shortened name keeps of its end: enough for `-repartition` or `-retry-1000`. */
 const NAME_END_CHARACTERS = 12;
+/** A group in any other state is rebalancing. A node that is not a group has no state. */
 const SETTLED_STATES: FlowClients["state"][] = [undefined, "Stable", "Empty", "Dead"];
 
 interface NodeContent {
@@ -75,7 +77,8 @@ export class StepFlow extends LitElement {
   }
 
   /**
-   * Draws the links between two columns. A column's nodes share its height equally, so the ends follow from indices.
+   * Draws the links between a column of clients and the topics. A column's nodes share its height equally, so a node's
+   * middle follows from its index. Coordinates are fractions from 0 to 1, and the SVG is stretched to fit.
    */
   #links(clients: FlowClients[], topics: FlowTopic[]): TemplateResult {
     const { pointed } = this;

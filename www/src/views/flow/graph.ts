@@ -17,11 +17,17 @@ export interface Columns {
 
 export const isSameNode = (a: NodeId, b: NodeId | undefined): boolean => a.kind === b?.kind && a.name === b.name;
 
-/** Topics are in the order of their first records, which is that of a pipeline. Clients are level with their topics. */
+/**
+ * Sorts the nodes into columns. Topics are ordered by the time of their first record, which puts the stages of a
+ * pipeline in order. Clients are ordered by the mean row of their topics, so that they are drawn near them.
+ */
 export function columnsOf(flow: Flow): Columns {
   const used = new Set(flow.clients.flatMap(({ links }) => links.map(({ topic }) => topic)));
   // Topics without records come last, and of these the ones that a client uses come first.
-  const rank = ({ name, firstUs }: FlowTopic): number => firstUs ?? Number.MAX_SAFE_INTEGER - (used.has(name) ? 1 : 0);
+  const rank = ({ name, firstUs }: FlowTopic): number => {
+    const rankWithoutRecords = used.has(name) ? Number.MAX_SAFE_INTEGER - 1 : Number.MAX_SAFE_INTEGER;
+    return firstUs ?? rankWithoutRecords;
+  };
   const topics = flow.topics.toSorted((a, b) => rank(a) - rank(b));
 
   const rows = new Map(topics.map(({ name }, row) => [name, row]));
@@ -38,7 +44,7 @@ export function columnsOf(flow: Flow): Columns {
   };
 }
 
-/** A topic with the clients that use it, or clients with the topics that they use. */
+/** What to draw when the reader selects a node: a topic with the clients that use it, or clients with their topics. */
 export function partOf({ clients: all }: Flow, node: NodeId): { scope: Scope; cards: string[] } {
   const isTopic = node.kind === "topic";
   const clients = all.filter((client) =>

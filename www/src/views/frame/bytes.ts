@@ -1,5 +1,5 @@
-// The byte inspector: decoded fields beside a hex dump. Selecting a field highlights its bytes, and the other way
-// round.
+// <step-bytes>: decoded fields beside a hex dump. Selecting a field highlights its bytes, and pointing at a byte
+// selects its field.
 
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -155,8 +155,10 @@ export class StepBytes extends LitElement {
     this.selected = -1;
     this.shownBytes = PAGE_BYTES;
 
+    // Select the field that the host has named. If there is none, both panes start at the top.
     const index = this.content.fields.findIndex(({ name }) => name === this.field);
     if (index >= 0) return this.#select(index, ".fields", ".bytes");
+
     for (const pane of this.shadowRoot?.querySelectorAll(".fields, .bytes") ?? []) pane.scrollTop = 0;
   }
 
@@ -263,7 +265,7 @@ export class StepBytes extends LitElement {
     this.#select(Math.min(Math.max(next, 0), last), ".fields", ".bytes");
   }
 
-  /** Selects a field and scrolls the given panes to it. */
+  /** Selects a field, and scrolls to it in each pane that one of the CSS selectors `panes` names. */
   #select(index: number, ...panes: string[]): void {
     if (index === this.selected) return;
     this.selected = index;

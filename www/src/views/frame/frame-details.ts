@@ -23,6 +23,7 @@ export class StepFrame extends LitElement {
   @property({ attribute: false }) session!: Session;
   @property({ attribute: false }) timeline!: TimelineInfo;
   @property({ attribute: false }) frame!: FrameView;
+  /** The current time of the run, at which the frame's outcome is described. */
   @property({ attribute: false }) us = 0;
   @property() language: Language = "en";
   @state() private delayUs = 1_000_000;

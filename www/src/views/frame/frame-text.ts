@@ -10,7 +10,9 @@ export function hasPayload({ kind }: FrameView): boolean {
   return kind === "request" || kind === "response";
 }
 
-/** The frame's state at `us`. `FrameView.outcome` may still lie in the future. */
+/**
+ * The frame's outcome as it is known at the time `us`. `frame.outcome` is the final one, which may lie in the future.
+ */
 export function outcomeAt(frame: FrameView, us: number): FrameView["outcome"] {
   return frame.endUs > us ? "in-flight" : frame.outcome;
 }

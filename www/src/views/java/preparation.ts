@@ -1,4 +1,5 @@
-// What the compiler says of a listing without errors: the supplied names, its settings, and ways to try it out.
+// Draws what the compiler has found in a Java listing without errors, before it runs: demos that can be started, its
+// Kafka settings, a field for its arguments, and the names that it uses without declaring them, which steplog supplies.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 
@@ -26,6 +27,7 @@ function joinArguments(args: string[]): string {
   return args.map((word) => (/^\S+$/.test(word) ? word : `"${word}"`)).join(" ");
 }
 
+/** Lists the names that steplog supplies to the listing, and the code that declares them. */
 function suppliedView({ customary, supplied }: JavaCheck, language: Language): unknown {
   const text = listingMessages[language];
   const names = [...new Set([...customary, ...supplied.map(({ name }) => name)])];
@@ -81,6 +83,7 @@ export function preparationView(
   { button, compile, start, args }: PreparationActions,
   language: Language,
 ): TemplateResult {
+  // A demo is code that tries the listing out. It is added to the code that is supplied to the main source.
   const startDemo = async (index: number): Promise<void> => {
     const current = await compile();
     const [main, ...others] = current?.sources ?? [];

@@ -24,7 +24,7 @@ export class StepJava extends LitElement {
   /** The gutter has only line numbers if this is undefined. */
   @property({ attribute: false }) breakpoints: Breakpoints | undefined;
   @property() language: Language = "en";
-  /** The reader's choice of a thread, which holds until the position changes. */
+  /** The thread that the reader chose, and the time of that choice. The choice ends when the time changes. */
   @state() private chosen: { number: number; clockUs: number } | undefined;
   readonly #scroll = new ListingScroll();
 
@@ -141,7 +141,10 @@ export class StepJava extends LitElement {
     `,
   ];
 
-  /** The threads to list. A Kafka client's own thread is listed only while it runs the program's code. */
+  /**
+   * The threads to list: the first one, and each other that is in the program's code. A Kafka client's thread mostly is
+   * not.
+   */
   get #threads(): ThreadState[] {
     return this.process.threads.filter(({ line }, index) => line !== undefined || index === 0);
   }
@@ -150,6 +153,7 @@ export class StepJava extends LitElement {
     return this.process.state.kind === "killed";
   }
 
+  /** The selected thread: the reader's choice, or else the one that is running, or else the first. */
   get #thread(): ThreadState | undefined {
     const { chosen } = this;
     const isChosen = ({ number }: ThreadState): boolean =>
@@ -157,19 +161,20 @@ export class StepJava extends LitElement {
     return this.#threads.find(isChosen) ?? this.#threads.find(({ isCurrent }) => isCurrent) ?? this.#threads[0];
   }
 
-  /** The line to mark. */
+  /** The line to mark. In a `Location`, `source` is an index into the program's files, and `line` counts from 1. */
   get #location(): Location | undefined {
     const { state, line, crashLine, threads } = this.process;
     if (state.kind === "stopped") return state.at;
     if (state.kind === "killed") return crashLine === undefined ? undefined : { source: 0, line: crashLine };
     if (threads.length > 0) return this.#thread?.line;
 
-    // While time runs there are no threads, and only the first file's line is known.
+    // While time runs, the engine reports no threads, and only the current line of the first file.
     return line === undefined ? undefined : { source: 0, line };
   }
 
   override render(): TemplateResult {
     const text = javaMessages[this.language];
+    // Without a location, the first file is shown, and line 0 marks none. The listing's indexes count from 0.
     const { source = 0, line = 0 } = this.#location ?? {};
     const file = this.process.files[source];
     const lines = listing({
@@ -198,7 +203,10 @@ export class StepJava extends LitElement {
     this.#scroll.follow(this.renderRoot, this.process.files[this.#location?.source ?? 0]?.name ?? "");
   }
 
-  /** Names the threads at a line, if there are several in all, and says which of them wait. */
+  /**
+   * The note after a line: the names of the threads that are there, unless there is only one thread, and whether they
+   * wait.
+   */
   #threadNote({ source, line }: Location): string {
     const threads = this.#threads;
     const atLine = threads.filter((thread) => thread.line?.source === source && thread.line.line === line);
@@ -244,6 +252,7 @@ export class StepJava extends LitElement {
     </li>`;
   }
 
+  /** Whether breakpoints can be set, but the reader has not set any. */
   get #needsBreakpointHint(): boolean {
     const { breakpoints, process } = this;
     const hasBreakpoint = ({ text }: Source, source: number): boolean =>

@@ -1,4 +1,4 @@
-// What follows a Java program's listing: its output and state, and its complete files.
+// Draws what appears below a Java program's listing: its output, its state, and the complete files for download.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 
@@ -33,7 +33,8 @@ function stateLine({ state, files, willRestart }: JavaProcess, isPlaying: boolea
 }
 
 /**
- * Draws printed lines. Equal lines of standard error are counted, or a StackOverflowError's frames would hide its name.
+ * Draws printed lines. Consecutive equal lines of standard error are drawn once, with a count. Otherwise the stack
+ * frames of a StackOverflowError would push its name out of view.
  */
 function printedLines(lines: PrintedLine[], language: Language): TemplateResult[] {
   const runs: { line: PrintedLine; count: number }[] = [];
@@ -70,15 +71,19 @@ function hints({ idle, problems, notices, waitingConsumers }: JavaProcess, langu
   return [...ofEngine, ...[...deserializers].map(javaMessages[language].noSamples)];
 }
 
-/** The line that follows the output of an earlier start. It quotes the code of the last crash, the only one known. */
+/**
+ * The line that follows the output of the earlier start `index`, and says that the program was restarted. Only the line
+ * of the latest crash is known, so only the start that ended in that crash quotes its code.
+ */
 function restartLine(
   { earlierOutput, crashLine = 0, files, state }: JavaProcess,
   index: number,
   language: Language,
 ): string {
   const text = javaMessages[language];
-  const isLast = index === earlierOutput.length - 1 && state.kind !== "killed";
-  const code = isLast ? files[0]?.text.split("\n")[crashLine - 1]?.trim() : undefined;
+  // If the program is killed now, the latest crash belongs to the current start instead.
+  const endedInLatestCrash = index === earlierOutput.length - 1 && state.kind !== "killed";
+  const code = endedInLatestCrash ? files[0]?.text.split("\n")[crashLine - 1]?.trim() : undefined;
   return code ? text.restartedAfter(crashLine, code) : text.restarted;
 }
 

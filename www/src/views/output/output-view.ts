@@ -9,8 +9,10 @@ import { labelWithName, type LabelOf } from "../../messages/client-labels.js";
 import type { LabMessages } from "../../messages/lab.js";
 
 /**
- * Highlights the `lines` of a step, which are numbered from 1 and end the output, or else the lines printed after
- * `sinceUs`. Client names in the output are listed below it with their labels.
+ * Draws the output, with the new lines highlighted. If a lesson's step names `lines`, which count from 1, those are
+ * highlighted, and the output ends with the last of them. Otherwise the lines printed after `sinceUs` are highlighted.
+ *
+ * A note below the table gives the label of each client whose name occurs in the output.
  */
 export function outputView(
   { output: all, clients }: Scene,

@@ -2,7 +2,10 @@
 
 import type { BatchView, FilePart, Session } from "../../engine/index.js";
 
-/** Reads a batch from a segment file. Replicas may have diverged, so this takes the first with its leader epoch. */
+/**
+ * Reads a batch from a segment file. Replicas may have diverged, and hold different batches at one offset. So this
+ * takes the first replica whose batch has the same base offset and leader epoch.
+ */
 export function batchBytes(session: Session, partition: string, batch: BatchView): FilePart | undefined {
   for (const { node } of session.replicaDirectories().filter(({ name }) => name === partition)) {
     const directory = session.directory(node, partition);

@@ -1,4 +1,5 @@
-// Indents JSON. Parsing and printing it would round large numbers, reorder keys and drop repeated ones.
+// Indents JSON token by token. `JSON.parse` and `JSON.stringify` would round large numbers, reorder keys and drop
+// repeated ones.
 
 /** Matches a string, an empty object or array, a punctuation mark, or any other value. */
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;

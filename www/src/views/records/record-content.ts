@@ -1,4 +1,4 @@
-// An opened row of the table: the whole record, and which groups have committed past it.
+// Draws an opened row of the Records tab: the whole record, and which groups have committed past it.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -9,7 +9,7 @@ import { indentJson } from "./json.js";
 
 type Text = ApplicationMessages["records"];
 
-/** A longer payload may scroll, so it can take the focus. */
+/** A payload with more bytes may need scrolling, so it is made focusable for keyboard users. */
 const SHORT_BYTES_MAX = 200;
 
 /** A key or value on one line. */
@@ -48,7 +48,7 @@ export function recordContent(row: RecordRow, groups: GroupView[], text: Text): 
   const notCommitted: string[] = [];
   for (const { id, protocol, offsets } of groups) {
     const progress = offsets.find((candidate) => partitionName(candidate.partition) === name);
-    // A share group's offset is only where its unacknowledged records start.
+    // A share group has no committed offset in this sense. Its offset is only where its unacknowledged records start.
     if (!progress || protocol === "share") continue;
 
     if ((progress.committed ?? -1) > offset) committed.push(id);

@@ -23,7 +23,7 @@ const PAGE_ROWS = 50;
 const TYPING_PAUSE_MS = 200;
 /** While time runs, rows stay in place for at least this long. */
 const REFRESH_MS = 1000;
-/** While time runs, reading the rows takes at most this share of the time. */
+/** While time runs, reading the rows may take at most this fraction of the time. A slow read delays the next one. */
 const WORK_SHARE = 0.1;
 /** How many characters a shortened name keeps of its end. */
 const END_CHARACTERS = { partition: 13, key: 4 };
@@ -40,12 +40,15 @@ export class StepRecords extends LitElement {
   @property({ attribute: false }) groups: GroupView[] = [];
   @property() language: Language = "en";
 
-  @state() private text = "";
+  @state() private searchText = "";
   @state() private isWholeWord = false;
-  @state() private rows = PAGE_ROWS;
+  /** How many rows are requested. */
+  @state() private rowLimit = PAGE_ROWS;
+  /** The row whose whole record is shown. */
   @state() private opened: RecordRow | undefined;
 
   #table: RecordTable = { rows: [], matches: 0, deleted: 0 };
+  /** The label of each row's value. */
   #labels: string[] = [];
   /** What the table was last read for, and the earliest time of the next read while time runs. */
   #lastRead = { query: "", event: -1, nextMs: 0 };
@@ -54,16 +57,21 @@ export class StepRecords extends LitElement {
 
   static override styles = [shared, recordsStyles];
 
-  /** Typing can end while the session replays. The new position then causes another update. */
+  /**
+   * Skips updates while the session replays a branch, because it cannot be read then. The search's timer can fire
+   * during a replay. The new position causes another update afterwards.
+   */
   protected override shouldUpdate(): boolean {
     return this.isConnected && this.session.work(0).ready;
   }
 
   protected override willUpdate(changed: PropertyValues): void {
-    if (changed.has("text")) this.rows = PAGE_ROWS;
+    if (changed.has("searchText")) this.rowLimit = PAGE_ROWS;
 
-    const { session, topics, text, isWholeWord, rows, position, opened } = this;
-    const query = { topics, text: text.trim(), isWholeWord, rows };
+    // The table is read again at once for a new query. For a new position during playback, it waits until a refresh is
+    // due.
+    const { session, topics, searchText, isWholeWord, rowLimit, position, opened } = this;
+    const query = { topics, text: searchText.trim(), isWholeWord, rows: rowLimit };
     const start = performance.now();
     const isDue = !this.playing || start >= this.#lastRead.nextMs;
     const isStale = position.event !== this.#lastRead.event && isDue;
@@ -85,7 +93,10 @@ export class StepRecords extends LitElement {
     this.#lastRead = { query: JSON.stringify(query), event: position.event, nextMs };
   }
 
-  /** The pause that follows a click can add rows above the opened one, so scrolling waits for it. */
+  /**
+   * Scrolls to a row that was just opened. This waits until playback has paused, because new rows can appear until
+   * then.
+   */
   protected override updated(): void {
     if (!this.#scrollsToOpened || this.playing) return;
     this.#scrollsToOpened = false;
@@ -103,7 +114,7 @@ export class StepRecords extends LitElement {
 
     const sentences = [];
     if (matches === 0) sentences.push(text.none);
-    else sentences.push(this.text.trim() ? text.found(matches) : text.total(matches));
+    else sentences.push(this.searchText.trim() ? text.found(matches) : text.total(matches));
     if (this.topics.length > 0) sentences.push(text.onlyIn(this.topics));
     if (deleted > 0) sentences.push(text.deleted(deleted));
     return sentences.join(this.language === "zh" ? "" : " ");
@@ -112,14 +123,14 @@ export class StepRecords extends LitElement {
   override render(): TemplateResult {
     const text = applicationMessages[this.language].records;
     const { rows, matches } = this.#table;
-    const moreButton = html`<button class="more" @click=${() => (this.rows *= 2)}>${text.more}</button>`;
+    const moreButton = html`<button class="more" @click=${() => (this.rowLimit *= 2)}>${text.more}</button>`;
 
     return html`<div class="search">
         <input
           type="search"
           aria-label=${text.search}
           placeholder=${text.search}
-          .value=${this.text}
+          .value=${this.searchText}
           @input=${this.#onInput}
         />
         <label>
@@ -196,8 +207,11 @@ export class StepRecords extends LitElement {
     if (row && this.playing) command(this, { do: "play-or-pause" });
   }
 
+  /**
+   * Searches for a key. If only some topics are listed, it returns to the flow view, so that all topics are searched.
+   */
   #find(key: string): void {
-    this.text = key;
+    this.searchText = key;
     this.isWholeWord = true;
     this.opened = undefined;
     this.renderRoot.querySelector("input")?.focus();
@@ -207,6 +221,6 @@ export class StepRecords extends LitElement {
   #onInput({ target }: Event): void {
     clearTimeout(this.#typing);
     if (target instanceof HTMLInputElement)
-      this.#typing = setTimeout(() => (this.text = target.value), TYPING_PAUSE_MS);
+      this.#typing = setTimeout(() => (this.searchText = target.value), TYPING_PAUSE_MS);
   }
 }

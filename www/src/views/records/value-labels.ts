@@ -1,4 +1,5 @@
-// The values of a topic often start alike, so their narrow column starts where they differ.
+// Labels the values in the Records tab. The values of a topic often start alike, and the column is narrow. So values
+// that would look the same are shortened to the part in which they differ.
 
 import type { RecordRow } from "../../engine/index.js";
 import { payloadLabel } from "./record-content.js";
@@ -9,26 +10,26 @@ const CHARACTERS_MAX = 200;
 
 /** The label of each row's value. */
 export function valueLabels(rows: RecordRow[]): string[] {
-  // Values have the same key if they are of one topic, and would look the same in the column.
+  // Values are in the same group if they are of one topic, and would look the same in the column.
   const entries = rows.map(({ partition, value }) => {
     const text = payloadLabel(value);
-    return { text, key: `${partition.topic} ${text.slice(0, VISIBLE_CHARACTERS)}` };
+    return { text, group: `${partition.topic} ${text.slice(0, VISIBLE_CHARACTERS)}` };
   });
 
-  const textsByKey = new Map<string, Set<string>>();
-  for (const { key, text } of entries) {
-    const texts = textsByKey.get(key) ?? new Set<string>();
+  const textsByGroup = new Map<string, Set<string>>();
+  for (const { group, text } of entries) {
+    const texts = textsByGroup.get(group) ?? new Set<string>();
     texts.add(text);
-    textsByKey.set(key, texts);
+    textsByGroup.set(group, texts);
   }
 
   const shorteners = new Map<string, (text: string) => string>();
-  for (const [key, texts] of textsByKey) {
-    if (texts.size > 1) shorteners.set(key, shortener([...texts].sort()));
+  for (const [group, texts] of textsByGroup) {
+    if (texts.size > 1) shorteners.set(group, shortener([...texts].sort()));
   }
 
-  return entries.map(({ key, text }) => {
-    const label = shorteners.get(key)?.(text) ?? text;
+  return entries.map(({ group, text }) => {
+    const label = shorteners.get(group)?.(text) ?? text;
     return label.slice(0, CHARACTERS_MAX);
   });
 }

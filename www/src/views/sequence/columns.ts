@@ -1,4 +1,5 @@
-// Assigns lanes to columns, and places the column headings so that none overlaps or is cut off.
+// Assigns the lanes of the sequence diagram to columns, and places the column headings so that none overlaps or is cut
+// off. A lane is the vertical line of one client or node, and is identified by its index in `timeline.lanes`.
 
 import type { TimelineInfo } from "../../engine/index.js";
 
@@ -10,6 +11,7 @@ export interface Column {
 
 interface LaneFilter {
   nowUs: number;
+  /** Whether background traffic is hidden. */
   fold: boolean;
   /** The lanes of the clients to draw, if not all. */
   clients: number[] | undefined;
@@ -59,9 +61,13 @@ export function placeColumns(
   const nodes: number[][] = [];
   const clients: ActiveClient[] = [];
   for (const [lane, { kind, drawn, addedUs, spans }] of lanes.entries()) {
-    if (addedUs > Math.max(0, nowUs) || (fold && !drawn)) continue;
+    const isAddedLater = addedUs > Math.max(0, nowUs);
+    const isHidden = fold && !drawn;
+    if (isAddedLater || isHidden) continue;
 
-    const span = spans[fold ? 1 : 0];
+    // A span is the time from the lane's first activity to its last.
+    const [spanWithBackground, spanWithoutBackground] = spans;
+    const span = fold ? spanWithoutBackground : spanWithBackground;
     const isSelected = selected?.includes(lane) ?? true;
     if (kind !== "client") nodes.push([lane]);
     else if (span && isSelected) clients.push({ lane, fromUs: span[0], toUs: span[1] });
@@ -72,6 +78,7 @@ export function placeColumns(
   const clientColumns = isCrowded ? shareColumns(clients) : clients.map(({ lane }) => [lane]);
   const columns = [...clientColumns.slice(0, 1), ...nodes, ...clientColumns.slice(1)];
 
+  // The margin on each side is at least half a column. Once the columns are wide enough, it takes the spare width.
   const spare = width - (columns.length - 1) * WIDE_COLUMN_PX;
   const margin = Math.max(width / columns.length / 2, Math.min(MAX_MARGIN_PX, spare / 2));
   const step = (width - 2 * margin) / Math.max(1, columns.length - 1);
@@ -80,6 +87,7 @@ export function placeColumns(
 
 /** One heading per column, with room for the widest name in it. */
 export function placeHeadings(columns: Column[], nameWidth: (lane: number) => number, width: number): Heading[] {
+  // For each row of headings, the right edge of its last heading. A heading goes into the first row that has room.
   const rowEnds: number[] = [];
   return columns.map((column) => {
     const half = Math.max(...column.lanes.map(nameWidth)) / 2;

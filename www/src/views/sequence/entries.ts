@@ -1,4 +1,5 @@
-// Orders frames and marks into the list of things that the diagram draws from top to bottom.
+// Orders frames and marks into the list of entries that the sequence diagram draws from top to bottom.
+// A mark is a note on a lane about a change of state. Similar marks in a row are joined into a run, with one label.
 
 import type { FrameView, SequenceView } from "../../engine/index.js";
 import { extendRun, type MarkRun } from "../../messages/mark-captions.js";
@@ -6,7 +7,10 @@ import { outcomeAt } from "../frame/frame-text.js";
 
 export type Entry = { us: number; lane: number } & (
   | { kind: "send"; frame: FrameView }
-  /** Only a frame that something else overtook has an arrival. Other arrows end right below their start. */
+  /**
+   * A frame has an arrival entry only if it is slow, or if its receiver did something while it travelled. Any other
+   * arrow ends right below its start.
+   */
   | { kind: "arrival"; frame: FrameView }
   | { kind: "marks"; run: MarkRun }
 );
@@ -53,13 +57,15 @@ export function entriesOf(view: SequenceView, isShown: (lane: number) => boolean
     if (entry.kind === "send") {
       sendIndexes.set(entry.frame, entries.length);
     } else if (entry.kind === "arrival") {
-      // If the receiver did nothing while the frame travelled, drawing the arrival early keeps every lane's order.
+      // If the receiver did nothing while the frame travelled, the arrival needs no entry. The arrow then ends right
+      // below its start, so the send counts as the receiver's last entry.
       const sendIndex = sendIndexes.get(entry.frame) ?? 0;
       if (!isSlow(entry.frame) && lastIndex < sendIndex) {
         lastIndexes.set(entry.lane, sendIndex);
         continue;
       }
     } else {
+      // `extendRun` adds the mark to the lane's previous run if the two are similar, and returns whether it has.
       const previous = entries[lastIndex];
       const isNear = previous?.kind === "marks" && entry.us - previous.us < RUN_US;
       if (isNear && extendRun(previous.run, entry.run.first)) continue;

@@ -1,6 +1,9 @@
-// Places the diagram's arrows and labels. The vertical axis shows order, not duration: each entry goes as high as it
-// can without rising above an earlier entry or touching an earlier label. So no label overlaps another, and none is
-// dropped.
+// Places the arrows and labels of the sequence diagram. The vertical axis shows order, not duration.
+//
+// The entries are placed one after another, from top to bottom. Each goes as high as it can without rising above the
+// previous entry or touching an earlier label. So no label overlaps another, and none is dropped. To find that height,
+// the width is divided into narrow cells, and `Placer` records for each cell how far down it is occupied. y grows
+// downwards.
 
 import type { FrameView } from "../../engine/index.js";
 import type { MarkRun } from "../../messages/mark-captions.js";
@@ -49,21 +52,25 @@ export interface Arrow {
 
 export interface Layout {
   arrows: Arrow[];
+  /** The dots and labels of marks. */
   notes: { run: MarkRun; x: number; y: number; label: Label }[];
   /** The lane that is drawn first in each shared column. */
   firstLanes: number[];
-  /** Where another client takes over a shared column. */
+  /** The name of a client, where it takes over a shared column from another. */
   names: { lane: number; label: Label }[];
+  /** The bands that stand for long pauses. */
   gaps: { y: number; lengthUs: number }[];
+  /** The labels of the time axis. */
   ticks: { us: number; y: number }[];
   /** Every entry's time and place, ascending in both. */
   points: { us: number; lane: number; y: number }[];
+  /** The y of the line that marks the current time. */
   nowY: number;
 }
 
 export interface LayoutOptions {
   columns: Column[];
-  /** Labels stay between these. */
+  /** Labels stay between the x coordinates `left` and `right`. */
   left: number;
   right: number;
   nowUs: number;
@@ -100,7 +107,7 @@ class Placer {
     points: [],
     nowY: 0,
   };
-  /** The lowest occupied y in each horizontal cell. */
+  /** For each horizontal cell, the y down to which it is occupied. */
   readonly #occupied: Float64Array;
   /** The y of the last thing drawn on each lane. */
   readonly #laneY = new Map<number, number>();
@@ -141,7 +148,9 @@ class Placer {
     // A slow frame that is still on its way reaches down to the present.
     for (const arrow of layout.arrows) {
       const { frame } = arrow;
-      if (outcomeAt(frame, nowUs) === "in-flight" && frame.outcome !== "lost" && isSlow(frame)) arrow.y2 = layout.nowY;
+      const isInFlight = outcomeAt(frame, nowUs) === "in-flight";
+      const willBeLost = frame.outcome === "lost";
+      if (isInFlight && !willBeLost && isSlow(frame)) arrow.y2 = layout.nowY;
     }
     return layout;
   }
@@ -174,7 +183,7 @@ class Placer {
 
     const isFirst = !this.#owners.has(column);
     this.#owners.set(column, lane);
-    // The column's heading names its first lane.
+    // The first lane needs no name here, because the column's heading shows it.
     if (isFirst) {
       this.#layout.firstLanes.push(lane);
       return;
@@ -195,7 +204,8 @@ class Placer {
     const x = this.#x(lane);
     const text = this.#options.markLabel(run);
 
-    // The outer side is preferred, which is the left one only for the first column.
+    // The label goes to the left of the first column, and to the right of any other. The opposite side is used only if
+    // it is better by more than half a line.
     const isFirst = x === this.#options.columns[0]?.x;
     const outer = this.#notePlacement(text, lane, isFirst ? "left" : "right");
     const inner = this.#notePlacement(text, lane, isFirst ? "right" : "left");
@@ -221,13 +231,17 @@ class Placer {
     const y = Math.max(this.#y, this.#laneY.get(lane) ?? 0, this.#bottom(from, to) + LINE_PX / 2);
     const bottom = y + (lines.length - 0.5) * LINE_PX;
 
-    // Each further line counts twice, so that a label is wrapped only if that gains much.
+    // The cost is the label's bottom, in which each further line counts twice. So a label is wrapped only if that lets
+    // it start much higher. A side that is too narrow for the label has an infinite cost.
     const isCramped = width > room || (lines.length > 1 && room < MIN_WRAP_PX);
     const cost = isCramped ? Infinity : bottom + (lines.length - 1) * LINE_PX;
     return { x, y, width, lines, alignEnd: isLeft, from, to, bottom, cost };
   }
 
-  /** Places an arrow with its label above the start. One that is lost or still in flight ends half a column short. */
+  /**
+   * Places an arrow, with its label above its start. The arrow of a frame that is lost or still in flight ends half a
+   * column before its target. With `arrivesLater`, `#arrive` will move the arrow's end further down.
+   */
   #send(frame: FrameView, arrivesLater: boolean): void {
     const { columns, font, left, right, frameLabel, nowUs } = this.#options;
     this.#takeColumn(frame.to);
@@ -245,15 +259,13 @@ class Placer {
     const x = this.#clamp(alignEnd ? x1 - LABEL_GAP_PX - width : x1 + LABEL_GAP_PX, width);
     const height = lines.length * LINE_PX;
 
-    // The arrow starts below the previous entry, below what its two lanes have, and where it and its label are free.
+    // The arrow starts below the previous entry and the last things on its two lanes, where it and its label have room.
     const [from, to] = span(x1, target);
-    const y1 = Math.max(
-      this.#y,
-      (this.#laneY.get(frame.from) ?? 0) + 4,
-      arrivesLater ? 0 : (this.#laneY.get(frame.to) ?? 0),
-      this.#bottom(x - EDGE_PX, x + width + EDGE_PX) + height,
-      this.#bottom(from, to) + 3,
-    );
+    const belowSender = (this.#laneY.get(frame.from) ?? 0) + 4;
+    const belowReceiver = arrivesLater ? 0 : (this.#laneY.get(frame.to) ?? 0);
+    const roomForLabel = this.#bottom(x - EDGE_PX, x + width + EDGE_PX) + height;
+    const roomForLine = this.#bottom(from, to) + 3;
+    const y1 = Math.max(this.#y, belowSender, belowReceiver, roomForLabel, roomForLine);
 
     const y2 = y1 + SLOPE_PX;
     const arrow = { frame, x1, y1, x2, y2, label: { x, y: y1 - height + LINE_PX / 2, width, lines, alignEnd } };
@@ -262,11 +274,13 @@ class Placer {
     this.#arrows.set(frame, arrow);
 
     this.#occupy(x - EDGE_PX, x + width + EDGE_PX, y1);
+    // An arrow that is not delivered ends in a cross or a dot, which reaches further down.
     this.#occupy(from, to, isDelivered ? y2 : y2 + 5);
     if (isDelivered && !arrivesLater) this.#laneY.set(frame.to, y2);
     this.#y = y1;
   }
 
+  /** Moves the end of a frame's arrow below everything that the receiver has done since the frame was sent. */
   #arrive(frame: FrameView): void {
     const arrow = this.#arrows.get(frame);
     if (!arrow) return;
@@ -290,7 +304,7 @@ class Placer {
     return this.#occupied.subarray(Math.max(0, Math.floor(from / CELL_PX)), Math.ceil(to / CELL_PX));
   }
 
-  /** The lowest occupied y between two values of x. */
+  /** The y down to which the space between the x coordinates `from` and `to` is occupied. */
   #bottom(from: number, to: number): number {
     return this.#cells(from, to).reduce((lowest, y) => Math.max(lowest, y), 0);
   }

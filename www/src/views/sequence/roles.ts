@@ -1,4 +1,5 @@
-// What each broker is in a lesson that has several, for the headings of their lanes.
+// Finds each broker's role, such as leader or coordinator, for the headings of the sequence diagram.
+// The roles are shown only in a lesson with several brokers.
 
 import type { Scene } from "../../engine/index.js";
 import type { ClusterMessages } from "../../messages/cluster.js";

@@ -1,5 +1,8 @@
 // The Sequence tab: one lane per client and node, time running down, one arrow per frame.
 // It loads the recent past and more as the reader scrolls up, and renders only what is near the viewport.
+//
+// The layout is computed in three steps: columns.ts places the lanes, entries.ts orders the frames and marks, and
+// layout.ts gives each its position. shapes.ts draws them.
 
 import { LitElement, html, nothing, svg, type PropertyValues, type SVGTemplateResult, type TemplateResult } from "lit";
 import { property, query, state } from "lit/decorators.js";
@@ -44,10 +47,11 @@ export class StepSequence extends LitElement {
   @property({ attribute: false }) stepFrame: StepFrame | undefined;
   /** The scene of a lesson's step, which gives the brokers' headings their roles. */
   @property({ attribute: false }) scene: Scene | undefined;
-  /** What the step has waited for. It takes the place of the hint. */
+  /** Describes what the lesson's step has waited for. It is shown in the toolbar, instead of the usual hint. */
   @property({ attribute: false }) wait: string | undefined;
   @property({ attribute: false }) timeline!: TimelineInfo;
   @property({ attribute: false }) position!: Position;
+  /** Whether background traffic is hidden. */
   @property({ attribute: false }) fold = true;
   /** What the diagram is limited to. Without a scope, everything is drawn. */
   @property({ attribute: false }) scope: Scope | undefined;
@@ -58,6 +62,7 @@ export class StepSequence extends LitElement {
 
   @state() private width = 0;
   @state() private height = 0;
+  /** How many pages of the past are loaded (see pages.ts). */
   @state() private pages = 1;
   /** The scroll position, measured from the end so that it is unaffected by history added above. */
   @state() private scrolledBack = 0;
@@ -68,7 +73,9 @@ export class StepSequence extends LitElement {
   #beats: Float64Array = new Float64Array();
   #columns: Column[] = [];
   #layout: Layout | undefined;
+  /** Whether there is more of the past to load. */
   #hasEarlier = false;
+  /** Once marks of several partitions have appeared, each mark's label names its partition. */
   #hasSeveralPartitions = false;
   #fonts: { label: Font; name: Font } | undefined;
   #observer: ResizeObserver | undefined;
@@ -91,7 +98,10 @@ export class StepSequence extends LitElement {
     this.#observer?.disconnect();
   }
 
-  /** A scroll or resize can arrive while the session replays. The new timeline then causes another update. */
+  /**
+   * Skips updates while the session replays a branch, because it cannot be read then. A scroll or a resize can happen
+   * during a replay. The new timeline causes another update afterwards.
+   */
   protected override shouldUpdate(): boolean {
     return this.isConnected && (this.session?.work(0).ready ?? true);
   }
@@ -109,6 +119,8 @@ export class StepSequence extends LitElement {
       this.active = undefined;
     }
     if (anyChanged("width", "height")) this.scrolledBack = 0;
+
+    // The element has not been measured yet.
     if (this.width === 0) return;
 
     if (moved || anyChanged("session", "timeline", "fold", "scope", "language", "width", "pages")) this.#layOut();
@@ -305,7 +317,8 @@ export class StepSequence extends LitElement {
     const names = near(layout.names.map(({ label }) => label)).map(
       (label) => svg`<g class="name">${labelShape(label)}</g>`,
     );
-    // Under load, every redraw has only new frames. Keying them by index reuses their nodes, which saves memory.
+    // During playback of a busy run, each render shows entirely new frames. Keying them by index then lets Lit reuse
+    // the DOM nodes, which saves memory.
     const keyOf = ({ frame }: Arrow, index: number): number => (this.playing ? index : frame.id);
 
     return html`<svg
@@ -383,16 +396,26 @@ export class StepSequence extends LitElement {
     if (event.key.startsWith("Page") || arrows.length === 0) return;
     event.preventDefault();
 
-    // If the active arrow is out of view, the keys start from the last visible one.
-    const index = arrows.findIndex(({ frame, y1 }) => frame.id === this.active && this.#isNear(y1));
-    const step = { ArrowUp: -1, ArrowDown: 1 }[event.key] ?? 0;
-    const lastVisible = arrows.findLast(({ y1 }) => y1 <= this.#top + this.height);
-    const arrow = index < 0 ? (lastVisible ?? arrows[0]) : (arrows[index + step] ?? arrows[index]);
+    const activeIndex = arrows.findIndex(({ frame, y1 }) => frame.id === this.active && this.#isNear(y1));
+    let arrow: Arrow | undefined;
+    if (activeIndex < 0) {
+      // No arrow near the viewport is active, so the keys start from the last visible one.
+      arrow = arrows.findLast(({ y1 }) => y1 <= this.#top + this.height) ?? arrows[0];
+    } else {
+      // Enter stays on the active arrow, and so does an arrow key at either end.
+      const step = { ArrowUp: -1, ArrowDown: 1 }[event.key] ?? 0;
+      arrow = arrows[activeIndex + step] ?? arrows[activeIndex];
+    }
     if (!arrow) return;
 
     this.active = arrow.frame.id;
+
+    // Scroll as little as is needed to have the arrow in view, with a margin.
     const margin = 2 * LINE_PX;
-    this.#scrollTo(Math.min(Math.max(this.#top, arrow.y1 + margin - this.height), arrow.y1 - margin));
+    const topMin = arrow.y1 + margin - this.height;
+    const topMax = arrow.y1 - margin;
+    this.#scrollTo(Math.min(Math.max(this.#top, topMin), topMax));
+
     if (event.key === "Enter") void this.updateComplete.then(() => this.#inspect(arrow));
   }
 }

@@ -45,6 +45,7 @@ export function arrowShape({ x1, y1, x2, y2 }: Arrow, outcome: FrameView["outcom
     lost: svg`<path class="cross" d="M${x2 - 5} ${y2 - 5}l10 10m0 -10l-10 10" />`,
     "in-flight": svg`<circle class="tip" cx=${x2} cy=${y2} r="3.5" />`,
   }[outcome];
+  // The line "hit" is the area that reacts to the pointer, and "shaft" is the visible line.
   return svg`<line class="hit" x1=${x1} y1=${y1} x2=${x2} y2=${y2} />
     <line class="shaft" x1=${x1} y1=${y1} x2=${x2} y2=${y2} />${end}`;
 }
@@ -59,6 +60,7 @@ export function gapShape(y: number, width: number, text: string): SVGTemplateRes
 /** Replaces the part of a lane in which its node was paused, down or starting. */
 export function outageShape(outage: TimelineInfo["outages"][number], x: number, layout: Layout): SVGTemplateResult {
   const { points, nowY } = layout;
+  // The y of an instant. One that has not come yet is at the present, and one before the loaded entries is at the top.
   const yAt = (us: number | undefined): number => {
     if (us === undefined) return nowY;
     if (us < (points[0]?.us ?? 0)) return 0;

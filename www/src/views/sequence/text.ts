@@ -6,8 +6,14 @@ import { columnsOf } from "../cluster/labels.js";
 export const IS_BUILD_TIME = typeof getComputedStyle === "undefined";
 
 /**
- * Matches a piece that is not broken across lines: a word with the number that follows it, or one CJK character, and
- * then any punctuation that must not start a line.
+ * Matches a piece of text that is not broken across lines. The alternatives are:
+ *
+ * - One or two Chinese characters with the number after them, such as "位移 5".
+ * - A single Chinese character.
+ * - A word, with the number after it if there is one, such as "offset 5".
+ * - Any other character.
+ *
+ * Spaces and punctuation that must not start a line stay with the piece before them.
  */
 const UNBREAKABLE =
   /(?:[\u2e80-\u9fff]{1,2} \d[\d–.]*|[\u2e80-\u9fff]|[^\s\u2e80-\u9fff，：（]+(?: \d[\d–.,]*)?|.)[\s，。、：）]*/gu;
@@ -26,7 +32,8 @@ export class Font {
   }
 
   width(label: string): number {
-    // Chromium keeps every string that it has measured, and digits are about equally wide.
+    // All digits are measured as 0, since they are about equally wide. That keeps the number of distinct strings small,
+    // which matters because Chromium keeps every string that it has measured.
     const text = label.replace(/\d/g, "0");
     let width = this.#widths.get(text);
     if (width === undefined) {
@@ -56,7 +63,10 @@ export class Font {
     return [...lines, line.trimEnd()];
   }
 
-  /** Splits an identifier between its parts, and a part that is still too wide into characters. */
+  /**
+   * Splits an identifier after `_`, `.` and `(`, and at camel case. A part that is still too wide is split into
+   * characters.
+   */
   #split(word: string, room: number): string[] {
     const parts = word.replace(/[_.(]|[a-z](?=[A-Z])/g, "$&\n").split("\n");
     return parts.flatMap((part) => (this.width(part) <= room ? [part] : [...part]));

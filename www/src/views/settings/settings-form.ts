@@ -1,4 +1,5 @@
-// A form that changes any setting of a client, a topic or all brokers. The engine validates it; `error` is its message.
+// <step-settings>: a form that changes any setting of a client, a topic or the brokers. It sends the change as a
+// command. If the engine rejects the setting, the host passes the reason back in `error`.
 
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, query, state } from "lit/decorators.js";
@@ -18,12 +19,12 @@ import { command } from "../commands.js";
 interface Choice {
   target: Target;
   label: string;
-  /** Selects the keys to complete. */
+  /** Determines which keys the form suggests. */
   kind: SettingKind;
   config: [string, string][];
 }
 
-/** Keys that are offered where they are not set, since a reader may not know which name to type. */
+/** Common keys, which get a button even if they are not set, because a reader may not know their names. */
 const COMMON_KEYS: Partial<Record<SettingKind, string[]>> = {
   producer: ["acks", "enable.idempotence", "linger.ms"],
   consumer: ["auto.offset.reset", "enable.auto.commit", "isolation.level"],
@@ -34,11 +35,17 @@ const COMMON_KEYS: Partial<Record<SettingKind, string[]>> = {
 @customElement("step-settings")
 export class StepSettings extends LitElement {
   @property({ attribute: false }) lesson!: LessonInfo;
-  /** The session learns more of a Java program's settings as the run is computed, so it always counts as changed. */
+  /**
+   * A Java program's settings become known only as the run is computed, while the session stays the same object. So
+   * setting this property always causes an update.
+   */
   @property({ attribute: false, hasChanged: () => true }) session!: Session;
   /** The target that is selected when the form opens. */
   @property({ attribute: false }) target: Target | undefined;
-  /** The ids of the nodes. Only the playground gives them, and a setting then applies from now on. */
+  /**
+   * The ids of the nodes, which only the playground sets. The form then also offers single nodes, and a setting applies
+   * from the current time on, instead of running the experiment again.
+   */
   @property({ attribute: false }) liveNodes: number[] | undefined;
   @property() error = "";
   @property() language: Language = "en";
@@ -207,6 +214,7 @@ export class StepSettings extends LitElement {
     </label>`;
   }
 
+  /** Draws the settings that the target has now. A click on one puts it into the fields. */
   #current({ config }: Choice): TemplateResult {
     const text = settingsMessages[this.language];
     if (config.length === 0) return html`<p>${text.allDefaults}</p>`;
@@ -214,18 +222,20 @@ export class StepSettings extends LitElement {
       ${config.map(
         ([key, value]) =>
           html`<li>
-            <button type="button" @click=${() => this.#edit(key, value, true)}>${key}=<b>${value}</b></button>
+            <button type="button" @click=${() => this.#edit(key, value, "select-value")}>${key}=<b>${value}</b></button>
           </li>`,
       )}
     </ul>`;
   }
 
+  /** Draws a button for each common key that the target has not set. */
   #common({ kind, config }: Choice): TemplateResult | typeof nothing {
     const unset = COMMON_KEYS[kind]?.filter((common) => !config.some(([key]) => key === common)) ?? [];
     if (unset.length === 0) return nothing;
 
     const items = unset.map(
-      (key) => html`<li><button type="button" @click=${() => this.#edit(key, "", false)}>+ ${key}</button></li>`,
+      (key) =>
+        html`<li><button type="button" @click=${() => this.#edit(key, "", "after-value")}>+ ${key}</button></li>`,
     );
     return html`<ul class="common" aria-label=${settingsMessages[this.language].common}>
       ${items}
@@ -287,17 +297,21 @@ export class StepSettings extends LitElement {
   /** Typing or pasting `=` continues in the value field. */
   #onKeyInput(event: Event): void {
     const [key = "", ...value] = valueOf(event).split("=");
-    if (value.length > 0) this.#edit(key.trim(), value.join("=").trim(), false);
+    if (value.length > 0) this.#edit(key.trim(), value.join("=").trim(), "after-value");
     else this.key = key;
   }
 
-  #edit(key: string, value: string, selectValue: boolean): void {
+  /**
+   * Fills both fields, and moves the focus to the value. `cursor` says whether the value is selected, or typing
+   * continues it.
+   */
+  #edit(key: string, value: string, cursor: "select-value" | "after-value"): void {
     this.key = key;
     this.value = value;
     this.requestUpdate();
     void this.updateComplete.then(() => {
       this.valueField.focus();
-      this.valueField.setSelectionRange(selectValue ? 0 : value.length, value.length);
+      this.valueField.setSelectionRange(cursor === "select-value" ? 0 : value.length, value.length);
     });
   }
 
@@ -307,6 +321,8 @@ export class StepSettings extends LitElement {
     const value = this.value.trim();
     const isFromHere = event.submitter?.matches("[name=from-here]");
 
+    // In the playground, a setting applies from now on. In a lesson it applies from the start of the run, unless the
+    // reader has chosen to reconfigure a client from the current position.
     let action: UserAction;
     if (this.liveNodes) action = { kind: "configure", target, key, value };
     else if (target.kind === "client" && isFromHere) action = { kind: "reconfigure", client: target.name, key, value };

@@ -1,5 +1,5 @@
-// The cause of a record's state in one sentence, and the chain of events behind it, oldest first.
-// Each link seeks to its event.
+// <step-why>: explains a record's state, such as why it was lost. One sentence names the cause. A list follows with the
+// chain of events that led there, oldest first. A click on an event moves the run to it.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -15,6 +15,7 @@ import { whyMessages } from "../../messages/why.js";
 import { command } from "../commands.js";
 import { causeSentence, linkText } from "./why-text.js";
 
+/** These steps are about single frames. They are hidden until the reader ticks the checkbox. */
 const FRAME_KINDS: WhyStep["kind"][] = ["written", "frame-sent", "frame-delivered"];
 
 @customElement("step-why")

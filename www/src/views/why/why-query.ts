@@ -1,11 +1,12 @@
-// Names a record of a scene for the engine's "why".
+// Builds the query with which the engine is asked why a record is in its state, such as lost or duplicated.
 
 import type { Anomaly, ClientView, RecordView, Scene, WhyQuery } from "../../engine/index.js";
 
 const ANOMALIES: readonly Anomaly[] = ["lost", "duplicate", "reordered", "skipped", "missed"];
 
 /**
- * `view` must be an object of `scene`, because its identity tells whose list it is in. `group` selects a share group.
+ * `view` must be the very object that is in `scene`, because its identity shows which consumer's list the reader has
+ * clicked, if any. `group` selects a share group.
  */
 export function whyQuery(view: RecordView, scene: Scene, group?: string): WhyQuery {
   const { record, partition, offset, value, mark } = view;

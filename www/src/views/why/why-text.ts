@@ -1,4 +1,5 @@
-// The text of a "why": its first sentence, and a clause for each link.
+// The texts for why-chain.ts: the sentence that names the cause of a record's state, and a clause for each step (link)
+// in the chain of events.
 
 import type { LinkEvent, TimelineInfo, WhyCause, WhyStep } from "../../engine/index.js";
 import { clientLabels, fixSpacing } from "../../messages/client-labels.js";
@@ -15,6 +16,7 @@ export interface Context {
   language: Language;
 }
 
+/** The text of one step in the list. A `cut-after` fault is only scheduled at its step, so it has a text of its own. */
 export function linkText(step: WhyStep, context: Context): string {
   return step.what.type === "fault" && step.what.fault.verb === "cut-after"
     ? whyMessages[context.language].cutScheduled
@@ -24,6 +26,7 @@ export function linkText(step: WhyStep, context: Context): string {
 function clauseOf(step: WhyStep, { timeline, label, language }: Context): string {
   const { kind, what } = step;
   const fault = what.type === "fault" ? what.fault : undefined;
+  // A step may have no lane, and a fault no peer. No lane has the index -1.
   const lane = step.lane ?? -1;
   const link: Link = {
     kind,
@@ -35,6 +38,8 @@ function clauseOf(step: WhyStep, { timeline, label, language }: Context): string
   };
 
   if (fault) return fixSpacing(faultMessages[fault.verb][language].why?.({ ...link, ...fault }) ?? "");
+
+  // Some clauses are worded differently for a real client.
   const text = whyMessages[language];
   const clauses = timeline.lanes[lane]?.real ? { ...text.link, ...text.realLink } : text.link;
   return fixSpacing(textOf<LinkEvent, Link>(clauses, what, link));
