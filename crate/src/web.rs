@@ -81,6 +81,7 @@ fn deadline_after(budget_ms: f64) -> impl FnMut() -> bool {
     wasm_memory::grow_ahead();
     let now = || PERFORMANCE.with(Performance::now);
     let deadline = now() + budget_ms;
+    // A budget of NaN counts as spent, because the comparison alone would never be true.
     move || deadline.is_nan() || now() >= deadline
 }
 
@@ -140,7 +141,8 @@ impl Session {
         to_js(self.0.timeline()?)
     }
 
-    /// Generates the code that `apply` would, for about `budget_ms`. Returns whether nothing is left.
+    /// Generates the code of the Java program that this action would start, for about `budget_ms`, so that `apply` need
+    /// not do that. Returns whether all the code has been generated.
     pub fn prepare(&self, action: Ts<UserAction>, budget_ms: f64) -> Result<bool> {
         self.0.schedule_code(&action.to_rust()?)?;
         let mut is_late = deadline_after(budget_ms);
@@ -206,7 +208,8 @@ impl Session {
         Ok(self.0.seek_event(u64::MAX)?)
     }
 
-    /// Moves to the next stop if `direction` is positive, and otherwise to the previous one.
+    /// Moves to the next event of this kind if `direction` is positive, and otherwise to the previous one. With `fold`,
+    /// background traffic is skipped.
     pub fn step(&mut self, kind: Ts<StepKind>, direction: i32, fold: bool) -> Result {
         Ok(self.0.step(kind.to_rust()?, direction > 0, fold)?)
     }

@@ -1,7 +1,7 @@
 //! Parses the commands on the standard input of `steplog cluster`, and of the npm package's `steplog broker`.
 //!
-//! The first runs its nodes as processes, and the second simulates them. So each has a few commands that the other
-//! lacks. The parser accepts them all, and each command line refuses those that it cannot run.
+//! `steplog cluster` runs its nodes as processes, whereas `steplog broker` simulates them, so each has a few commands
+//! that the other lacks. The parser accepts all commands, and its caller refuses those that it cannot run.
 
 use serde::Serialize;
 
@@ -59,7 +59,7 @@ pub(crate) struct CommandParser<'a> {
 }
 
 impl CommandParser<'_> {
-    /// An error is the text of the response.
+    /// Parses a line such as `kill 1` or `leader orders 0`. The error is the text to print in response.
     pub fn parse(&self, line: &str) -> Result<ClusterCommand, String> {
         let line = line.trim();
         let (name, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
@@ -91,9 +91,9 @@ impl CommandParser<'_> {
         }
     }
 
-    /// `name` is the verb as it was typed.
+    /// Parses the arguments of a fault on a node or a link. `name` is the verb as it was typed.
     fn fault(&self, verb: Verb, name: &str, words: &[&str]) -> Result<ClusterCommand, String> {
-        let is_on_link = verb == Verb::CutLink || verb == Verb::Heal && self.heals_links;
+        let is_on_link = verb == Verb::CutLink || (verb == Verb::Heal && self.heals_links);
         match words {
             [one, other] if is_on_link => {
                 Ok(ClusterCommand::OnLink { verb, one: self.node(one)?, other: self.node(other)? })
@@ -129,7 +129,7 @@ fn verb_named(name: &str) -> Option<Verb> {
         Verb::Heal,
     ];
 
-    // `stop` is the released name, as in `docker stop`.
+    // `stop` means `shutdown`, as in `docker stop`. Earlier releases had that name, so it must keep working.
     if name == "stop" {
         return Some(Verb::Shutdown);
     }

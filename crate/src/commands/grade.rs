@@ -1,4 +1,5 @@
-//! The output of `steplog grade`, for both the native and the npm command.
+//! Implements `steplog grade`, which checks students' Java answers to an exercise and prints the verdicts. The native
+//! and the npm command both use it.
 
 use serde_json::{Value, json};
 
@@ -17,8 +18,10 @@ fn output(stdout: String, has_passed: bool) -> Output {
     Output { stdout, stderr: String::new(), status: if has_passed { ExitStatus::Success } else { ExitStatus::Failed } }
 }
 
-/// Finds a declaration of `handle` or `db` in the answer. The unchanged stand-ins have already been removed from
-/// `text`, so such a declaration is the author's.
+/// A note for an answer that declares `handle` or `db` itself.
+///
+/// The checker supplies those two names. A program that was exported for a JVM declares stand-ins for them, which have
+/// already been removed from `text` if they were unchanged. So a remaining declaration is the student's own.
 fn edited_stand_in(text: &str) -> Option<Message> {
     let edited = Outline::of_text(text).items.into_iter().find(|item| {
         matches!(
@@ -75,6 +78,7 @@ impl Grade<'_> {
             }
         };
 
+        // If the answer fails even without a fault, a changed stand-in is a likely cause.
         if let Some(failure) = &mut verdict.failure
             && failure.faults.is_empty()
         {
@@ -96,6 +100,7 @@ impl Grade<'_> {
             }
         }
 
+        // The command line names exactly one file, and not a directory.
         if let [(given, files)] = &arguments[..]
             && let [Submission { path, .. }] = &files[..]
             && path == given
@@ -126,7 +131,8 @@ impl Grade<'_> {
             .map(cell);
         let mut rows = table::new(&headings.each_ref().map(String::as_str));
 
-        let mut files = Vec::new();
+        // Each answer is added both to the table and to the JSON report. Only one of them is printed.
+        let mut json_files = Vec::new();
         let mut passed = 0;
         for Answer { path, files: sources } in answers(submissions) {
             let verdict = match &sources {
@@ -146,6 +152,8 @@ impl Grade<'_> {
             };
 
             rows.add_row([path_cell(path), cell(&result), reason]);
+
+            // The first source is the answer itself. Each further one is a file that it uses, and gets a row too.
             let used = Vec::from_iter(sources.iter().flatten().skip(1).map(|source| &source.name));
             for other in &used {
                 rows.add_row([path_cell(other), String::new(), cell(&message!("grade-part", path))]);
@@ -154,7 +162,7 @@ impl Grade<'_> {
             let mut file = verdict.map_or_else(|why| self.error_json(&why), |verdict| self.json_of(&verdict));
             file["file"] = json!(path);
             file["uses"] = json!(used);
-            files.push(file);
+            json_files.push(file);
         }
 
         let mut skipped = Vec::new();
@@ -166,13 +174,14 @@ impl Grade<'_> {
         }
 
         let name = &self.variant.experiment.name;
-        let count = files.len();
+        let count = json_files.len();
         let total = match skipped.len() {
             0 => message!("grade-total", passed, count),
             skipped => message!("grade-total-skipped", passed, count, skipped),
         };
         let stdout = if self.json {
-            let report = json!({ "exercise": name, "passed": passed == count, "files": files, "skipped": skipped });
+            let report =
+                json!({ "exercise": name, "passed": passed == count, "files": json_files, "skipped": skipped });
             format!("{report:#}\n")
         } else {
             format!("{}\n{}\n", table::text(&rows), cell(&total))
@@ -197,14 +206,15 @@ impl Grade<'_> {
             return self.invalid(&message!("check-no-solution", name = experiment.name));
         }
 
+        // The task is followed by the faults and the data sets that an answer is checked with.
         let conditions = (!is_solution).then(|| checked_with(&self.lesson.data_sets(self.variant)).text(self.language));
-        let about = self
+        let prose = self
             .language
             .of(about)
             .lines()
             .chain(conditions.iter().flat_map(|text| text.lines()));
-        // Java reads a Unicode escape in a comment too.
-        let comment: String = about
+        // Java takes `\u` for the start of a Unicode escape even in a comment, so the two characters are separated.
+        let comment: String = prose
             .map(|line| format!("// {}\n", line.replace("\\u", "\\ u")))
             .collect();
 

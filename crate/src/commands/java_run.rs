@@ -1,4 +1,8 @@
-//! `steplog run` for Java files: their programs, the cluster that they get, the simulated run, and how the command ends.
+//! Implements `steplog run` for Java files: it compiles them, builds an experiment with a cluster for them, simulates
+//! that, and decides what the command prints at the end and its exit status.
+//!
+//! A file may be a *fragment*: statements without a class, which can use names that it does not declare, such as
+//! `producer`. steplog then *supplies* a sample declaration for each such name.
 
 use std::sync::Arc;
 
@@ -36,11 +40,12 @@ pub(crate) struct CompiledFile {
     pub compilation: Arc<Compilation>,
     /// The notes to print about the file, such as the names that steplog supplied to it.
     notes: Vec<Message>,
-    /// The first name that the file lacks, and whose supplied sample names a topic.
+    /// The first supplied name whose sample declaration contains a made-up topic name.
     invented_topic: Option<String>,
 }
 
-/// Fails if a supplied sample names a topic. On a shared cluster, a topic of that name may be somebody else's.
+/// Fails if a supplied declaration contains a made-up topic name. On an existing cluster, a topic of that name may be
+/// somebody else's.
 pub(crate) fn refuse_invented_topics(files: &[CompiledFile]) -> Result<(), Message> {
     for file in files {
         if let Some(name) = &file.invented_topic {
@@ -62,7 +67,8 @@ pub(crate) fn compile_files(
     let mut compiled = Vec::new();
     let mut errors = Vec::new();
     for (index, (path, _)) in files.iter().enumerate() {
-        // The file to compile comes first, followed by the earlier files from the nearest one, and then the later files.
+        // Put the file to compile first, then the earlier files from the nearest one, then the later files. For the
+        // third of A, B, C and D, that gives C, B, A, D.
         let mut ordered = all.clone();
         ordered[..=index].reverse();
         ordered[0].arguments = arguments.to_vec();
@@ -71,6 +77,7 @@ pub(crate) fn compile_files(
 
         let sources = check.sources;
         for CompileError { source, line, column, message, .. } in check.errors {
+            // `source` is an index into `sources`, which begins with the compiled file. Find its index in `files`.
             let file = match source {
                 0 => index,
                 _ => all
@@ -94,7 +101,8 @@ pub(crate) fn compile_files(
     if errors.is_empty() { Ok(compiled) } else { Err(errors) }
 }
 
-/// Makes each runnable file the program of the client after which it is named. Also returns the files' notes.
+/// Makes each runnable file the program of the client with the file's name, so `orders.java` replaces the program of
+/// `orders`. Also returns the files' notes.
 pub(crate) fn client_listings(files: Vec<CompiledFile>) -> Result<(Vec<ClientListing>, Vec<Message>), Message> {
     let mut listings = Vec::<ClientListing>::new();
     let mut notes = Vec::new();
@@ -132,7 +140,8 @@ pub(crate) fn is_java_file(path: &str, is_directory: bool) -> bool {
     path.ends_with(".java") && !is_directory
 }
 
-/// Checks a command line that has at least one Java file. `others` are its options that only experiments have.
+/// Checks a command line that has at least one Java file. `others` are the given options that apply only to
+/// experiment files, and so are errors here.
 pub(crate) fn check_arguments(paths: &[String], others: &[&str]) -> Result<(), Message> {
     match others.first() {
         Some(&"--time-limit") => return Err(message!("run-java-time-limit")),
@@ -244,7 +253,8 @@ pub(crate) struct JavaRun {
 }
 
 impl JavaRun {
-    /// Makes a program of each file that has a `main` or statements. Fails if there is none, or if an option is invalid.
+    /// Makes a program of each file that has a `main` or statements. Fails if there is none, or if an option is
+    /// invalid.
     pub fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
         options.check()?;
 
@@ -252,6 +262,7 @@ impl JavaRun {
         let mut programs = Vec::new();
         let mut tests = Vec::new();
         for CompiledFile { path, sources, compilation, .. } in files.iter().filter(|file| file.compilation.can_run) {
+            // A program is named after its file, or after its whole path if another file has the same name.
             let namesakes = files.iter().filter(|other| file_name(&other.path) == file_name(path));
             let name = if namesakes.count() == 1 { file_name(path) } else { path };
             if compilation.has_tests {
@@ -292,6 +303,7 @@ impl JavaRun {
             left_out: Vec::new(),
         });
 
+        // Without `brokers`, the programs run on an existing cluster, whose other topics they must not touch.
         if options.brokers.is_none() {
             refuse_invented_topics(&files)?;
             experiment.check_own_topics()?;
@@ -354,7 +366,8 @@ impl JavaRun {
     /// The name and the activity of each program.
     fn activities<'a>(&'a self, programs: &'a Programs) -> impl Iterator<Item = (&'a String, &'a Activity)> {
         let clients = self.experiment.clients.iter().enumerate();
-        clients.filter_map(|(index, client)| Some((&client.name, programs.inspect(index, false)?.activity)))
+        let with_threads = false;
+        clients.filter_map(move |(index, client)| Some((&client.name, programs.inspect(index, with_threads)?.activity)))
     }
 
     /// The notices to print after the programs have ended, and the command's exit status.
@@ -385,7 +398,7 @@ impl JavaRun {
         }
         lines.extend_from_slice(programs.failure_messages());
 
-        // The operating system also keeps only the lowest byte.
+        // An exit status has only one byte, and the operating system would truncate the code in the same way.
         let status = self.exit_code(programs, &exits) as u8;
         Conclusion { stderr: steplog_lines(&lines, self.options.language), status }
     }

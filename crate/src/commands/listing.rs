@@ -12,10 +12,12 @@ use crate::ordered::BTreeMap;
 use crate::spelling::excerpt;
 
 const LINE_WIDTH: usize = 80;
-/// All but a few names fit, and so does the longest title beside them. A longer name has its own line.
+/// The width of the column of names. All but a few names fit, and so does the longest title beside them. A longer name
+/// gets a line of its own.
 const NAME_WIDTH: usize = 30;
 /// The most matches that are shown. With more, the best match would scroll off the screen.
 const MATCHES_MAX: usize = 12;
+/// The most other matches that the note below a single experiment names.
 const RELATED_MAX: usize = 3;
 
 /// A lesson with one of its variants.
@@ -85,9 +87,11 @@ impl Listing<'_> {
         Ok(self.output(&text, Some(Message::joined(notes, "\n"))))
     }
 
-    /// Lists one experiment. A name such as `rebalance` may have been meant as a word, so a note names other matches.
+    /// Lists one experiment, which the query has named exactly. A name such as `rebalance` may have been meant as a
+    /// word to search for, so a note names other matches.
     pub fn one(&self, entry: Entry<'_>) -> Output {
-        let name = &entry.0.name;
+        let (lesson, _) = entry;
+        let name = &lesson.name;
         let others = search(&self.summaries, name, self.words_file)
             .into_iter()
             .filter(|other| other.name != *name);
@@ -131,7 +135,8 @@ impl Listing<'_> {
         table::text(&table)
     }
 
-    /// The name and the title. Below the title, whether it is narrated, and its knobs.
+    /// An experiment's name and title on one line. The lines below the title say whether it is narrated, and list its
+    /// knobs.
     fn paragraph(&self, lesson: &Summary) -> String {
         let narrated = lesson
             .is_narrated()
@@ -146,6 +151,8 @@ impl Listing<'_> {
         };
 
         let mut lines = vec![heading];
+        // A detail joins the last line of details if it fits. Otherwise it starts a line, which is indented to the
+        // title, or less if the detail is too long for that.
         for detail in narrated.into_iter().chain(lesson.knobs.iter().map(knob_text)) {
             let detail = format!("  {detail}");
             if let [_heading, .., last] = lines.as_mut_slice()

@@ -1,14 +1,16 @@
 //! The commands that the binary and the npm package share. In: experiments and options. Out: the text to print and an
 //! exit status. Each of the two does its own I/O.
 //!
-//! Both read two tables. `commands.json` has every command's name and summary. `options.json` has the arguments and options
-//! of each command that the npm package has. An option inherits the keys of the one with its name in `common`.
+//! Both also build their command lines from two tables. `commands.json` has every command's name and summary.
+//! `options.json` has the arguments and options of each command that the npm package has. An option there inherits
+//! the keys of the option with the same name under `common`. These are the keys of an option:
 //!
 //! | key | meaning |
 //! |---|---|
 //! | `value` | the placeholder of its value. Without one, it is a flag |
-//! | `multiple` | it collects its values. Of any other that is repeated, the last value counts |
-//! | `default`, `implied` | its value if it is absent, and if it is given without one |
+//! | `multiple` | it collects the values of its repetitions. Without this key, the last value counts |
+//! | `default` | its value if it is absent |
+//! | `implied` | its value if it is given without one |
 //! | `required` | for an argument: it must be given |
 //! | `conflicts`, `requires` | the names of other options or arguments |
 //! | `only` | `native` or `npm` |

@@ -1,4 +1,5 @@
-//! `steplog new`: its files and its output. The native command and the npm package's only create the files.
+//! Implements `steplog new`, which writes a new lesson file and its JSON schema. The native command and the npm package
+//! only supply the function that creates a file.
 
 use super::output::{ExitStatus, Output, escape_controls};
 use crate::experiment::copy::standalone_copy;
@@ -21,7 +22,8 @@ pub(crate) struct NewLesson<'a> {
     pub program: &'a str,
 }
 
-/// Creates the file at a path with a text. If the file exists, it returns that file's text instead, or an empty one.
+/// Creates a file, given its path and its text, and returns `None`. If the file already exists, it is left unchanged,
+/// and the result is its text, or an empty text if it is not a regular file.
 type CreateFile<'a> = &'a dyn Fn(&str, &str) -> Result<Option<String>, String>;
 
 impl NewLesson<'_> {
@@ -41,6 +43,7 @@ impl NewLesson<'_> {
             create(path, text).map_err(|why| (ExitStatus::Failed, message!("new-cannot-write", path, why)))
         };
 
+        // `lessons/acks.toml` has the stem `lessons/acks` and the directory `lessons/`.
         let stem = self.name.strip_suffix(".toml").unwrap_or(self.name);
         let directory = stem.trim_end_matches(|c| c != '/' && c != '\\');
         if stem == directory {

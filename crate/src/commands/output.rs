@@ -1,4 +1,4 @@
-//! What a command prints, as data. The native command and the npm package's only write it out.
+//! What a command prints, as data. The native command and the npm package each write it to their own streams.
 
 use std::fmt::Display;
 

@@ -1,6 +1,10 @@
 //! Finds lessons by words in English or Chinese, for `steplog list`.
 //!
-//! The site has its own search, because it must work without the engine. Both read their words from `book/search.toml`.
+//! The query is split into words, and each word with its synonyms is a *term*. A lesson gets a score for each term that
+//! it contains, which is higher in a heading than in its text, and higher for a rare term.
+//!
+//! The site has its own search, because it must work without the engine. Both read the synonyms, the ignored words and
+//! each lesson's keywords from `book/search.toml`.
 
 use std::cmp::Reverse;
 
@@ -10,9 +14,11 @@ use toml::de::{DeTable, DeValue};
 use crate::experiment::reader::Summary;
 use crate::sorting::SharedSort;
 
-/// What a term in a name, title or keyword adds to the score. In other text, each occurrence adds 1 up to a limit.
+/// The score of a term that occurs in a heading, which is a lesson's name, its title, a keyword or a knob's name.
 const HEADING_SCORE: usize = 6;
+/// The highest score of a term in a lesson's other text, where each occurrence adds 1.
 const TEXT_SCORE_MAX: usize = 4;
+/// The highest factor by which the score of a rare term is multiplied.
 const WEIGHT_MAX: usize = 12;
 
 /// A score is multiplied by one of these factors, because someone who searches wants an explanation first.
@@ -23,10 +29,12 @@ const UNNARRATED_FACTOR: usize = 3;
 const SUFFIXES: [&str; 11] = ["ions", "ence", "ies", "ing", "ion", "ent", "ed", "es", "e", "s", "y"];
 const STEM_LENGTH_MIN: usize = 4;
 
-/// The lessons that have most of the query's terms, and at least half, best first. `words_file` is the text of
-/// `book/search.toml`, which the site's build validates.
+/// The lessons that match the query, best first. Only the lessons with the highest number of its terms match, and only
+/// if that is at least half of the terms. `words_file` is the text of `book/search.toml`.
 pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) -> Vec<&'a Summary> {
-    let file = DeTable::parse_recoverable(words_file).0.into_inner();
+    // Syntax errors are ignored, because the site's build validates the file.
+    let (root, _errors) = DeTable::parse_recoverable(words_file);
+    let file = root.into_inner();
     let keywords = |name: &str| strings(file.get("keywords").and_then(|table| table.get_ref().get(name)));
     let documents: Vec<_> = lessons
         .iter()
@@ -41,6 +49,7 @@ pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) 
         documents: &documents,
     };
 
+    // `acks = all` becomes `acks=all`, which is one word.
     let query = normalize(query)
         .split('=')
         .map(str::trim)
@@ -48,13 +57,14 @@ pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) 
         .join("=");
     let words = dictionary.words(&query);
     let terms: Vec<Term<'_>> = words.iter().map(|word| dictionary.term(word)).collect();
-    let names = [query.as_str(), &words.join(" ")];
+    let whole_queries = [query.as_str(), &words.join(" ")];
 
-    let ratings = documents.iter().map(|document| document.rate(names, &terms));
+    let ratings = documents.iter().map(|document| document.rate(whole_queries, &terms));
     let mut rated: Vec<_> = lessons.iter().zip(ratings).collect();
 
-    let most = rated.iter().map(|(_, rating)| rating.terms_found).max().unwrap_or(0);
-    rated.retain(|(_, rating)| rating.terms_found == most && most > 0 && 2 * most >= terms.len());
+    let most_found = rated.iter().map(|(_, rating)| rating.terms_found).max().unwrap_or(0);
+    let is_enough = most_found > 0 && 2 * most_found >= terms.len();
+    rated.retain(|(_, rating)| is_enough && rating.terms_found == most_found);
     rated.shared_sort_by_key(|(lesson, rating)| {
         let factor = if lesson.is_narrated() { NARRATED_FACTOR } else { UNNARRATED_FACTOR };
         Reverse(rating.score * factor)
@@ -96,8 +106,9 @@ fn is_chinese(c: char) -> bool {
 fn occurrences(text: &str, word: &str) -> usize {
     let mut stems = SUFFIXES.iter().filter_map(|suffix| word.strip_suffix(suffix));
     let stem = stems.find(|stem| stem.len() >= STEM_LENGTH_MIN).unwrap_or(word);
+    let is_inside_word = |at: usize| word.starts_with(is_latin) && text[..at].ends_with(is_latin);
     text.match_indices(stem)
-        .filter(|(at, _)| !(word.starts_with(is_latin) && text[..*at].ends_with(is_latin)))
+        .filter(|(at, _)| !is_inside_word(*at))
         .count()
 }
 
@@ -129,13 +140,14 @@ impl Document {
 
     fn score(&self, term: &[&str]) -> usize {
         let count = |text: &str| term.iter().map(|word| occurrences(text, word)).sum::<usize>();
-        count(&self.headings).min(1) * HEADING_SCORE + count(&self.text).min(TEXT_SCORE_MAX)
+        let heading_score = if count(&self.headings) > 0 { HEADING_SCORE } else { 0 };
+        heading_score + count(&self.text).min(TEXT_SCORE_MAX)
     }
 
-    /// `names` are the query as typed, and without the words that do not count. A heading that equals one of them
-    /// raises the score of every term.
-    fn rate(&self, names: [&str; 2], terms: &[Term<'_>]) -> Rating {
-        let is_named = self.headings.lines().any(|heading| names.contains(&heading));
+    /// Rates the lesson. `whole_queries` are the query as it was typed, and the query without its ignored words. If a
+    /// heading equals one of them, every term gets a bonus.
+    fn rate(&self, whole_queries: [&str; 2], terms: &[Term<'_>]) -> Rating {
+        let is_named = self.headings.lines().any(|heading| whole_queries.contains(&heading));
         let bonus = if is_named { HEADING_SCORE } else { 0 };
 
         let mut rating = Rating { terms_found: 0, score: 0 };
@@ -192,7 +204,7 @@ impl Dictionary<'_> {
             None => vec![word],
         };
 
-        // A term that few lessons have says more.
+        // The fewer lessons contain a term, the more it weighs. One that is in half of them has a weight of about 4.
         let matching = self
             .documents
             .iter()
@@ -224,14 +236,17 @@ impl Dictionary<'_> {
             return word.trim_end_matches(|c| !is_latin(c)).len().max(listed.unwrap_or(0));
         }
 
+        // The text begins with a Chinese character.
         listed.unwrap_or_else(|| self.chinese_length(text))
     }
 
     /// The length of the longest ignored word or synonym with which `text` begins.
     fn listed_length(&self, text: &str) -> Option<usize> {
+        // An English word must be followed by a word boundary: `is` does not begin `isr`.
         let begins = |word: &&String| {
-            let after = text.strip_prefix(word.as_str());
-            !word.is_empty() && after.is_some_and(|after| !(word.ends_with(is_latin) && after.starts_with(is_latin)))
+            let Some(after) = text.strip_prefix(word.as_str()) else { return false };
+            let continues = word.ends_with(is_latin) && after.starts_with(is_latin);
+            !word.is_empty() && !continues
         };
         self.ignored
             .iter()
@@ -241,7 +256,8 @@ impl Dictionary<'_> {
             .max()
     }
 
-    /// Chinese has no spaces, so a word is the longest piece that some lesson has, up to the next listed word.
+    /// The length of the Chinese word with which `text` begins. Chinese has no spaces, so the word is taken to be the
+    /// longest prefix that occurs in some lesson. It also ends where an ignored word or a synonym begins.
     fn chinese_length(&self, text: &str) -> usize {
         let is_known = |piece: &str| {
             self.documents

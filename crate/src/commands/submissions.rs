@@ -1,4 +1,5 @@
-//! Sorts the files of `steplog grade` into answers, each with the files whose classes it uses, and skipped files.
+//! Sorts the files that `steplog grade` is given into answers and skipped files. An answer is one Java program,
+//! together with the other files whose classes it uses.
 
 use serde::Deserialize;
 
@@ -29,7 +30,7 @@ pub(crate) enum SubmissionContent {
 
 pub(super) struct Answer<'a> {
     pub path: &'a str,
-    /// The program and then the files that it uses, each named by its path. Or why it cannot be read.
+    /// The program and then the files that it uses, each named by its path. The error says why it cannot be read.
     pub files: Result<Vec<Source>, &'a str>,
 }
 
@@ -47,9 +48,12 @@ impl Submission {
 
 struct JavaFile<'a> {
     source: Source,
-    /// Its folder, without the folders of its package.
+    /// The source root: the folders of its path without those of its package. `ann/src/com/a/Main.java` in the package
+    /// `com.a` has the root `ann/src`. Only files with the same root can use each other.
     root: Vec<&'a str>,
+    /// Whether it can run, because it has a `main` or is a fragment of statements.
     is_program: bool,
+    /// Whether it declares a class with the file's name.
     is_named_after_class: bool,
     package: Option<String>,
 }
@@ -61,7 +65,10 @@ impl JavaFile<'_> {
         let outline = Outline::of_text(&text);
 
         let mut root = Vec::from_iter(path.split(['/', '\\']).filter(|part| !matches!(*part, "" | ".")));
-        let stem = root.pop().and_then(|name| name.split('.').next());
+        let file_name = root.pop();
+        let stem = file_name.and_then(|name| name.split('.').next());
+
+        // Remove the package's folders, if the path ends with them.
         let package = Vec::from_iter(outline.package.iter().flat_map(|package| package.split('.')));
         root.truncate(root.strip_suffix(&package[..]).unwrap_or(&root).len());
 
@@ -81,13 +88,15 @@ impl JavaFile<'_> {
 fn with_dependencies(file: &JavaFile<'_>, all: &[Option<JavaFile<'_>>]) -> Vec<Source> {
     let mut candidates = Vec::new();
     if file.is_program {
-        // Another program may be another student's, so it lends its class only as it would for javac.
+        // Another program in the same folder may be another student's answer. So its classes are offered only if its
+        // file is named after one of them, which is also how javac would find it.
         let offers_classes =
             |other: &&JavaFile<'_>| other.root == file.root && (!other.is_program || other.is_named_after_class);
         candidates.extend(all.iter().flatten().filter(offers_classes));
     }
 
-    // The first of several classes with one name is taken.
+    // If several files declare the same class, the first is taken. So sort them: imported packages first, then the
+    // file's own package, then files that are named after their class.
     let outline = Outline::of_text(&file.source.text);
     candidates.shared_sort_by_key(|other| {
         let is_imported = other
@@ -101,8 +110,8 @@ fn with_dependencies(file: &JavaFile<'_>, all: &[Option<JavaFile<'_>>]) -> Vec<S
     OtherListings::new(&sources).with_dependencies(&file.source)
 }
 
-/// The answers among the submissions. A file with only classes belongs to the programs beside it that use it. If none
-/// does, it is an answer itself.
+/// The answers among the submissions. A file with only classes is part of each program that uses it. If no program uses
+/// it, it is an answer itself.
 pub(super) fn answers(submissions: &[Submission]) -> Vec<Answer<'_>> {
     let files = Vec::from_iter(submissions.iter().map(JavaFile::of));
     let sources = Vec::from_iter(files.iter().map(|file| match file {
@@ -110,6 +119,7 @@ pub(super) fn answers(submissions: &[Submission]) -> Vec<Answer<'_>> {
         None => Vec::new(),
     }));
     let is_used = |path: &str| {
+        // The first source of each list is the file itself.
         let mut dependencies = sources.iter().flat_map(|sources| sources.iter().skip(1));
         dependencies.any(|used| used.name == path)
     };

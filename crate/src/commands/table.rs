@@ -3,6 +3,7 @@
 use comfy_table::{ColumnConstraint, ContentArrangement, Table, Width};
 
 pub(crate) fn new(headings: &[&str]) -> Table {
+    // A preset has one character for each kind of border. Only those of the rule below the headings are set.
     let mut table = Table::new();
     table
         .load_preset("     ──            ")

@@ -1,4 +1,4 @@
-//! The value of `--topic`.
+//! Parses the value of the option `--topic`, such as `orders:3:2`.
 
 use crate::message::{Message, message};
 use crate::node::NewTopic;

@@ -1,4 +1,5 @@
-//! Where records were appended, and which brokers had no memory for them.
+//! Collects from a run's events which partitions got records, and which brokers rejected records for lack of memory.
+//! The cluster turns these into warnings for its host.
 
 use crate::node::{EffectKind, Note, TopicPartition};
 use crate::ordered::BTreeSet;
@@ -7,7 +8,9 @@ use crate::wire::ErrorCode;
 
 #[derive(Default)]
 pub(super) struct Appends {
+    /// Each broker and partition with an append.
     pub accepted: BTreeSet<(ProcessId, TopicPartition)>,
+    /// The brokers that have rejected a batch.
     pub rejected_by: BTreeSet<ProcessId>,
 }
 

@@ -1,4 +1,7 @@
-//! Bounds the number of the host's sockets, and the memory of their requests and responses. docs/reference/limits.md has the rules.
+//! Bounds the number of the host's sockets, and the memory of their requests and responses.
+//!
+//! The host reads a large request only once its socket has a *reservation* of memory for it. Large responses that the
+//! clients do not read are bounded by resetting sockets. docs/reference/limits.md has the rules.
 
 use super::sockets::Socket;
 use super::{CONTROLLER, Cluster, Event, SocketId};
@@ -14,7 +17,9 @@ const CHECK_INTERVAL: Duration = Duration::from_ms(500);
 
 #[derive(Default)]
 pub(super) struct Limits {
+    /// The most sockets, or `None` for no limit.
     sockets_max: Option<usize>,
+    /// When to look for idle and stalled sockets next.
     next_check: Instant,
     /// The limits that have been reached. Each is reported once.
     reached: Vec<SocketLimit>,
@@ -54,6 +59,7 @@ impl Cluster {
 
         self.report(SocketLimit::Sockets);
         let idle = self.sockets.iter().filter(|(id, socket)| {
+            // A socket gets its gateway with its first complete request.
             let is_unused = socket.gateway.is_none() && socket.frames.buffered() == 0;
             let is_silent = self.now().since(socket.active_at) >= IDLE_AFTER;
             is_unused || (is_silent && !self.interceptor.has_pending_request(**id))
@@ -63,7 +69,8 @@ impl Cluster {
         true
     }
 
-    /// Lets the host read the large requests that fit into the limit. A single request fits, however large it is.
+    /// Gives a reservation to each waiting large request that fits into the limit, so that the host reads it. If
+    /// nothing is reserved, a request gets one however large it is.
     pub(super) fn reserve_requests(&mut self) {
         let limit = self
             .server(CONTROLLER)
@@ -82,6 +89,7 @@ impl Cluster {
                 socket.has_reservation = true;
                 socket.active_at = now;
                 reserved += size;
+                // This event tells the host to continue reading the socket.
                 self.events.push(Event::Socket(*id, socket.forwarded()));
             }
         }
@@ -134,8 +142,9 @@ impl Cluster {
         }
     }
 
-    /// The socket to reset if unread responses exceed the limit: one that has stopped reading, or else the one with the
-    /// newest request. A single socket is never reset.
+    /// The socket to reset, with its gateway, if the large unread responses exceed the limit. A socket whose client has
+    /// stopped reading is preferred, and then the one with the newest request. If only one socket has such responses,
+    /// it is not reset.
     fn excess_reader(&self) -> Option<(sim::ProcessId, SocketId)> {
         let unread = self.sockets.iter().filter_map(|(id, socket)| {
             let bytes = self.lab.unread_bytes(socket.gateway?, *id)?;

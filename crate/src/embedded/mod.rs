@@ -1,7 +1,8 @@
 //! A cluster that a program embeds and drives: the engine behind `createCluster` and `steplog lab --listen`.
 //!
-//! Owns a lab with one controller and the brokers. In: calls of its own clients, faults, bytes from the host's sockets,
-//! and time. Out: [`Event`]s. It keeps no trace, but can record its inputs for a replay.
+//! It owns a lab with one controller and the brokers. The embedding program is its *host*. The host supplies the time,
+//! faults, the bytes from its sockets, and the calls of its own simulated clients, and gets [`Event`]s back. The
+//! cluster keeps no trace, but can record its inputs for a replay.
 
 mod appends;
 mod limits;
@@ -33,7 +34,7 @@ pub use self::setup::Setup;
 pub use self::sockets::SocketInput;
 pub use crate::gateway::{SocketEvent, SocketId};
 
-/// A process has the number of its node id. The controller's is 0, and the brokers follow.
+/// The controller's process. Every node's process id equals its node id: the controller is 0, and the brokers follow.
 const CONTROLLER: ProcessId = ProcessId(0);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -100,6 +101,7 @@ pub struct Cluster {
     /// Processes of removed clients, for reuse: a world cannot drop a process.
     spare_clients: Vec<ProcessId>,
     powered_off: BTreeSet<ProcessId>,
+    /// Whether addresses have been advertised, so that real clients can connect.
     is_listening: bool,
     sockets: BTreeMap<SocketId, Socket>,
     /// The sockets whose gateways the next [`Cluster::run`] resumes, unless the host pauses them first.
@@ -120,7 +122,7 @@ impl Cluster {
             lab.skip_hashing();
         }
 
-        // Each step spawns one process.
+        // Run the start event of each node, so that no node is down when the host first looks.
         for _ in lab.world().process_ids() {
             lab.step_until(Instant::ZERO, &mut NoTrace);
         }
@@ -192,6 +194,7 @@ impl Cluster {
     }
 
     pub fn next_event_at(&self) -> Option<Instant> {
+        // A socket that can resume is work to do at once.
         if self.resumable.is_empty() { self.lab.world().next_at() } else { Some(self.lab.world().now()) }
     }
 
@@ -199,19 +202,20 @@ impl Cluster {
         self.input_at(self.now() + delay, HostInput::Wake(call));
     }
 
-    /// Runs at most `steps_max` events up to `limit`. Stops at the first reply, so that the caller can continue at that
-    /// instant, and when a socket has enough to write.
+    /// Runs at most `steps_max` events up to `limit`. It stops early at the first reply, so that the caller can
+    /// continue at that instant, and when a socket has so much response data that the host must write it first.
     pub fn run(&mut self, limit: Instant, steps_max: u32) -> Vec<Event> {
         let mut appends = Appends::default();
-        let mut last = Vec::<sim::Event>::new();
+        // The trace of the current step, which holds at most one event.
+        let mut traced = Vec::<sim::Event>::new();
         // Only real clients need warnings and findings, and a trace slows the world down.
         let needs_trace = self.is_listening || self.is_recording() || !self.sockets.is_empty();
 
         self.resume_sockets();
         for _ in 0..steps_max {
-            let trace: &mut dyn Trace = if needs_trace { &mut last } else { &mut NoTrace };
+            let trace: &mut dyn Trace = if needs_trace { &mut traced } else { &mut NoTrace };
             let Some(stepped) = self.lab.next_event(limit, trace) else { break };
-            if let Some(event) = last.pop() {
+            if let Some(event) = traced.pop() {
                 if let Some(recorder) = active(&mut self.recorder) {
                     recorder.findings.observe(&event, &self.lab);
                 }
@@ -266,6 +270,7 @@ impl Cluster {
                     self.events.push(Event::Reply(call, Reply::Done));
                 }
             }
+            // A removed client's process can be reused once it is down.
             Some(Change::Fault(Fault::Kill(process))) if self.lab.host_client(process).is_some() => {
                 self.spare_clients.push(process);
             }
@@ -282,6 +287,7 @@ impl Cluster {
         }
 
         for (process, call, reply) in replies {
+            // `Returned` only says that `send()` has returned. The send's result is a later reply.
             if call != CallId::NONE && reply != Reply::Returned && self.lab.host_client(process).is_some() {
                 self.events.push(Event::Reply(call, reply));
             }
@@ -314,6 +320,7 @@ impl Cluster {
 
     // --- brokers ---
 
+    /// Each broker's node id and process. `servers` includes the controller, so the brokers are 1 to its length - 1.
     fn broker_processes(&self) -> impl Iterator<Item = (i32, ProcessId)> + use<> {
         (1..).zip((1..self.lab.servers().len() as u32).map(ProcessId))
     }

@@ -1,4 +1,7 @@
-//! Writes a cluster's journal: a header, each input, and from time to time a status. docs/reference/limits.md has the limits.
+//! Records an embedded cluster, so that the page can replay it.
+//!
+//! The journal has a header, each of the host's inputs, and from time to time a [`Status`]. The recording stops when it
+//! grows too large. docs/reference/limits.md has the limits.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,10 +13,11 @@ use crate::message::{Argument, Message, message};
 use crate::node::{Duration, Instant};
 use crate::record::Codec;
 
-/// The page keeps the compressed journal, and a report is opened from the uncompressed one.
+/// The limit of the compressed journal, which the page keeps in memory.
 const COMPRESSED_BYTES_MAX: usize = 96 << 20;
+/// The limit of the uncompressed journal, from which a report is opened.
 const JOURNAL_BYTES_MAX: usize = 384 << 20;
-/// The limit for all disks, of which the page keeps a copy too.
+/// The limit of all brokers' disks together, because the page's replay holds the same data.
 const DISK_BYTES_MAX: u64 = 256 << 20;
 
 const STATUS_INTERVAL: Duration = Duration::from_ms(1_000);
@@ -79,7 +83,7 @@ fn encode(value: &impl Serialize) -> Vec<u8> {
 
 impl Recorder {
     pub fn new(setup: &Setup) -> Recorder {
-        // The fastest codec, because clients wait for it.
+        // Snappy is the fastest codec, and the clients wait while the journal is compressed.
         let mut journal = Journal::new(Codec::Snappy);
         journal.append(&encode(&(VERSION, setup)));
         Recorder {
@@ -114,7 +118,8 @@ impl Cluster {
         self.recorder.as_ref().is_some_and(Recorder::is_active)
     }
 
-    /// What went wrong for the real clients while the cluster was recording. Past a limit, one has the kind `Incomplete`.
+    /// What went wrong for the real clients while the cluster was recording. If a limit was reached, the list has a
+    /// finding of the kind `Incomplete`.
     pub fn findings(&self) -> &[Finding] {
         self.recorder.as_ref().map_or(&[], |recorder| recorder.findings.all())
     }
@@ -159,7 +164,8 @@ impl Cluster {
     /// Stops the recording at a limit, and records a status when one is due. Call this after running events.
     pub(super) fn update_recording(&mut self) {
         let Some(recorder) = self.recorder.as_ref().filter(|recorder| recorder.is_active()) else { return };
-        let stopped = recorder.exceeded_limit(self.lab.disk_usage().1);
+        let (_files, disk_bytes) = self.lab.disk_usage();
+        let stopped = recorder.exceeded_limit(disk_bytes);
         let is_status_due = self.lab.world().now() >= recorder.reported_at + STATUS_INTERVAL;
 
         if let Some(limit) = stopped {
@@ -179,13 +185,14 @@ impl Cluster {
         let Some(begun) = self.lab.begun() else { return };
         let Some(recorder) = active(&mut self.recorder) else { return };
 
-        // The status must not pass an event that has not run yet.
+        // The status has the time of the host's clock, but must stay before the next event, which has not run yet.
         let before_next = world
             .next_at()
             .map_or(self.clock, |next| Instant(next.0.saturating_sub(1)));
         let at = self.clock.min(before_next).max(world.now());
         let end_us = at.since(begun).0 as i64;
 
+        // Report only what has changed since the last status.
         let all = recorder.findings.all().iter().enumerate();
         let changed = all.filter(|(index, finding)| recorder.reported_findings.get(*index) != Some(finding));
         let findings: Vec<_> = changed.map(|(index, finding)| (index, finding.clone())).collect();

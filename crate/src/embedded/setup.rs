@@ -24,8 +24,8 @@ const LIVE_RETENTION: [(&str, u32); 5] = [
 /// The keys that the cluster sets itself, in addition to [`FIXED_NODE_KEYS`].
 const LISTENER_KEYS: [&str; 2] = ["inter.broker.listener.name", "listener.security.protocol.map"];
 
-/// The delays are short, since a host that follows real time waits for them. They are not zero, so that a retry loop
-/// moves the clock.
+/// The delays of disks and links are short, because a host that follows real time waits for them. They are not zero,
+/// so that time passes in a retry loop.
 const FLUSH_DELAY: Duration = Duration::from_us(10);
 const LINK: LinkSpec = LinkSpec {
     delay: Duration::from_us(10),
@@ -110,7 +110,7 @@ impl Setup {
             ("offsets.topic.num.partitions", 1),
             ("transaction.state.log.num.partitions", 1),
             ("share.coordinator.state.topic.num.partitions", 1),
-            // Transactions and share groups survive the loss of one of two brokers.
+            // With two brokers, a min ISR of 1 lets transactions and share groups survive the loss of one.
             ("transaction.state.log.min.isr", if self.brokers < 3 { 1 } else { 2 }),
             ("share.coordinator.state.topic.min.isr", if self.brokers < 3 { 1 } else { 2 }),
             ("broker.heartbeat.interval.ms", 500),

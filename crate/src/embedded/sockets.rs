@@ -1,4 +1,7 @@
-//! The host's sockets: splits their bytes into requests, matches those against the faults, and hands them to a gateway.
+//! Handles the host's sockets, on which real clients connect.
+//!
+//! It splits their bytes into requests, matches those against the injected faults, and hands them to a *gateway*: a
+//! simulated process that sends them to the brokers. The gateway's responses go back to the host as events.
 
 use bytes::Bytes;
 
@@ -35,21 +38,22 @@ pub(super) struct Socket {
     pub frames: FrameSplitter,
     /// The socket's gateway, which the `client.id` of its first request selects.
     pub gateway: Option<ProcessId>,
-    /// How many bytes the connection's send buffer has taken.
+    /// How many of the socket's bytes the simulated connection has taken.
     written: u64,
     /// When the client last sent bytes.
     pub active_at: Instant,
     /// Whether memory is reserved for the partly received request.
     pub has_reservation: bool,
-    /// The size of the responses since the gateway last resumed.
+    /// The size of the responses given to the host since the gateway last resumed. Above [`UNREAD_BYTES_MAX`], the
+    /// gateway pauses.
     unread_bytes: u64,
     /// When the host's send buffer became full. It is `None` while the buffer has room.
     pub full_since: Option<Instant>,
 }
 
 impl Socket {
-    /// Reports how many bytes the cluster has taken. An incomplete frame counts, unless the host must stop reading in
-    /// the middle of it.
+    /// The event that tells the host how many bytes the cluster has taken, so that it reads more. The bytes of an
+    /// incomplete request count as taken, except while that request waits for a reservation.
     pub fn forwarded(&self) -> SocketEvent {
         let incomplete = if self.awaits_reservation() { 0 } else { self.frames.buffered() as u64 };
         SocketEvent::Forwarded(self.written + incomplete)
@@ -70,7 +74,8 @@ impl Cluster {
     }
 
     pub(crate) fn cancel_request_fault(&mut self, id: u32) -> Result<(), Message> {
-        // The page tells a cancellation from a last hit by the difference between two statuses.
+        // A fault also becomes inactive when it is used up. The page recognizes a cancellation by two statuses between
+        // which the fault's hits did not change, so one is recorded before and one after.
         self.record_status(None);
         self.interceptor.cancel(id)?;
         self.record_status(None);
@@ -128,6 +133,7 @@ impl Cluster {
             unread_bytes: 0,
             full_since: None,
         });
+        // This closes the new socket again if its broker is down.
         self.close_unused_sockets(CloseReason::Refused);
     }
 
@@ -138,6 +144,7 @@ impl Cluster {
         self.resumable.push(id);
     }
 
+    /// Resumes the gateway of each socket that paused it with unread responses, unless the host's buffer is still full.
     pub(super) fn resume_sockets(&mut self) {
         for id in std::mem::take(&mut self.resumable) {
             if let Some(socket) = self.sockets.get_mut(&id)
@@ -157,6 +164,7 @@ impl Cluster {
         socket.active_at = now;
         let had_reservation = socket.has_reservation;
 
+        // Handle every complete request.
         let socket = loop {
             // After an invalid frame, the socket is gone.
             let Some(socket) = self.sockets.get_mut(&id) else { return };
@@ -189,6 +197,7 @@ impl Cluster {
             self.forward(id, GatewayInput::Open { broker });
         }
 
+        // The request's wall-clock time. The host's clock may be ahead of the last simulated event.
         let world = self.lab.world();
         let time_ms = world
             .clock(CONTROLLER)

@@ -33,8 +33,8 @@ pub struct AddressOptions {
 }
 
 impl AddressOptions {
-    /// Checks the options for a cluster of this many brokers. Errors call the port, bind and advertise options by their
-    /// `names`.
+    /// Checks the options for a cluster of this many brokers. `names` are the names of the port, bind and advertise
+    /// options, for the error messages.
     pub fn check(&self, brokers: u16, names: [&str; 3]) -> Result<ClientAddresses, String> {
         let [port_name, bind_name, advertise_name] = names;
         let parse_bind = |text: &str| {
@@ -101,7 +101,8 @@ impl ClientAddresses {
     }
 }
 
-/// The host, without brackets, and the ports of `HOST[:PORT[,PORT…]]`.
+/// Splits `HOST[:PORT[,PORT…]]` into the host, without brackets, and the ports. `[::1]:19092,29092` gives `::1` with
+/// `19092` and `29092`.
 fn split(text: &str) -> Option<(&str, Vec<&str>)> {
     let (host, rest) = match text.strip_prefix('[') {
         Some(rest) => rest

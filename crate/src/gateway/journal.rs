@@ -1,4 +1,5 @@
-//! A host's inputs as an append-only stream of bytes: each entry is postcard with a 4-byte size.
+//! The journal of an embedded cluster: its host's inputs as an append-only stream of bytes. Each entry is a 4-byte size
+//! followed by its postcard encoding.
 //!
 //! Only the engine that wrote a journal reads it, so this is not a stored format.
 
@@ -13,7 +14,8 @@ use crate::node::Instant;
 use crate::record::Codec;
 use crate::wire::frame::FrameSplitter;
 
-/// Entries are compressed in blocks of about this size. Each keyframe of a replay keeps one uncompressed.
+/// Entries are compressed in blocks of about this size. It is small because each keyframe of a replay, which is a saved
+/// copy of its state, holds one block uncompressed.
 const BLOCK_BYTES: usize = 64 << 10;
 const FASTEST_LEVEL: i32 = 1;
 
@@ -106,7 +108,7 @@ impl SharedJournal {
 #[derive(Clone)]
 pub(crate) struct Cursor {
     journal: SharedJournal,
-    /// The end of what `buffer` has been given.
+    /// The position in the journal up to which bytes have been read into `buffer`.
     position: usize,
     buffer: FrameSplitter,
     next: Option<Entry>,

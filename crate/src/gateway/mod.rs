@@ -1,4 +1,7 @@
-//! What a host program gives a simulated cluster, and the journal from which a page replays it.
+//! Connects a simulated cluster to its host, the program that embeds it and owns the sockets of real Kafka clients.
+//!
+//! A gateway is the simulated process that carries those clients' requests. Every change that the host makes is a
+//! [`HostInput`], and a journal of those lets the page replay the run.
 
 mod addresses;
 mod journal;
@@ -23,8 +26,9 @@ use crate::sim::ProcessId;
 pub(crate) enum HostInput {
     /// Makes the wall clock jump, as if the cluster had been created at this time.
     StartTime(i64),
+    /// Schedules a wake-up, which completes this call.
     Wake(CallId),
-    /// Starts one of our own clients, in the next new process or in that of a removed client.
+    /// Starts a simulated client for the host, in the next new process or in that of a removed client.
     AddClient(ProcessId, Client),
     RemoveClient(ProcessId),
     Call(ProcessId, CallId, Command),

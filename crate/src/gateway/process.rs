@@ -1,4 +1,5 @@
-//! A process whose connections to the brokers mirror the host's sockets. In the picture, it stands for a real client.
+//! The gateway: a simulated process that has one connection to a broker for each of the host's sockets. It sends the
+//! real clients' requests, and passes the responses back to the host. The views show it as a real client.
 
 use std::collections::VecDeque;
 
@@ -21,7 +22,8 @@ use crate::wire::frame::without_prefix;
 /// A broker's second listener, which only gateways connect to.
 pub(crate) const GATEWAY_LISTENER: ListenerId = ListenerId(1);
 
-/// Once it has given the host more than this, a gateway reads no further response until [`GatewayInput::Resume`].
+/// Once a gateway has given the host more response bytes than this, it stops reading the connection until
+/// [`GatewayInput::Resume`].
 pub(crate) const UNREAD_BYTES_MAX: u64 = SMALL_BYTES_MAX as u64;
 
 pub(crate) fn gateway_address(broker: i32) -> Address {
@@ -83,7 +85,8 @@ pub(crate) struct FaultedRequest {
 pub(crate) struct Gateway {
     sockets: BTreeMap<SocketId, Socket>,
     socket_of: BTreeMap<ConnId, SocketId>,
-    /// The host's inputs. Each command or slice handles one of them, so that every request has an event of its own.
+    /// The host's inputs. Each `Input::Command` or `Input::Slice` handles one of them, so that every request has an
+    /// event of its own.
     inputs: VecDeque<(SocketId, GatewayInput)>,
     /// The events for the host. It is `None` in a replay, which has no sockets.
     events: Option<Vec<(SocketId, SocketEvent)>>,
@@ -139,6 +142,7 @@ impl Gateway {
     }
 
     fn send(&mut self, conn: ConnId, frame: Bytes, action: Option<Action>, out: &mut Outbox<'_>) {
+        // The observer may have notes that must follow the send, such as the completion of a batch with `acks=0`.
         let after_send = self
             .observer
             .as_mut()
@@ -154,6 +158,7 @@ impl Gateway {
         {
             self.faults
                 .push(FaultedRequest { conn, write, correlation_id: request.correlation_id(), action });
+            // No call waits for this reply. It only makes the lab call `take_faults`.
             out.emit(EffectKind::Reply(CallId::NONE, Reply::Returned));
         }
     }
@@ -187,7 +192,8 @@ impl Gateway {
             observer.on_open(conn, broker);
         }
 
-        // The inputs that were held during the handshake go before all later ones, each with a slice of its own.
+        // The inputs that were held during the handshake go before all later ones. Each `Slice` effect requests one
+        // more event, in which one of them is handled.
         let previous = self.sockets.insert(socket, Socket::Open { conn, unread_bytes: 0 });
         if let Some(Socket::Connecting(held)) = previous {
             for input in held.into_iter().rev() {

@@ -1,4 +1,4 @@
-//! Reads an error as Kafka or one of its clients names it.
+//! Parses the error of an injected fault, under the name that Kafka or one of its client libraries gives it.
 
 use super::pairs;
 use crate::message::{Message, message};
@@ -44,7 +44,8 @@ pub(super) fn error_code(text: &str) -> Result<i16, Message> {
     Err(message!("intercept-with-error-examples", problem))
 }
 
-/// Removes what a language adds to the words: a package, `RD_KAFKA_RESP_ERR_`, `Err`, `Exception` or `Error`.
+/// Removes what a language adds to an error's words: a package, `RD_KAFKA_RESP_ERR_`, `Err`, `Exception` or `Error`.
+/// So `NOT_COORDINATOR` and `errors.NotCoordinatorException` both give `notcoordinator`.
 fn normalize(name: &str) -> String {
     let unqualified = name.rsplit(['.', ':']).next().unwrap_or(name);
     let letters = unqualified.replace(['_', ' '], "").to_ascii_lowercase();

@@ -54,8 +54,9 @@ impl RequestFault {
         Self::new(FrameAction::Hold(Duration::from_ms(ms.into())))
     }
 
-    /// Responds with `error` where a broker reports it: for the selected topics or partitions, or for the whole request.
-    /// What fails has no effect in the broker. Needs [`api`](Self::api).
+    /// Responds with `error` where a broker reports it: for the selected topics or partitions, or for the whole
+    /// request. The part of the request that fails has no effect in the broker. The fault also needs an
+    /// [`api`](Self::api).
     pub fn error(error: ErrorCode) -> Self {
         Self::new(FrameAction::Error(error.0))
     }
@@ -177,6 +178,7 @@ impl FromStr for RequestFault {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let text = text.trim();
+        // The kind may come first without its key: `hold ms=5` means `kind=hold ms=5`.
         let starts_with_kind = !text.is_empty() && !pairs::first_word(text).contains('=');
         let key = if starts_with_kind { "kind=" } else { "" };
         pairs::parse(&format!("{key}{text}"))

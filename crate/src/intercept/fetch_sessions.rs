@@ -11,8 +11,8 @@ use crate::wire::{ApiKey, Uuid};
 
 const INVALID_SESSION_ID: i32 = 0;
 const INITIAL_EPOCH: i32 = 0;
-/// A limit is needed because a client need not close its session. This is the default
-/// `max.incremental.fetch.session.cache.slots` of 3 brokers.
+/// The most sessions that are tracked. A limit is needed because a client need not close its session. It equals the
+/// default `max.incremental.fetch.session.cache.slots` of 3 brokers together.
 const SESSIONS_MAX: usize = 3_000;
 
 /// A session's partitions, which log entries share until they change.
@@ -77,8 +77,8 @@ impl FetchSessions {
         Some(partitions)
     }
 
-    /// The session's partitions before a request with this epoch. It is `None` if the request closes the session, or
-    /// has none.
+    /// The session's partitions before a request with this epoch. A positive epoch continues the session, 0 starts it
+    /// anew, and -1 closes it or uses none. The result is `None` in the last case, and for an unknown session.
     fn resume(&mut self, key: &(i32, SessionId), epoch: i32) -> Option<SessionPartitions> {
         if epoch > INITIAL_EPOCH {
             return Some(Arc::clone(&self.sessions.get(key)?.partitions));
@@ -113,6 +113,7 @@ fn accepted_session(entry: &Entry) -> Option<SessionId> {
 }
 
 fn add(partitions: &mut SessionPartitions, topic: &(Uuid, String), index: i32) {
+    // Check first, because `make_mut` copies partitions that log entries share.
     if !partitions.0.get(topic).is_some_and(|known| known.contains(&index)) {
         Arc::make_mut(partitions).insert(topic, index);
     }

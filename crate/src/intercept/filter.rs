@@ -97,6 +97,8 @@ impl RequestFilter {
             return Err(message!("intercept-unserved-api", name));
         }
 
+        // Each given key must be something that the API's requests can name. Metadata is an exception for `partition`,
+        // because its response lists partitions.
         for (key, is_given, resource) in [
             ("topic", self.topic.is_some(), ResourceType::Topic),
             ("partition", self.partition.is_some() && api != ApiKey::METADATA, ResourceType::Partition),
@@ -138,6 +140,7 @@ impl RequestFilter {
             }
         }
 
+        // A filter without a topic and a partition also matches a request that has no topics.
         let has_topic = !selected.is_empty() || (self.topic.is_none() && self.partition.is_none());
         let has_group = self
             .group

@@ -1,4 +1,7 @@
-//! The newest completed requests, as frames. Each class of request has its own limits, so none evicts another.
+//! The request log: the newest completed requests of real clients, with their responses, as undecoded frames.
+//!
+//! It has a separate queue for each class of request, with its own limits. So a flood of heartbeats or Produce requests
+//! does not evict the rarer ones.
 
 use std::collections::VecDeque;
 
@@ -14,7 +17,7 @@ use crate::wire::messages::share::fetch::{ShareFetchRequest, ShareFetchResponse}
 use crate::wire::messages::share::heartbeat::ShareGroupHeartbeatResponse;
 use crate::wire::{ApiKey, Message, RequestFrame, decode_response};
 
-/// The limits of each class. The log is always on, so they are small beside the memory of a cluster.
+/// The limits of each class. The log is always on, so they are small compared with the memory of a cluster.
 const ENTRIES_MAX: usize = 10_000;
 const BYTES_MAX: usize = 8 << 20;
 /// The largest frame that is copied. Copying a larger one would cost throughput.

@@ -114,7 +114,8 @@ impl LoggedRequest {
 
 fn read_response(frame: &Bytes, api: ApiKey, version: i16) -> Reading {
     match tree::response(frame, api, version) {
-        // The response to an unsupported version has version 0 (KIP-511).
+        // A broker that does not support the version of an ApiVersions request responds in version 0 (KIP-511). So if
+        // decoding fails, which the second value reports, try that version.
         (_, Some(_)) if api == ApiKey::API_VERSIONS => tree::response(frame, api, 0),
         reading => reading,
     }

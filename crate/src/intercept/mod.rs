@@ -67,6 +67,7 @@ impl From<FrameAction> for Action {
 
 struct InjectedFault {
     fault: RequestFault,
+    /// How many matching requests have passed unaffected, towards the fault's `skip`.
     skipped: u32,
     status: FaultStatus,
 }
@@ -137,8 +138,10 @@ impl Interceptor {
         let kind = action.as_ref().map(|action| action.kind);
         entry.fault = kind.map(FrameAction::verb);
 
+        // Decide whether the request never reaches the broker.
         let is_dropped = match kind {
             Some(FrameAction::CutBefore(_)) => true,
+            // Without a response to carry the error, as with `acks=0`, the connection is closed instead.
             Some(FrameAction::Error(_)) => !expects_response,
             _ => connection.is_cut,
         };
@@ -210,8 +213,9 @@ impl Interceptor {
 
 /// The action of the fault that affects this request, if any.
 ///
-/// Every matching fault counts the request towards its `skip`. Of those that are due, only the oldest affects it.
-/// An error waits for a request whose response has a field for it.
+/// Every matching fault counts the request towards its `skip`. Of the faults that have skipped enough requests, only
+/// the oldest affects this one. A fault that injects an error is not used up by a request whose response has no field
+/// for that error.
 fn apply_faults(faults: &mut [InjectedFault], entry: &Entry, topic_names: TopicNames<'_>) -> Option<Action> {
     let resources = LazyCell::new(|| Resources::of(entry));
     let mut action = None;
@@ -232,6 +236,7 @@ fn apply_faults(faults: &mut [InjectedFault], entry: &Entry, topic_names: TopicN
         {
             action = Some(Action { kind: fault.action, failing });
             status.hits = status.hits.saturating_add(1);
+            // The fault is used up once it has affected `times` requests.
             status.active = fault.times != Some(status.hits);
         }
     }

@@ -7,6 +7,7 @@ use crate::spelling::excerpt;
 
 pub(super) type Pairs = BTreeMap<String, String>;
 
+/// Parses pairs that are separated by whitespace, such as `api=Produce client="my app"`.
 pub(super) fn parse(text: &str) -> Result<Pairs, Message> {
     let mut pairs = Pairs::new();
     let mut rest = text.trim();
@@ -36,6 +37,7 @@ fn split_value(text: &str) -> Option<(String, &str)> {
         return Some((value.to_owned(), rest));
     };
 
+    // Find the closing quote, which is the first that no backslash escapes.
     let mut is_escaped = false;
     let length = inside.bytes().position(|byte| {
         let is_end = byte == b'"' && !is_escaped;

@@ -1,5 +1,7 @@
-//! The topics, partitions and groups that a request refers to. They are found by field name, so no API needs code of
-//! its own.
+//! Finds the topics, partitions and groups that a request refers to.
+//!
+//! It walks the decoded request and recognizes them by the field names of Kafka's message schemas, so no API needs code
+//! of its own.
 
 use super::TopicNames;
 use super::log::Entry;
@@ -27,10 +29,12 @@ impl ResourceType {
     /// the value of the last `resource_type` field before it.
     fn of(parent: &str, field: &str, config_type: i64) -> Option<ResourceType> {
         match (parent, field, config_type) {
+            // These are the topics that a fetch removes from its session.
             ("forgotten_topics_data", ..) => None,
             (_, "topic" | "topic_id" | "topic_name" | "topic_names" | "subscribed_topic_names", _)
             | ("topics" | "topic_data" | "v3_and_below_topics", "name", _)
             | ("resources", "resource_name", TOPIC_CONFIG) => Some(ResourceType::Topic),
+            // A partition index in these fields does not count as a partition of the request.
             ("assignments" | "cursor", ..) => None,
             (_, "index" | "partition" | "partition_index" | "partition_indexes" | "partitions", _) => {
                 Some(ResourceType::Partition)
@@ -55,6 +59,7 @@ impl ResourceType {
                 .fields
                 .iter()
                 .any(|child| self.occurs_in_field(field, child.name, &child.ty)),
+            // A `resource_name` field can be a topic or a group, so both config types are tried.
             _ => [TOPIC_CONFIG, GROUP_CONFIG]
                 .iter()
                 .any(|config| Self::of(parent, field, *config) == Some(self)),
@@ -89,10 +94,11 @@ impl Resources {
     /// The resources that the request names, together with those in `topics`.
     fn read(request: &RequestFrame, topics: Partitions) -> Resources {
         let mut resources = Resources { topics, groups: BTreeSet::new() };
-        // The partitions of the last topic.
+        // A partition index belongs to the topic that was named last. This is that topic's set of partitions.
         let mut partitions = None;
-        // The enclosing fields, with their depths.
+        // The names of the fields from the root down to the current node, each with its depth.
         let mut path: Vec<(u8, &str)> = Vec::new();
+        // The last values of the fields `resource_type` and `key_type`, which say what the names after them refer to.
         let mut config_type = 0;
         let mut key_type = GROUP_KEY;
 

@@ -1,4 +1,4 @@
-//! The settings and programs of the clients that the reader adds.
+//! The settings and programs of the clients that the reader adds during a run.
 
 use crate::config::GROUP_KEYS;
 use crate::console::Check;
@@ -20,8 +20,9 @@ impl Client {
     }
 
     pub(super) fn for_java(name: &str, files: &[Source]) -> Check<Client> {
-        let config = BTreeMap::new();
-        Ok(Client { name: name.to_owned(), kind: java_kind(files, &config, &config)?, config })
+        let no_settings = BTreeMap::new();
+        let kind = java_kind(files, &no_settings, &no_settings)?;
+        Ok(Client { name: name.to_owned(), kind, config: no_settings })
     }
 
     /// A share consumer, and the settings in `config` that belong to its group instead.
@@ -44,7 +45,8 @@ impl Client {
     }
 }
 
-/// What a Java program is drawn as, or its compile errors.
+/// Compiles a Java program, and returns the kind of client that the views show it as. The error lists its compile
+/// errors. `config` and `fixed` are passed to [`executable`].
 pub(super) fn java_kind(
     files: &[Source],
     config: &BTreeMap<String, String>,
@@ -89,7 +91,9 @@ pub(super) fn is_unedited(program: &Program, source: &str) -> bool {
     program.lines.join("\n") == source
 }
 
+/// Parses the generated `source` of an added consumer.
 pub(super) fn consumer_program(name: &str, kind: ClientKind, topics: &[String], source: &str) -> Check<Program> {
+    // The parser needs a number of partitions for each topic. These programs name no partition, so 1 will do.
     let names = Names { topics: topics.iter().map(|topic| (topic.as_str(), 1)).collect(), ..Names::default() };
     Program::parse(name, kind, source, &names).map_err(|error| error.message)
 }

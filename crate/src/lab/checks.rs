@@ -139,6 +139,7 @@ impl<'a> Checks<'a> {
             }
             Control::Acknowledge { client, acknowledgement } => {
                 self.scenario.client_named(client)?;
+                // The control may choose among the explicit acknowledgements, but not change the acknowledgement mode.
                 let current = self
                     .scenario
                     .acknowledgement_of(client)
@@ -157,6 +158,7 @@ impl<'a> Checks<'a> {
                 self.check_can_send(self.scenario.client_named(client)?)?;
                 self.check_used_topics(std::slice::from_ref(topic))?;
                 check_key_and_value(key.as_deref().unwrap_or_default(), value.as_deref().unwrap_or_default())?;
+                // A topic that does not exist yet is taken to have one partition.
                 let count = self.scenario.partition_count(topic).unwrap_or(1);
                 ensure(partition.is_none_or(|partition| (0..count).contains(&partition)), || {
                     message!("control-partition-range", topic, last = count - 1)
@@ -173,7 +175,7 @@ impl<'a> Checks<'a> {
                 self.check_transaction(self.scenario.client_named(client)?, *command)
             }
             Control::Node { node, command } => self.scenario.cluster.check_node_command(*node, *command),
-            // To lose a response needs a running node, as a pause does.
+            // A node can lose a response only while it runs, which is also the condition for a pause.
             Control::LoseResponse { node } => self.scenario.cluster.check_node_command(*node, NodeCommand::Pause),
             Control::Configure { target, key, value } => {
                 check_key_and_value(key, value)?;
@@ -182,7 +184,7 @@ impl<'a> Checks<'a> {
             Control::RunJava { name, files } => self.check_java(name, files),
             Control::AddInstance { name, of } => {
                 let (instance, _) = self.scenario.instance_of(of, name)?;
-                self.check_new_client(&instance.before_run(true))
+                self.check_new_java_client(&instance)
             }
             Control::Java { name, fault } => {
                 let client = self.scenario.client_named(name)?;
@@ -260,16 +262,14 @@ impl<'a> Checks<'a> {
             check_topic_name(topic).map_err(Message::verbatim)?;
         }
 
-        let new = topics
+        let new_topics = topics
             .iter()
             .filter(|topic| self.scenario.partition_count(topic).is_none())
             .count() as i64;
-        let defaults = self
-            .scenario
-            .experiment()
-            .brokers()
-            .filter_map(|node| node.config.get("num.partitions")?.parse().ok());
-        self.check_more_partitions(new * defaults.max().unwrap_or(1_i64))
+        let brokers = self.scenario.experiment().brokers();
+        let partition_defaults = brokers.filter_map(|node| node.config.get("num.partitions")?.parse().ok());
+        let partitions_per_topic: i64 = partition_defaults.max().unwrap_or(1);
+        self.check_more_partitions(new_topics * partitions_per_topic)
     }
 
     fn check_topic_config(&self, config: &BTreeMap<String, String>) -> Check {
@@ -277,6 +277,7 @@ impl<'a> Checks<'a> {
         self.with_broker_configs(|broker| check_topic_configs(config, broker))
     }
 
+    /// Runs a check that depends on the brokers' settings, with the static settings of the first node.
     fn with_broker_configs(&self, check: impl FnOnce(BrokerConfigs<'_>) -> Result<(), ConfigError>) -> Check {
         let Some(server) = self.scenario.cluster.server_machines().next() else { return Ok(()) };
         check(BrokerConfigs { node: None, cluster: None, server: server.config() }).map_err(|error| error.to_message())
@@ -295,6 +296,8 @@ impl<'a> Checks<'a> {
     pub fn check_room_for_client(&self) -> Check {
         let programs = &self.scenario.programs;
         let all = self.scenario.cluster.clients().len();
+
+        // Count the clients of the Java programs that have ended. `owner` is the index of a program's first client.
         let has_ended =
             |owner: &usize| programs.is_started_by_program(*owner) && programs.lifecycle(*owner).ending.is_some();
         let ended = (0..all)
@@ -330,6 +333,12 @@ impl<'a> Checks<'a> {
         Ok(())
     }
 
+    /// Checks a client that a Java program will create. Its settings are not known yet, so a placeholder is checked.
+    fn check_new_java_client(&self, client: &Client) -> Check {
+        let is_created_by_program = true;
+        self.check_new_client(&client.before_run(is_created_by_program))
+    }
+
     fn check_java(&self, name: &str, files: &[Source]) -> Check {
         ensure(!self.scenario.is_hosted, || message!("control-hosted-java"))?;
 
@@ -343,9 +352,10 @@ impl<'a> Checks<'a> {
         })?;
 
         let experiment = self.scenario.experiment();
+        // The files either replace those of an existing program, or are a new program with a new client.
         match experiment.java_program(name).zip(experiment.client(name)) {
             Some((program, client)) => java_kind(files, &client.config, &program.fixed).map(drop),
-            None => self.check_new_client(&Client::for_java(name, files)?.before_run(true)),
+            None => self.check_new_java_client(&Client::for_java(name, files)?),
         }
     }
 
@@ -372,6 +382,7 @@ impl<'a> Checks<'a> {
 
     fn check_stream(&self, name: &str, topic: &String, per_second: u32) -> Check {
         let client = self.scenario.client_named(name)?;
+        // A rate of 0 stops the client's stream.
         if per_second == 0 {
             return ensure(self.scenario.programs.stream_of(client).is_some(), || message!("control-no-stream", name));
         }

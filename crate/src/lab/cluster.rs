@@ -1,4 +1,4 @@
-//! The simulated cluster: its world, and which of the processes are nodes and clients.
+//! The simulated cluster: the simulator's world, and which of its processes are nodes and clients.
 
 use super::Member;
 use super::real::Relay;
@@ -114,7 +114,7 @@ impl SimulatedCluster {
             .map(|(node, _)| *node)
     }
 
-    /// The simulated nodes, including those that are down.
+    /// The servers of all nodes, including those that are down.
     pub fn server_machines(&self) -> impl Iterator<Item = &Server<MemoryDisk>> {
         self.servers
             .values()
@@ -139,8 +139,8 @@ impl SimulatedCluster {
 
     /// The number of files on all disks, and their bytes.
     pub fn disk_usage(&self) -> (usize, u64) {
-        let disks = self.server_machines().map(|server| server.disk().usage());
-        disks.fold((0, 0), |(files, bytes), disk| (files + disk.0, bytes + disk.1))
+        let usages = self.server_machines().map(|server| server.disk().usage());
+        usages.fold((0, 0), |(all_files, all_bytes), (files, bytes)| (all_files + files, all_bytes + bytes))
     }
 
     pub fn apply_memory_limits(&mut self) {

@@ -1,4 +1,4 @@
-//! A scenario as the console sees it.
+//! Implements [`console::ClusterAccess`], through which the console's commands read and change a lab's cluster.
 
 use super::Member;
 use super::checks::Checks;
@@ -70,8 +70,9 @@ impl console::ClusterAccess for Scenario {
     }
 
     fn start(&mut self, terminal: usize, previous: Option<ProcessId>, process: Process, event: EventId) -> ProcessId {
+        // A terminal keeps one simulated process, whose machine is replaced for each command.
         let member = Member::terminal(process);
-        let process = match previous {
+        let process_id = match previous {
             Some(process) => {
                 self.cluster.world.replace_machine(process, member);
                 process
@@ -83,8 +84,8 @@ impl console::ClusterAccess for Scenario {
         };
 
         self.cluster
-            .inject(Fault::Start { process, boot: Duration::ZERO }, event);
-        process
+            .inject(Fault::Start { process: process_id, boot: Duration::ZERO }, event);
+        process_id
     }
 
     fn give_input(&mut self, process: ProcessId, input: ConsoleInput, event: EventId) {

@@ -1,4 +1,5 @@
-//! Executes the reader's controls: turns each into faults, calls of clients, or new processes.
+//! Executes controls, which are the reader's actions during a run, such as killing a node or adding a consumer. Each
+//! becomes faults, calls of clients, or new processes.
 
 use std::collections::VecDeque;
 
@@ -44,7 +45,8 @@ impl Controls {
         cluster.world.wake(at, CONTROL_TOKEN, None);
     }
 
-    /// Executes the oldest queued control. Events of the same instant may have come first, so it is checked again.
+    /// Executes the oldest queued control. It is checked again first, because other events of the same instant may have
+    /// changed the cluster since it was queued.
     pub fn execute_next(
         &mut self,
         scenario: &mut Scenario,
@@ -73,6 +75,7 @@ struct Execution<'a> {
     /// The control's number among those of the run.
     action: usize,
     event: EventId,
+    /// The commands for clients that the current event has produced so far.
     orders: &'a mut Vec<Order>,
 }
 
@@ -224,6 +227,8 @@ impl Execution<'_> {
         Ok(())
     }
 
+    /// Injects a fault into the Java program whose first client has the index `owner`. A pause and a resume also apply
+    /// to the processes of all its running clients.
     fn inject_into_java(&mut self, owner: usize, fault: JavaFault) {
         let Scenario { programs, cluster, .. } = self.scenario;
         programs.inject(owner, fault);
@@ -270,6 +275,8 @@ impl Execution<'_> {
 
     // --- settings ---
 
+    /// Changes a setting: with an admin request if it is dynamic, directly for a client, and otherwise at the next
+    /// start of each node.
     fn configure(&mut self, target: Target, key: String, value: String) -> Check {
         if let Some(resource) = self.scenario.dynamic_resource(&target, &key) {
             return self.administer(AdminCommand::AlterConfigs { resource, changes: vec![(key, Some(value))] });
@@ -300,25 +307,27 @@ impl Execution<'_> {
         let index = self.scenario.client_named(&setting.client)?;
         let experiment = self.scenario.experiment().clone();
         let Some(client) = experiment.clients.get(index) else { return Ok(()) };
-        let before = self.scenario.config_of(client);
+        let old_config = self.scenario.config_of(client);
         self.scenario
             .set(self.scenario.cluster.world.now(), &setting, Some(self.event));
 
-        // The standard consumer program follows enable.auto.commit.
+        // The generated consumer program calls `commit_sync` only if `enable.auto.commit` is false. If the setting has
+        // changed that, generate the program again.
         let position = experiment
             .programs
             .iter()
             .position(|program| program.client == client.name);
-        let Some(at) = position else { return Ok(()) };
+        let Some(program_index) = position else { return Ok(()) };
 
-        let program = &experiment.programs[at];
-        let config = self.scenario.config_of(client);
+        let program = &experiment.programs[program_index];
+        let new_config = self.scenario.config_of(client);
         let topics = program.topics();
-        if commits_manually(&before) != commits_manually(&config)
-            && is_unedited(program, &consumer_source(&topics, &before))
+        if commits_manually(&old_config) != commits_manually(&new_config)
+            && is_unedited(program, &consumer_source(&topics, &old_config))
         {
-            self.scenario.programs.experiment_mut().programs[at] =
-                consumer_program(&client.name, ClientKind::Consumer, &topics, &consumer_source(&topics, &config))?;
+            let source = consumer_source(&topics, &new_config);
+            self.scenario.programs.experiment_mut().programs[program_index] =
+                consumer_program(&client.name, ClientKind::Consumer, &topics, &source)?;
             self.scenario.programs.program_replaced(index);
         }
         Ok(())

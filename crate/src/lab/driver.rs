@@ -1,4 +1,7 @@
-//! Connects the programs to the simulated world: the warm-up, their commands and wake-ups, and the experiment's faults.
+//! Connects the experiment's programs to the simulated world.
+//!
+//! The driver takes the run through its warm-up (see [`Phase`]). In every event it passes the clients' replies to the
+//! programs, and gives the world the programs' commands (`Order`s), their wake-ups and the faults that are due.
 
 use std::collections::VecDeque;
 
@@ -11,25 +14,29 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
 use crate::sim::{Change, Fault, ProcessId, Stepped, Trap};
 
-/// The token of the programs' wake-ups. The token of a fault's start is 1 + the fault's index.
-const PROGRAMS: u64 = 0;
+/// The token of the programs' wake-ups. The wake-up that starts a fault has the token 1 + the fault's index.
+const PROGRAMS_TOKEN: u64 = 0;
 
+/// How far the start of the run has come. The phases follow each other in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
-    /// The number of servers that are not ready.
+    /// The nodes are starting. This many do not serve yet.
     Servers(usize),
-    /// The number of clients that have not started.
+    /// The clients are starting. This many have not booted yet.
     Clients(usize),
+    /// The topics are created, and the producers fetch their metadata.
     WarmUp,
+    /// The time from t = 0 on.
     Run,
 }
 
 #[derive(Clone)]
 pub(super) struct Driver {
-    /// The index of the fault behind each of the world's traps.
+    /// The index of the experiment's fault that each of the world's traps carries out. A trap waits for a matching
+    /// frame and then applies a fault to it.
     traps: Vec<usize>,
     phase: Phase,
-    /// Commands that wait for the event of their program line, in order.
+    /// The commands from program lines, oldest first. Each is delivered in the event that the trace has for its line.
     awaiting_line: VecDeque<Order>,
     /// The wake-ups that wait in the world's queue.
     wakes: BTreeSet<Instant>,
@@ -109,10 +116,11 @@ impl Driver {
             }
             Some(Change::Serving(process)) => self.on_serving(scenario, at, event, process),
             Some(Change::Booted(process)) => self.on_booted(scenario, process, orders),
-            Some(Change::Woke(PROGRAMS)) => {
+            Some(Change::Woke(PROGRAMS_TOKEN)) => {
                 self.wakes.remove(&at);
                 scenario.programs.tick(at, orders);
             }
+            // Any other wake-up starts one of the experiment's faults, except in a hosted lab, where it is the host's.
             Some(Change::Woke(token)) if token != CONTROL_TOKEN && !scenario.is_hosted => {
                 let index = (token - 1) as usize;
                 self.schedule_faults(scenario, Some(event), |programs, ids| programs.start_fault(index, at, ids));
@@ -196,6 +204,7 @@ impl Driver {
         scenario.programs.begin(now, orders);
     }
 
+    /// Gives the world the fault steps that `steps` returns, unless the scenario has been stopped.
     fn schedule_faults(
         &self,
         scenario: &mut Scenario,
@@ -250,13 +259,17 @@ impl Driver {
         }
     }
 
-    /// Submits commands. One from a program line waits for the event of that line, which becomes its cause.
+    /// Gives the programs' commands to their clients, and schedules the programs' next wake-up.
+    ///
+    /// A command from a program line is not delivered at once. The line first gets an event of its own, which the trace
+    /// then shows as the command's cause.
     fn submit(&mut self, scenario: &mut Scenario, orders: Vec<Order>, event: EventId) {
         scenario.add_created_clients(event);
         for order in orders {
             let owner = scenario.programs.owner_of(order.client);
+            let is_stopped = self.stopped_clients.is_some_and(|count| owner < count);
             match order.line {
-                Some(_) if self.stopped_clients.is_some_and(|count| owner < count) => {}
+                Some(_) if is_stopped => {}
                 Some(line) => {
                     scenario
                         .cluster
@@ -268,11 +281,15 @@ impl Driver {
             }
         }
 
+        // A new wake-up is needed only if none is scheduled at or before the programs' next timeout.
         if let Some(at) = scenario.programs.next_timeout()
             && self.wakes.first().is_none_or(|first| at < *first)
         {
             self.wakes.insert(at);
-            scenario.cluster.world.wake(at, PROGRAMS, Some(Causes::from(event)));
+            scenario
+                .cluster
+                .world
+                .wake(at, PROGRAMS_TOKEN, Some(Causes::from(event)));
         }
     }
 

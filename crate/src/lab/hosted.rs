@@ -1,4 +1,8 @@
-//! A lab that a host drives, and its replay: both apply the same inputs at the same positions.
+//! Applies the inputs of a host to a lab, or replays them from the host's journal.
+//!
+//! The host is the program that embeds the cluster and owns the sockets of real clients, such as Node. Its journal has
+//! each input with the number of queue entries that the world had executed by then. A replay applies the input after
+//! the same number of entries, and so repeats the run exactly.
 
 use super::Member;
 use super::cluster::SimulatedCluster;
@@ -11,15 +15,18 @@ use crate::sim::{Change, Fault, ProcessId, ProcessSpec, Stepped, Trace};
 
 #[derive(Clone, Default)]
 pub(super) struct HostInputs {
+    /// The address at which real clients reach each broker, by node id.
     advertised: BTreeMap<i32, Address>,
     /// The processes of the host's own clients.
     clients: Vec<ProcessId>,
-    /// The position in the journal, which only a replay has.
+    /// The position in the journal. It is `None` unless the lab is a replay.
     cursor: Option<Box<Cursor>>,
+    /// Whether the replay's trace hash has differed from the one in the journal. The replay stops then.
     has_diverged: bool,
 }
 
 impl HostInputs {
+    /// `journal` is given only for a replay. It is the host's journal, and the byte at which its entries start.
     pub fn new(journal: Option<(SharedJournal, usize)>) -> HostInputs {
         let cursor = journal.map(|(journal, position)| Box::new(Cursor::new(journal, position)));
         HostInputs { cursor, ..HostInputs::default() }
@@ -33,7 +40,8 @@ impl HostInputs {
         self.clients.iter().position(|client| *client == process)
     }
 
-    /// The world's next event. A replay goes no further than its journal.
+    /// Executes the world's next event, if it is at or before `limit`. A replay first applies the journal's entries
+    /// that are due, and goes no further than the end of its journal.
     pub fn step_world(
         &mut self,
         scenario: &mut Scenario,
@@ -46,14 +54,14 @@ impl HostInputs {
             let Some(cursor) = &mut self.cursor else {
                 return cluster.world.step_until(limit, trace);
             };
-            let executed = cursor.peek()?.executed;
+            let executed_at_entry = cursor.peek()?.executed;
             if self.has_diverged {
                 return None;
             }
 
             // The world runs up to the position at which the host applied the next entry.
-            let stepped = cluster.world.step_within(limit, executed, trace);
-            if stepped.is_some() || cluster.world.executed() < executed {
+            let stepped = cluster.world.step_within(limit, executed_at_entry, trace);
+            if stepped.is_some() || cluster.world.executed() < executed_at_entry {
                 return stepped;
             }
 
@@ -69,7 +77,7 @@ impl HostInputs {
         }
     }
 
-    /// Applies an input that the host has already checked.
+    /// Applies an input that the host has already checked. Returns `None` if it could not be applied nevertheless.
     pub fn apply(
         &mut self,
         scenario: &mut Scenario,
@@ -81,6 +89,8 @@ impl HostInputs {
         let next_process = ProcessId(cluster.world.process_ids().count() as u32);
         match input {
             HostInput::StartTime(epoch_ms) => cluster.world.set_epoch_ms(epoch_ms),
+            // Token 0 belongs to the programs' wake-ups, so the token is the call's id + 1. `Lab::woken_call` reverses
+            // this.
             HostInput::Wake(call) => cluster.world.wake(at, call.0.wrapping_add(1), None),
             HostInput::AddClient(process, client) => {
                 let member = Member::for_client(scenario.programs.experiment(), &client).ok()?;
@@ -90,6 +100,7 @@ impl HostInputs {
                     let name = format!("client-{}", cluster.servers().len() + self.clients.len());
                     cluster.add_process(ProcessSpec::named(&name), member, None);
                 } else {
+                    // The new client reuses the process of an earlier one.
                     cluster.world.replace_machine(process, member);
                 }
                 cluster
@@ -106,7 +117,8 @@ impl HostInputs {
                 }
             }
             HostInput::AddGateway(client_id) => {
-                let member = Member::gateway(Gateway::new(client_id, self.cursor.is_none()));
+                let is_live = self.cursor.is_none();
+                let member = Member::gateway(Gateway::new(client_id, is_live));
                 let spec =
                     ProcessSpec { name: format!("gateway-{}", next_process.0), ..ProcessSpec::named("127.0.0.1") };
                 let process = cluster.add_process(spec, member, None);
@@ -121,12 +133,14 @@ impl HostInputs {
             HostInput::Socket(process, socket, input) => {
                 update_topic_names(cluster, process);
                 cluster.gateway_mut(process)?.push(socket, input);
+                // A gateway handles the pushed input at its next command, so the command only serves to wake it.
                 submit_call(cluster, at, process, CallId::NONE, Command::Flush);
             }
         }
         Some(())
     }
 
+    /// Tells the broker in this process which addresses to advertise to real clients.
     fn advertise_at(&self, cluster: &mut SimulatedCluster, process: ProcessId) {
         if let Some(Member::Server(server)) = cluster.world.machine_mut(process) {
             server.set_forwarded_addresses(GATEWAY_LISTENER, &self.advertised);
@@ -144,6 +158,8 @@ impl HostInputs {
             let faulted = cluster.gateway_mut(*process).map(Gateway::take_faults);
             for request in faulted.unwrap_or_default() {
                 cluster.inject(Fault::Frame { write: request.write, action: request.action.kind }, stepped.event);
+
+                // If an injected error affects only some of the request's partitions, the broker must be told which.
                 if !request.action.failing.is_empty()
                     && let Some((broker, conn)) = cluster.world.peer(request.conn)
                     && let Some(Member::Server(server)) = cluster.world.machine_mut(broker)
@@ -165,6 +181,7 @@ fn submit_call(cluster: &mut SimulatedCluster, at: Instant, process: ProcessId, 
         .command(at + Duration::from_us(1), process, call, command, None);
 }
 
+/// Gives a gateway's observer the topic names that it lacks, from the cluster's metadata.
 fn update_topic_names(cluster: &mut SimulatedCluster, gateway: ProcessId) -> Option<()> {
     let names = cluster.frame_observer(gateway)?.topics.missing(cluster.metadata()?)?;
     cluster.gateway_mut(gateway)?.observer.as_mut()?.topics.merge(names);

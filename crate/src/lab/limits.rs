@@ -1,4 +1,4 @@
-//! Stops a simulated run that grows without bound. A live run has no end, and its own limits.
+//! Stops a simulated run that grows without bound. A live run, which never ends, has separate limits.
 
 use super::scenario::Scenario;
 use crate::message::message;
@@ -13,7 +13,7 @@ const FILES_MAX: usize = 500_000;
 /// The number of events between two checks, because measuring the disks visits every file.
 const MEASURE_DISKS_EVERY: u64 = 4096;
 
-/// The limit of a run whose events are kept: in the page, and for `steplog trace`.
+/// The most memory for the events of a run that keeps them, as the page and `steplog trace` do.
 const HISTORY_BYTES_MAX: usize = 1 << 30;
 
 /// Stops the run if it has exceeded a limit. Call this after each event.

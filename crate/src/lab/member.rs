@@ -19,6 +19,7 @@ use crate::tools::Tool;
 #[derive(Clone)]
 pub enum Member {
     Server(Box<Server<MemoryDisk>>),
+    /// Any other kind of process: a terminal's tool, a gateway or a relay.
     Client(Box<ClientProcess>),
     Tool(Box<ToolProcess>),
 }
@@ -54,6 +55,7 @@ impl Member {
         Ok(Member::Client(Box::new(process)))
     }
 
+    /// The node in this process. For a relay, it is the server that holds the native node's settings and files.
     pub fn as_server(&self) -> Option<&Server<MemoryDisk>> {
         if let Member::Server(server) = self { Some(server) } else { Some(&self.as_relay()?.server) }
     }
@@ -197,6 +199,7 @@ impl Machine for Member {
                 let log_dir = log_dir
                     .filter(|log_dir| **log_dir != config.metadata_log_dir)
                     .cloned();
+                // Without a directory, the path is empty, and so the whole disk fails.
                 server.disk_mut().fail(&log_dir.unwrap_or_default());
             }
         }

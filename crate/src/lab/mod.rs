@@ -2,6 +2,14 @@
 //!
 //! The page and `steplog run` both use it, so their traces are equal. [`Lab`] only composes its parts, and passes each
 //! event to them in a fixed order.
+//!
+//! This module uses these terms:
+//!
+//! - The *reader* is the user of the page, and a *control* is one of the reader's actions, such as killing a node.
+//! - A lab is *hosted* if another program, its *host*, embeds it and supplies its inputs, as Node does for
+//!   `createCluster`.
+//! - *Real clients* are Kafka clients outside the simulator. They reach a hosted lab through gateways.
+//! - *Real nodes* are native processes that replace the simulated brokers and controllers.
 
 mod added_clients;
 mod checks;
@@ -146,7 +154,8 @@ impl Lab {
         Ok(())
     }
 
-    /// Executes one event of the warm-up. Returns false if it was already over. The error is a [`WarmUpError`]'s reason.
+    /// Executes one event of the warm-up. Returns false if it was already over. The error is a [`WarmUpError`]'s
+    /// reason.
     pub(crate) fn step_warm_up(&mut self, trace: &mut dyn Trace) -> Result<bool, Message> {
         if self.driver.is_warm() {
             return Ok(false);
@@ -154,6 +163,7 @@ impl Lab {
 
         let programs = self.programs();
         if let Some(failure) = programs.measures().failures.first()
+// Report the first failure. The two lists hold its client and its message.
             && let Some(what) = programs.failure_messages().first()
         {
             return Err(Message::verbatim(&failure.client).with_detail(what));
@@ -245,7 +255,8 @@ impl Lab {
         self.begun().unwrap_or(self.scenario.cluster.world.now()) + until.unwrap_or(RUN_MAX)
     }
 
-    /// Executes the next event if it is at or before `limit`, even after the programs have ended.
+    /// Executes one event, if the next is at or before `limit`, even after the programs have ended. Returns whether it
+    /// did.
     pub(crate) fn step_until(&mut self, limit: Instant, trace: &mut dyn Trace) -> bool {
         self.next_event(limit, trace).is_some()
     }
@@ -269,6 +280,7 @@ impl Lab {
             self.scenario.programs.forget_old_records();
         }
 
+        // `orders` collects the commands that the programs give their clients during this event.
         let mut orders = Vec::new();
         self.driver.on_event(&mut self.scenario, &stepped, &mut orders);
         if matches!(stepped.change, Some(Change::Woke(CONTROL_TOKEN))) {
@@ -279,11 +291,16 @@ impl Lab {
         Some(stepped)
     }
 
-    /// Whether the programs may discard old records. Facts are evaluated when the programs end, and need whole lists
-    /// until then. After a reader's control, the facts are not checked.
+    /// Whether the programs may discard old records, to save memory in a run that does not end.
     fn may_forget_records(&self) -> bool {
+        // The facts are not checked after a reader's control, so nothing needs the old records.
+        if self.controls.has_executed_any() {
+            return true;
+        }
+
+        // Facts are evaluated when the programs end, and need all records until then.
         let has_open_facts = || !self.experiment().facts.is_empty() && !self.programs().ended();
-        self.controls.has_executed_any() || (self.programs().has_endless_loop() && !has_open_facts())
+        self.programs().has_endless_loop() && !has_open_facts()
     }
 
     /// Executes the next event, unless the programs have ended or it is after `limit`.
@@ -306,10 +323,10 @@ impl Lab {
     }
 
     /// The facts at this point. They are checked only if `judged` is set.
-    pub fn report(&self, place: RunMode, judged: bool) -> Report {
+    pub fn report(&self, run_mode: RunMode, judged: bool) -> Report {
         let ran = Ran {
             seed: self.seed,
-            place,
+            place: run_mode,
             trace_hash: self.scenario.cluster.world.trace_hash().value(),
             elapsed: self.elapsed(),
             judged,
@@ -440,6 +457,8 @@ impl Lab {
         if !self.is_hosted() || token == CONTROL_TOKEN {
             return None;
         }
+
+        // The token is the call's id + 1, because token 0 belongs to the programs' wake-ups.
         token.checked_sub(1).map(CallId)
     }
 
@@ -482,7 +501,8 @@ impl Replayable for Lab {
             Action::Fault(fault) => self.scenario.cluster.world.fault(at, *fault, None),
             Action::Set(setting) => self.scenario.set(at, setting, None),
             Action::Control(control) => {
-                // A fault of this instant may be ahead of the control's event in the queue.
+                // Stop the scenario now instead of in the control's event. Otherwise a fault of the same instant that
+                // is earlier in the queue would still be injected.
                 if *control == Control::StopScenario {
                     self.driver.stop_scenario(&mut self.scenario);
                 }

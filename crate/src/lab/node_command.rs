@@ -33,11 +33,12 @@ impl NodeCommand {
             (NodeCommand::Reconnect, _) if !is_isolated => Some(message!("node-is-not-isolated", node)),
             (NodeCommand::Isolate | NodeCommand::Reconnect, _) => None,
 
-            // A node that is down can only be started. Any other can crash.
+            // A node that is down can only be started. A node in any other state can crash.
             (NodeCommand::Start, ProcessState::Down) => None,
             (_, ProcessState::Down) => Some(message!("node-is-down", node)),
             (NodeCommand::Kill | NodeCommand::CutPower, _) => None,
 
+            // A paused node (`Stopped`, as by SIGSTOP) can also be resumed. A booting node accepts nothing else.
             (NodeCommand::Resume, ProcessState::Stopped) => None,
             (_, ProcessState::Stopped) => Some(message!("node-is-paused", node)),
             (_, ProcessState::Booting) => Some(message!("node-is-starting", node)),
@@ -52,7 +53,9 @@ impl NodeCommand {
         }
     }
 
-    /// The faults to inject. `all` are the processes of the world. Updates the set of `isolated` ones.
+    /// The faults that carry out this command on `process`. `all` are the processes of the world.
+    ///
+    /// `Isolate` and `Reconnect` also update the set of `isolated` processes, and need a fault for each link.
     pub(super) fn faults(
         self,
         process: ProcessId,

@@ -92,13 +92,14 @@ impl Scenario {
 
     /// Adds and starts a broker, and returns its id.
     pub fn start_next_broker(&mut self, event: EventId) -> Check<i32> {
-        // These defaults depend on the number of brokers, and must stay the same on all nodes.
+        // The defaults of these keys depend on the number of brokers. Write their current values into every node's
+        // settings first, so that the new broker does not change them and all nodes agree.
         let brokers = self.experiment().brokers().count();
         for node in &mut self.programs.experiment_mut().cluster.nodes {
-            for (key, most) in INTERNAL_TOPIC_KEYS {
+            for (key, default_max) in INTERNAL_TOPIC_KEYS {
                 node.config
                     .entry(key.to_owned())
-                    .or_insert_with(|| brokers.clamp(1, most).to_string());
+                    .or_insert_with(|| brokers.clamp(1, default_max).to_string());
             }
         }
 
@@ -107,6 +108,7 @@ impl Scenario {
 
         let id = node.id;
         let experiment = self.programs.experiment_mut();
+        // An empty focus already includes every node.
         if !experiment.focus.nodes.is_empty() {
             experiment.focus.nodes.push(node.id);
         }
@@ -116,6 +118,7 @@ impl Scenario {
 
     /// Gives a process to each client that a program has added to the experiment.
     pub fn add_created_clients(&mut self, event: EventId) {
+        // Both lists have the same order, so the first client without a process is at the index `clients().len()`.
         while let Some(client) = self.programs.experiment().clients.get(self.cluster.clients().len()) {
             if let Err(why) = self.cluster.add_client(self.programs.experiment(), client, event) {
                 self.programs.stop(why);
@@ -124,7 +127,7 @@ impl Scenario {
         }
     }
 
-    /// The user topics by name, then those that are being created.
+    /// The user topics in the order of their names, followed by those that are being created.
     pub fn topics(&self) -> Vec<TopicSummary> {
         let mut topics = Vec::new();
         if let Some(metadata) = self.cluster.metadata() {
@@ -137,6 +140,7 @@ impl Scenario {
                 });
             }
         }
+        // If the nodes are native processes, the topics come from a relay instead of the metadata.
         if let Some(relay) = self
             .cluster
             .running_relays()
@@ -178,14 +182,17 @@ impl Scenario {
         if is_java { Err(message!("control-java-client", name)) } else { Ok(()) }
     }
 
-    /// A copy of a Java program's client under another name, and that program.
-    pub fn instance_of(&self, of: &str, name: &str) -> Check<(Client, JavaProgram)> {
-        let client = &self.experiment().clients[self.client_named(of)?];
+    /// A new client called `name` that copies the Java client called `original`, and the program for it to run.
+    pub fn instance_of(&self, original: &str, name: &str) -> Check<(Client, JavaProgram)> {
+        let client = &self.experiment().clients[self.client_named(original)?];
         let program = self
             .experiment()
-            .java_program(of)
-            .ok_or_else(|| message!("control-not-java", name = of))?;
-        let client = Client { name: name.to_owned(), kind: client.kind, config: self.experiment().java_config(of) };
+            .java_program(original)
+            .ok_or_else(|| message!("control-not-java", name = original))?;
+
+        // `java_config` includes the settings of the program's declared producer, so the copy does not refer to that.
+        let config = self.experiment().java_config(original);
+        let client = Client { name: name.to_owned(), kind: client.kind, config };
         Ok((client, JavaProgram { producer: None, ..program.clone() }))
     }
 
@@ -203,7 +210,8 @@ impl Scenario {
             .find(|known| is_unedited(program, &known.source(&topics)))
     }
 
-    /// Where the cluster stores this key. `None` if a node reads it only when it starts.
+    /// The resource on which an admin request can change this key during the run. It is `None` for a client, and if
+    /// the change must wait for a node's next start.
     pub fn dynamic_resource(&self, target: &Target, key: &str) -> Option<ConfigResource> {
         let dynamic_key = BROKER_KEYS.find(key).filter(|key| key.is_dynamic());
         match target {
@@ -213,7 +221,7 @@ impl Scenario {
                 let is_cluster_wide = dynamic_key.is_some_and(|key| !key.is_per_broker());
                 is_cluster_wide.then_some(ConfigResource::ClusterDefault)
             }
-            // Only the broker itself accepts the request.
+            // A change for one broker must be sent to that broker, so it must be up.
             Target::Node { id } => {
                 let is_up = self.cluster.world.state(*self.cluster.servers().get(id)?) != ProcessState::Down;
                 let is_broker = self.experiment().brokers().any(|node| node.id == *id);
@@ -239,11 +247,13 @@ impl Scenario {
         }
         let Some(mut client) = self.programs.client_to_start(index) else { return Ok(()) };
 
-        // A declared `config` may be for several clients, and may leave the group to the code.
-        let known = client.kind.known_keys();
+        // A program's declared `config` may mix the keys of several clients, so keep only those of this kind of client.
+        let known_keys = client.kind.known_keys();
         client
             .config
-            .retain(|key, _| !names_plugin(key) && known.iter().any(|known| known.name == key));
+            .retain(|key, _| !names_plugin(key) && known_keys.iter().any(|known| known.name == key));
+
+        // The Java code may be what sets `group.id`. Use a placeholder, so that the check does not fail without one.
         if client.kind.is_consumer() {
             client
                 .config
@@ -255,9 +265,10 @@ impl Scenario {
         self.experiment().simulated_client_config(&client).map(drop)
     }
 
-    /// The setting's client, and its configuration with the setting applied.
+    /// The process of the setting's client, and its configuration with the setting applied. Fails if the client would
+    /// refuse that configuration.
     pub fn config_with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), InvalidConfig> {
-        let bad = |why| InvalidConfig::new(&setting.client, why);
+        let invalid = |why| InvalidConfig::new(&setting.client, why);
         // Until its program creates it, a client's process is a placeholder that accepts anything.
         if let Ok(index) = self.client_named(&setting.client)
             && !self.programs.has_been_created(index)
@@ -268,19 +279,20 @@ impl Scenario {
         let mut clients = self.experiment().clients.iter().zip(self.cluster.clients());
         let (client, process) = clients
             .find(|(client, _)| client.name == setting.client)
-            .ok_or_else(|| bad(message!("control-unknown-client")))?;
+            .ok_or_else(|| invalid(message!("control-unknown-client")))?;
 
         let mut keys = self.config_of(client);
         keys.extend(pairs_of(&self.deferred, client));
         keys.insert("bootstrap.servers".to_owned(), self.experiment().simulated_bootstrap());
         keys.insert(setting.key.clone(), setting.value.clone());
 
-        if let Some(Member::Client(process)) = self.cluster.world.machine(*process) {
-            process.accepts(&keys).map_err(|error| bad(error.to_message()))?;
+        if let Some(Member::Client(machine)) = self.cluster.world.machine(*process) {
+            machine.accepts(&keys).map_err(|error| invalid(error.to_message()))?;
         }
         Ok((*process, keys))
     }
 
+    /// Sends a setting to its client, and remembers it for the client's later starts. Ignores an invalid setting.
     pub fn set(&mut self, at: Instant, setting: &Setting, because: Option<EventId>) {
         let Ok((process, keys)) = self.config_with(setting) else { return };
         let command = Command::Configure { set: format!("{}={}", setting.key, setting.value), keys };

@@ -1,4 +1,5 @@
-//! The views of a real application, at the position.
+//! The views of a real application that uses an embedded cluster: its flow of records, and its record table. Each shows
+//! the state at the session's position, which is the point of the run that the reader is viewing.
 
 use super::{Session, SessionError};
 use crate::node::TopicPartition;

@@ -1,4 +1,7 @@
 //! A session's branches, and the actions that extend and start them.
+//!
+//! A branch is one version of the run, defined by its journal of the reader's actions. An action in the past does not
+//! overwrite the current branch, but starts another, so the reader can return and compare.
 
 use serde::Serialize;
 
@@ -15,7 +18,7 @@ use crate::ordered::BTreeMap;
 use crate::sim::{FrameAction, WriteId};
 use crate::view::scene::Outcome;
 
-/// The most branches. Beyond it the oldest is discarded, except for the first, the previous and the newest scripted one.
+/// The most branches of a session. A new branch beyond that makes [`Session::discard_oldest_branch`] remove one.
 const BRANCHES_MAX: usize = 20;
 
 const US_PER_HOUR: i64 = 3_600_000_000;
@@ -57,7 +60,8 @@ pub(super) fn check_limits(earlier_actions: usize, us: i64) -> Result<(), Contro
 }
 
 impl Session {
-    /// Replaces the journal's timed actions with those that the replay could take.
+    /// Call this when a replay has become ready. It replaces the journal's timed actions with those that the replay
+    /// could take. If the actions came from a link, the first that was not taken gives the link's error.
     pub(super) fn settle_journal(&mut self, taken: Vec<Entry>) -> Result<(), Localized<SessionError>> {
         self.unapplied.drain(..taken.len().min(self.unapplied.len()));
         let journal = &mut self.branches[self.current].journal;
@@ -71,7 +75,8 @@ impl Session {
 
         let journal = self.journal();
         if journal.is_scripted() && !was_scripted {
-            // No action applied, so the run is replayed with its narration.
+            // None of the actions applied, so the journal is the author's run again. Replay it once more, because only
+            // a replay that starts without actions has a narrator.
             let journal = journal.clone();
             let unapplied = std::mem::take(&mut self.unapplied);
             self.abandon_branch()?;
@@ -91,15 +96,18 @@ impl Session {
             .previous
             .take()
             .filter(|id| self.branches.iter().any(|branch| branch.id == *id));
+        // The first branch always has the id 0.
         self.switch_to(previous.unwrap_or(0))
     }
 
-    /// Takes an action. At the newest instant it extends the current branch; otherwise it starts a branch, or returns to the
-    /// one that has the same journal. If the action is refused, nothing changes.
+    /// Takes an action. If the position is the newest instant of a live run, the action extends the current branch.
+    /// Otherwise it starts a branch, or returns to the branch that has the same journal. If the action is refused,
+    /// nothing changes.
     ///
-    /// A knob or a setting reruns the experiment without the actions taken during the run, and moves to t = 0. The other
-    /// actions discard those taken after the position, and move to just after their own event, or in a live run past the
-    /// events of their instant.
+    /// A knob or a setting reruns the experiment without the actions taken during the run, and moves to t = 0.
+    ///
+    /// Any other action discards the actions after the position. The position then moves to just after the action's
+    /// event, or in a live run to after all events of that instant.
     pub(crate) fn take_action(&mut self, action: UserAction) -> Result<(), Localized<SessionError>> {
         self.check_not_recorded()?;
         if !action.is_from_start() {
@@ -111,7 +119,8 @@ impl Session {
                 return self.show(self.journal().with_knob(&self.lesson, name, value)?);
             }
             UserAction::Setting { target, key, value } => {
-                // The replay checks every other target, before it starts.
+                // The replay checks the other settings before it starts. It cannot check that of a Java program's
+                // client, which does not exist until the program creates it.
                 if let (Target::Client { name }, Ok(run)) = (&target, self.run()) {
                     let setting = Setting { client: name.clone(), key: key.clone(), value: value.clone() };
                     run.frontier()
@@ -145,13 +154,15 @@ impl Session {
     /// Takes an action at the position, and records it in the current branch or in a new one.
     fn intervene(&mut self, intervention: Intervention) -> Result<(), Localized<SessionError>> {
         let run = self.run()?;
+        // A control makes the run live.
         let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
         let us = run.at();
         let is_newest = is_live && run.ordinal() >= run.story().next_ordinal();
 
         let entries = self.replay.act(intervention);
         let timed: Vec<Placement> = entries.into_iter().map(Placement::Named).collect();
-        let extends_branch = is_newest && timed.len() > self.journal().timed.len() && !self.is_narrated();
+        let has_added_action = timed.len() > self.journal().timed.len();
+        let extends_branch = is_newest && has_added_action && !self.is_narrated();
         if extends_branch {
             self.rewrite(timed);
         } else {
@@ -164,7 +175,8 @@ impl Session {
         Ok(())
     }
 
-    /// Moves to where a frame is in flight.
+    /// Moves to a position at which the frame with this name is in flight, and returns the write that sent it. Frames
+    /// of the warm-up, before t = 0, are refused.
     fn seek_frame(&mut self, frame: String) -> Result<WriteId, SessionError> {
         let run = self.run_mut()?;
         let write = run
@@ -180,8 +192,8 @@ impl Session {
         Ok(write)
     }
 
-    /// Moves past the events that an action causes at its own instant, so that its effect shows while time is paused and
-    /// the next action is checked against it.
+    /// Moves past the events that an action causes at its own instant, so that its effect shows while time is paused
+    /// and the next action is checked against it.
     fn finish_instant(&mut self, us: i64) -> Result<(), SessionError> {
         self.replay.run_until(us);
         while !self.replay.is_done() {
@@ -213,18 +225,22 @@ impl Session {
         let is_last = index + 1 == journal.timed.len();
         journal.timed.truncate(index);
         let is_known = self.branches.iter().any(|branch| branch.journal == journal);
-        // A narration starts again only with a replay.
+        // The run is rewound in place if possible. It must be replayed if it becomes the narrated run again, because a
+        // narration starts only with a replay.
         let needs_replay = journal.is_scripted() && !self.variant().presentation.steps.is_empty();
         if needs_replay || self.replay.remove_action(index)?.is_none() {
             self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
         }
 
         let undone = self.current;
+        // If no later action is lost and no branch has the shorter journal, the current branch is simply shortened.
         if is_last && !is_known {
             self.rewrite(journal.timed);
             return Ok(true);
         }
 
+        // Otherwise move to the branch with the shorter journal. The old branch is kept only if it has later actions,
+        // or is the first.
         self.enter(journal);
         if is_last && undone > 0 {
             self.branches.remove(undone);
@@ -283,8 +299,9 @@ impl Session {
     /// Discards the oldest branch other than the first, the `previous` and the newest scripted one.
     fn discard_oldest_branch(&mut self, previous: u32) {
         let scripted = self.branches.iter().rfind(|branch| branch.journal.is_scripted());
-        let kept = [0, previous, scripted.map_or(0, |branch| branch.id)];
-        let oldest = self.branches.iter().position(|branch| !kept.contains(&branch.id));
+        const FIRST_ID: u32 = 0;
+        let kept_ids = [FIRST_ID, previous, scripted.map_or(FIRST_ID, |branch| branch.id)];
+        let oldest = self.branches.iter().position(|branch| !kept_ids.contains(&branch.id));
         self.branches.remove(oldest.unwrap_or(1));
     }
 

@@ -1,4 +1,7 @@
-//! A lesson's challenge, and whether the reader has solved it at the position.
+//! Decides whether the reader has solved a lesson's challenge at the position.
+//!
+//! A challenge has a goal and conditions of failure, all of which are expressions over the run's history. A long run
+//! discards parts of that history. If an expression needs a discarded part, the challenge counts as failed.
 
 use serde::Serialize;
 
@@ -7,7 +10,7 @@ use crate::experiment::Text;
 use crate::history::observer::Observer;
 use crate::script::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
 
-/// The lists and functions that read single records. A summarized history has only the newest of those.
+/// The lists that read single records, as do `RECORD_FUNCTIONS`. A summarized history keeps only the newest records.
 const RECORD_LISTS: [Ids; 3] = [Ids::Log, Ids::Landed, Ids::FailedButLanded];
 const RECORD_FUNCTIONS: [Observation; 9] = [
     Observation::Client(ClientObservation::Received),
@@ -21,12 +24,12 @@ const RECORD_FUNCTIONS: [Observation; 9] = [
     Observation::Sends(SendObservation::Open),
 ];
 
-/// The functions that read processed records. They stay complete while few records are processed, however many are
-/// received, as behind a poison record.
+/// The functions that read processed records. They are incomplete only if processed records have been discarded. So
+/// they stay valid for a consumer that receives many records but processes few, as when a poison record blocks it.
 const PROCESSED_FUNCTIONS: [Observation; 2] =
     [Observation::Client(ClientObservation::Processed), Observation::Client(ClientObservation::Repeated)];
 
-/// The functions that count events. A live run discards its oldest.
+/// The functions that count events. They are incomplete once a live run has discarded its oldest events.
 const EVENT_FUNCTIONS: [Observation; 3] = [Observation::Events, Observation::Requests, Observation::Responses];
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -66,12 +69,12 @@ impl Session {
 
         // A long run discards parts of its history, and a condition that reads those cannot be trusted.
         let is_summarized = observer.history.is_summarized;
-        let mut older = observer
+        let mut discarded_records = observer
             .history
             .clients
             .iter()
             .flat_map(|client| client.records.older.values());
-        let lacks_processed = older.any(|older| older.processed > 0);
+        let lacks_processed = discarded_records.any(|counts| counts.processed > 0);
         let lacks_events = run.oldest_history().events > observer.history.first_event;
 
         let is_incomplete = |condition: &Expr| {
@@ -82,12 +85,15 @@ impl Session {
         };
 
         let is_reached = challenge.goal.evaluate(&observer) == Some(Value::Bool(true));
-        let may_hold = |failed: &Expr| match failed.evaluate(&observer) {
-            Some(value) => value == Value::Bool(true) || is_incomplete(failed),
-            // A function of a whole log has no value once only the log's end is read.
+        // Whether a condition of failure is true, or might be true if the history were complete.
+        let may_hold = |condition: &Expr| match condition.evaluate(&observer) {
+            Some(value) => value == Value::Bool(true) || is_incomplete(condition),
+            // A function that needs a whole log has no value in a summarized history. That matters only once the goal
+            // is reached, because the success cannot be confirmed then.
             None => is_summarized && is_reached,
         };
 
+        // `failures` are the conditions of failure that come with a reason to show. `failed` has no reason.
         let failure = challenge
             .failures
             .iter()

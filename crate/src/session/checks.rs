@@ -19,7 +19,8 @@ pub struct Checks {
     pub facts: Vec<FactView>,
     /// The violations in the events computed so far. `failures` covers the same events.
     pub violations: Vec<Violation>,
-    /// The programs that could not continue, or did not finish in time. In a live run, also the faults that never began.
+    /// The programs that could not continue, or did not finish in time. In a live run, also the faults that never
+    /// began.
     pub failures: Vec<Message>,
 }
 
@@ -41,12 +42,13 @@ pub struct FactView {
     #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
     items: Option<Vec<String>>,
     pub unit: FactUnit,
+    // The Rust API gives the expected value as text. JavaScript gets the typed `expected_value` under the same name.
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub expected: String,
     #[serde(rename = "expected")]
     #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
     expected_value: FactValue,
-    /// A published figure.
+    /// The value that a published source, such as a book, gives for this fact.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub book: Option<FactValue>,
     /// Whether the fact holds. It is judged only at the end of a scripted run without failures, and only if it is a
@@ -113,8 +115,9 @@ impl From<Value> for FactValue {
 impl Session {
     pub(crate) fn check_results(&self) -> Result<Checks, SessionError> {
         let run = self.run()?;
-        let (lab, has_ended) =
-            if run.is_live() { (run.lab(), run.lab().programs().ended()) } else { (run.frontier(), run.has_ended()) };
+        // A live run is checked at the position. Any other run is checked at its newest computed state, the frontier.
+        let lab = if run.is_live() { run.lab() } else { run.frontier() };
+        let has_ended = if run.is_live() { lab.programs().ended() } else { run.has_ended() };
 
         let measures = lab.programs().measures();
         let failures = run.failures();
@@ -129,6 +132,8 @@ impl Session {
             .iter()
             .map(|(client, reason)| Message::verbatim(client).with_detail(reason))
             .collect();
+
+        // In a live run, each of the experiment's faults that never began is a failure too.
         if is_judged && run.is_live() {
             for index in 0..lab.experiment().faults.len() {
                 if !measures.fault_at.contains_key(&index) {

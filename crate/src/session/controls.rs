@@ -1,4 +1,5 @@
-//! What the playground reads: the journal, the commands that apply at the position, and the terminals.
+//! What the playground needs for its controls: the actions taken so far, the commands that apply to each node and
+//! client at the position, and the terminals.
 
 use serde::Serialize;
 
@@ -21,6 +22,7 @@ pub struct JournalEntry {
     pub us: i64,
     pub action: UserAction,
     /// Why the cluster or the client refused the action later.
+    // The Rust API gives the error as English text. JavaScript gets the translatable `error_message` under this name.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub error: Option<String>,
@@ -93,7 +95,7 @@ pub struct ClientControls {
 struct NumberedAction {
     us: i64,
     action: UserAction,
-    /// The number by which the programs know a control. Other actions have none.
+    /// A control's index among the run's controls, under which the programs report its error. Other actions have none.
     number: Option<usize>,
 }
 
@@ -164,6 +166,7 @@ impl Session {
     /// A terminal of the console at the position.
     pub fn terminal(&self, terminal: usize) -> Result<TerminalView, SessionError> {
         let lab = self.run()?.lab();
+        // Checking an empty line fails if the console has no such terminal.
         lab.check_control(&Control::Console { terminal, line: String::new() })?;
         Ok(lab.terminal(terminal))
     }

@@ -56,7 +56,7 @@ impl Session {
             .collect()
     }
 
-    /// The kinds of fault that the actions of a link stand for, each once.
+    /// The names of the kinds of fault that a share link's actions inject, without duplicates.
     #[cfg(target_arch = "wasm32")]
     pub(crate) fn linked_faults(&self, actions: &[String]) -> Vec<&'static str> {
         let entries = actions

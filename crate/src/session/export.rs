@@ -21,6 +21,8 @@ impl Session {
         let mut entries = run.entries();
         entries.retain(|entry| entry.position.us <= run.at());
 
+        // Keep only the facts that still apply: none after a changed setting or program, and otherwise those that are
+        // judged for the current knob values.
         let is_checked = |fact: &String| journal.is_original_experiment() && !self.variant().unjudged.contains(fact);
         experiment.facts.retain(|fact| is_checked(&fact.name));
         experiment.opening.asks.retain(|ask| is_checked(&ask.fact));
@@ -28,6 +30,9 @@ impl Session {
         let is_lesson = !self.variant().experiment.facts.is_empty();
         let presentation = &self.variant().presentation;
         let console = presentation.console.to_toml();
+
+        // Without actions, a lesson is exported as it is. An experiment without facts still needs the export below once
+        // time has passed, so that the file runs for as long.
         if entries.is_empty() && (is_lesson || run.at() == 0) {
             return Ok(experiment.to_labeled_toml(presentation) + &console);
         }
@@ -45,6 +50,7 @@ impl Session {
                     export.omit(at, &format!("{} {frame}", fault.verb().name()))
                 }
                 UserAction::FrameError { frame, code } => export.omit(at, &format!("error {code} {frame}")),
+                // `experiment` already includes these.
                 UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. } => {}
             }
         }

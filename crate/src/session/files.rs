@@ -21,33 +21,36 @@ impl Session {
     /// or if the run cannot be rewound that far. This replays parts of the run, and returns to the position.
     pub fn last_compaction(&mut self, node: i32, name: &str) -> Result<Option<[Directory; 2]>, SessionError> {
         let run = self.run_mut()?;
-        let Some(ends) = last_cleaning(run, node, name) else { return Ok(None) };
+        let Some(before_and_after) = last_cleaning(run, node, name) else { return Ok(None) };
 
-        let ordinal = run.ordinal();
-        let at = run.at();
+        let position_ordinal = run.ordinal();
+        let position_us = run.at();
         let mut states = Vec::new();
-        for end in ends {
-            run.seek_ordinal(end)?;
-            if run.ordinal() == end {
+        for ordinal in before_and_after {
+            // The seek stops short if the run has discarded that part of its history.
+            run.seek_ordinal(ordinal)?;
+            if run.ordinal() == ordinal {
                 states.extend(replica::read(run.lab(), node, name));
             }
         }
 
-        run.seek_ordinal(ordinal)?;
-        if run.at() != at {
-            run.seek_unclamped(at)?;
+        // Return to the position, whose time may be between two events.
+        run.seek_ordinal(position_ordinal)?;
+        if run.at() != position_us {
+            run.seek_unclamped(position_us)?;
         }
         Ok(states.try_into().ok())
     }
 }
 
-/// The ordinals of the positions before and after a replica's last cleaning. One that is still running ends at the
-/// run's position.
+/// The ordinals of the positions before and after a replica's last compaction. If the compaction is still running, the
+/// second is the run's position.
 fn last_cleaning(run: &Run, node: i32, name: &str) -> Option<[u64; 2]> {
     let (topic, partition) = parse_log_directory_name(name)?;
     let wanted = TopicPartition { topic: topic.to_owned(), partition };
     let process = *run.lab().servers().get(&node)?;
 
+    // Search backwards, so the end of the compaction is found before its start.
     let mut end = run.ordinal();
     for ordinal in (0..run.ordinal()).rev() {
         let event = run.event(ordinal)?;

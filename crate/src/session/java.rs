@@ -1,4 +1,4 @@
-//! A Java program at the position, and the lines at which stepping through it stops.
+//! What the page shows of a Java program at the position, and the search for the next line at which its debugger stops.
 
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +39,7 @@ pub struct JavaProcess {
     /// How many sends have succeeded since the last start.
     pub sent: u64,
     threads: Vec<ThreadState>,
-    /// The position on the clock of the threads' timeouts.
+    /// The position in simulated time including the warm-up, which is the clock that the threads' timeouts use.
     pub clock_us: u64,
     /// Why the program's consumers have nothing to read or its producers cannot send, or that it is only computing.
     pub idle: Vec<Message>,
@@ -54,7 +54,7 @@ pub struct JavaProcess {
     notices: Vec<Message>,
 }
 
-/// A consumer that has received nothing, and would receive new records.
+/// A consumer that has received nothing yet, but that would receive records if some were sent now.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 struct WaitingConsumer {
@@ -166,12 +166,14 @@ impl Session {
             && java.output.is_empty()
             && java.earlier_output.iter().all(Vec::is_empty);
         let state = JavaState::of(&lifecycle);
+        // `line_before_end` skips the given number of the program's latest ends.
+        let next_event = run.last_event() + 1;
         let crash_line = if state == JavaState::Killed {
-            run.story().line_before_end(index, run.last_event() + 1, 0)
+            run.story().line_before_end(index, next_event, 0)
         } else if !java.earlier_output.is_empty() {
-            // The crash ended an earlier start. If the current one has ended too, its end is skipped.
-            let later_ends = if has_ended { 1 } else { 0 };
-            run.story().line_before_end(index, run.last_event() + 1, later_ends)
+            // The crash ended an earlier start. If the current start has ended too, its end is skipped.
+            let skipped_ends = if has_ended { 1 } else { 0 };
+            run.story().line_before_end(index, next_event, skipped_ends)
         } else {
             None
         };
@@ -242,6 +244,7 @@ impl Session {
         experiment.jvm_files(name).unwrap_or_default()
     }
 
+    /// The nearest event before or after the position in which the program enters a line at which to stop, or ends.
     pub fn find_stop(&self, query: &StopQuery) -> Result<Option<FoundStop>, SessionError> {
         let run = self.run()?;
         let client = run
@@ -278,7 +281,8 @@ fn started_client(placement: &Placement) -> Option<&str> {
     }
 }
 
-/// What a program has done. Its commits are read from the coordinator, because it does not see the automatic ones.
+/// Sentences that sum up what a program has done. The committed offsets are read from the group coordinator, because
+/// the program does not see its consumers' automatic commits.
 fn summary(activity: &Activity, observer: &Observer<'_>) -> Vec<Message> {
     let mut lines = activity.summary();
     for (client, _) in activity.consumers.iter() {

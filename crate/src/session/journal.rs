@@ -1,4 +1,5 @@
-//! What defines a branch: knob values, settings from the start, and actions during the run.
+//! A journal defines one branch of a session: the knob values, the settings and edited programs that apply from the
+//! start, and the reader's actions during the run. Replaying it always gives the same run.
 
 use super::link::ACTIONS_MAX;
 use crate::config::{BrokerConfigs, check_topic_configs};
@@ -82,12 +83,13 @@ impl Journal {
 
         let old = &self.variant(lesson).experiment;
         let new = &journal.variant(lesson).experiment;
-        // A knob may choose another program, which the reader's would hide.
-        let is_same = |client: &str| is_data_set || old.java_program(client) == new.java_program(client);
+        // Keep the reader's edit of a program only if the knob leaves that program the same, or only selects a data
+        // set. Otherwise the edit would hide the program that the knob has chosen.
+        let keeps_edit = |client: &str| is_data_set || old.java_program(client) == new.java_program(client);
         journal.programs = self
             .programs
             .iter()
-            .filter(|(client, _)| is_same(client))
+            .filter(|(client, _)| keeps_edit(client))
             .cloned()
             .collect();
 
@@ -139,18 +141,23 @@ impl Journal {
         journal
     }
 
-    /// Adds as many of a link's first actions as give a valid configuration, and returns their number.
+    /// The journal with the longest valid prefix of a link's actions added, and the length of that prefix.
+    ///
+    /// A link lists its knobs, programs and settings first, and then its timed actions. Settings that are valid only
+    /// together are accepted once the last of them has been read.
     pub fn with_link(&self, lesson: &Lesson, actions: &[String]) -> (Journal, usize) {
+        // The journal with all knobs, programs and settings so far. It may be invalid.
         let mut candidate = self.clone();
         // The last journal that was valid, and how many of the actions it has.
         let mut valid = self.clone();
         let mut applied = 0;
-        let mut from_start = 0;
+        let mut initial_actions = 0;
 
         for (index, text) in actions.iter().enumerate() {
             let Some(entry) = Entry::parse(text, &candidate.variant(lesson).experiment) else { break };
-            // Knobs and settings come first. Each is checked by building the experiment, so their number is limited.
-            if entry.action.is_from_start() && from_start == ACTIONS_MAX {
+            // Each action that applies from the start is checked by building the experiment, so their number is
+            // limited.
+            if entry.action.is_from_start() && initial_actions == ACTIONS_MAX {
                 break;
             }
 
@@ -161,6 +168,7 @@ impl Journal {
                     let Ok(changed) = candidate.with_knob(lesson, name, value) else { break };
                     changed
                 }
+                // A timed action is added directly to `valid`, because the replay checks it later.
                 _ => {
                     let follows_invalid = applied < index;
                     if follows_invalid || valid.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX {
@@ -171,7 +179,7 @@ impl Journal {
                     continue;
                 }
             };
-            from_start += 1;
+            initial_actions += 1;
 
             // An invalid candidate is kept, because a later setting may resolve its conflict.
             if candidate.is_valid(lesson) {
@@ -187,7 +195,8 @@ impl Journal {
             .is_ok_and(|experiment| experiment.validate_configs().is_ok())
     }
 
-    /// The variant's experiment with the settings. Client and broker settings are checked when its processes are created.
+    /// The variant's experiment with the settings. Client and broker settings are checked when its processes are
+    /// created.
     pub fn experiment(&self, lesson: &Lesson) -> Result<Experiment, InvalidConfig> {
         let mut experiment = self.variant(lesson).experiment.clone();
         for (client, text) in &self.programs {
@@ -202,6 +211,9 @@ impl Journal {
                 check_partition_count(key, value)
                     .map_err(|why| InvalidConfig { of: message!("setting-of-brokers"), why })?;
             }
+
+            // A Java program sets its client's keys in code, so the reader's value is stored as an override of the
+            // program.
             if let Target::Client { name } = target
                 && let Some(java) = experiment.java_creating_mut(name)
             {
@@ -222,7 +234,7 @@ impl Journal {
     }
 }
 
-/// A target's keys. For the brokers, those of the first one.
+/// The settings of a target. For `Target::Brokers`, they are those of the first broker.
 pub(super) fn config<'a>(experiment: &'a Experiment, target: &Target) -> Option<&'a BTreeMap<String, String>> {
     Some(match target {
         Target::Client { name } => &experiment.client(name)?.config,

@@ -1,4 +1,5 @@
-//! What changes only with the journal: a lesson's texts, knobs, settings and programs.
+//! Describes a lesson to the page: its texts, knobs, settings and programs. The description does not depend on how far
+//! the run has been computed, so it is available before the run is ready.
 
 use serde::Serialize;
 
@@ -23,6 +24,7 @@ pub struct LessonInfo {
     pub experiment: String,
     pub title: Text,
     pub about: Text,
+    /// The large experiment of which this one is a small version.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub full_size: Option<String>,
     /// The seed as decimal text, because a JavaScript number cannot hold every seed.
@@ -33,7 +35,7 @@ pub struct LessonInfo {
     details: Vec<Detail>,
     /// The number of narrated steps, which is 0 unless the run is scripted.
     pub step_count: usize,
-    /// Whether the journal has nothing but knobs.
+    /// Whether the run is as its author wrote it: the reader has changed nothing but knobs.
     pub scripted: bool,
     /// The file's `[opening]`, if it has a time or asks for facts.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -50,6 +52,7 @@ pub struct LessonInfo {
     /// The console commands that the file suggests.
     pub commands: Vec<String>,
     /// The file's warnings, each as `file:line:column: message`.
+    // The Rust API gives English text. JavaScript gets the translatable `warning_messages` under this name.
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub warnings: Vec<String>,
     #[serde(rename = "warnings")]
@@ -213,6 +216,7 @@ impl Session {
     }
 
     fn client_info(&self, client: &Client) -> ClientInfo {
+        // Start from the declared settings, and apply the changes that the reader made during the run.
         let mut config = self.replay.experiment().declared_config(client);
         for placement in &self.journal().timed {
             if let Placement::Named(Entry { action: UserAction::Reconfigure { client: name, key, value }, .. }) =

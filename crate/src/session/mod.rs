@@ -1,7 +1,14 @@
 //! A lesson as the page runs it: a journal of the reader's actions, and one live run.
 //!
-//! Simulation happens only in [`Session::work`], which the caller can interrupt after any event. Only the current branch
-//! has a run. The others are a journal and an outcome, and are replayed when the reader returns to one.
+//! Simulation happens only in [`Session::work`], which the caller can interrupt after any event. Only the current
+//! branch has a run. The others are a journal and an outcome, and are replayed when the reader returns to one.
+//!
+//! This module uses these terms:
+//!
+//! - The *position* is the point of the run that the reader is viewing. The *frontier* is the newest computed state.
+//! - A *knob* is a choice that the lesson offers. Each combination of knob values selects a *variant* of the lesson.
+//! - A run is *scripted* while it is a variant as its author wrote it, without any other action of the reader.
+//! - A *live* run has no end. It is computed only up to its *horizon*, which the page moves forward as time passes.
 
 mod application;
 mod branches;
@@ -82,7 +89,7 @@ pub struct Session {
     replay: Replay,
     /// A version 1 link that is being opened.
     translation: Option<Translation>,
-    /// The link's actions, from the first that is not known to apply.
+    /// The actions of the opened link that the replay has not applied, or not yet.
     unapplied: Vec<String>,
     /// Why the first of `unapplied` does not apply, as a message and as English text.
     link_error: Option<(Message, String)>,
@@ -105,6 +112,7 @@ pub struct Progress {
     /// The actions of the opened link that could not be applied. They are listed once the run is ready.
     pub unapplied: Vec<String>,
     /// Why a live run cannot continue: it needs too much memory. An action lets it try again.
+    // The Rust API gives English text. JavaScript gets the translatable `stop_message` under this name.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub stopped: Option<String>,
@@ -158,6 +166,7 @@ impl Session {
         should_pause: &mut dyn FnMut() -> bool,
     ) -> Result<Progress, Localized<SessionError>> {
         while !self.is_done() && !should_pause() {
+            // Generating the code of a Java program is a unit of work too, and comes before the next event.
             if generate_scheduled() {
                 continue;
             }
@@ -195,6 +204,7 @@ impl Session {
     }
 
     fn is_done(&self) -> bool {
+        // The replay of a host's journal has nothing to compute until the host's first status has arrived.
         let awaits_journal = self.recorded.as_ref().is_some_and(|recorded| !recorded.has_status);
         awaits_journal || (self.translation.is_none() && self.replay.is_done())
     }
@@ -203,6 +213,8 @@ impl Session {
     fn advance(&mut self) -> Result<(), Localized<SessionError>> {
         if let Some(translation) = &mut self.translation {
             let Some(placements) = translation.advance() else { return Ok(()) };
+
+            // The translation is complete, so replay its actions. `show` clears `unapplied`, which must be kept.
             let texts = std::mem::take(&mut self.unapplied);
             self.show(Journal { timed: placements, ..self.branches[0].journal.clone() })?;
             self.unapplied = texts;
@@ -273,7 +285,7 @@ impl Session {
         self.seek_event(event)
     }
 
-    /// Moves to the next or previous stop, if there is one. With `fold`, background traffic has no stops.
+    /// Moves to the next or previous event of this kind, if there is one. With `fold`, background traffic is skipped.
     pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), SessionError> {
         Ok(self.run_mut()?.step(kind, forward, fold)?)
     }
@@ -283,7 +295,8 @@ impl Session {
         Ok(self.run()?.snapshot().scene(&self.variant().presentation, options))
     }
 
-    /// The scenes that lead to a narration step that has been reached, from the step before. It moves to the step.
+    /// The scenes that lead to a narration step from the step before it. The run must have reached the step, and the
+    /// position moves there.
     #[doc(hidden)]
     pub fn shots(&mut self, step: usize) -> Result<Vec<Shot>, SessionError> {
         let steps = self.replay.steps();

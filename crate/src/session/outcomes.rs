@@ -1,4 +1,5 @@
-//! What a chapter's runner reads at the position: the outcomes of command lines and programs, without their output.
+//! The outcomes of command lines and Java programs at the position, without their output. The page uses them to decide
+//! when a code block of a chapter has finished, and whether it has succeeded.
 
 use serde::Serialize;
 
@@ -46,7 +47,8 @@ impl Session {
         let lab = self.run()?.lab();
         let clients = &lab.experiment().clients;
         let Some(index) = clients.iter().position(|client| client.name == name) else { return Ok(None) };
-        let Some(java) = lab.programs().inspect(index, false) else { return Ok(None) };
+        let with_threads = false;
+        let Some(java) = lab.programs().inspect(index, with_threads) else { return Ok(None) };
         let activity = java.activity;
 
         let group_of = |client: usize| lab.config_of(clients.get(client)?).remove("group.id");
@@ -77,7 +79,8 @@ impl Session {
     pub fn program_scrollback(&self, name: &str) -> Result<ScrolledLines, SessionError> {
         let lab = self.run()?.lab();
         let index = lab.experiment().clients.iter().position(|client| client.name == name);
-        let java = index.and_then(|index| lab.programs().inspect(index, false));
+        let with_threads = false;
+        let java = index.and_then(|index| lab.programs().inspect(index, with_threads));
         Ok(java.map(|java| java.scrollback.lines()).unwrap_or_default())
     }
 

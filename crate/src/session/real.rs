@@ -1,4 +1,5 @@
-//! A session on native nodes. Its host moves it forward in real time, and never back.
+//! A session whose nodes are native processes. The host, which runs those processes, moves the session forward in real
+//! time. Such a session cannot be rewound.
 
 use serde::Serialize;
 
@@ -25,7 +26,7 @@ pub struct RealProgress {
 
 #[doc(hidden)]
 impl Session {
-    /// Why the session's nodes cannot be native processes.
+    /// Why the session's nodes cannot be native processes, or `None` if they can.
     pub fn real_obstacle(&self) -> Option<Message> {
         let has_actions = self.translation.is_some() || !self.journal().timed.is_empty();
         if has_actions {
@@ -50,24 +51,27 @@ impl Session {
         Ok(node_addresses(self.replay.experiment()))
     }
 
-    /// Lets this much time pass. The inputs, each with its node, arrive at its end.
+    /// Lets `span_us` pass. The inputs, each with its node id, arrive at the end of that time.
     pub fn advance_real(&mut self, span_us: u64, inputs: Vec<(i32, RealInput)>) -> Result<RealProgress, Message> {
-        // At least 1 µs passes, because events at the position itself would change its past.
+        // At least 1 µs must pass, because the events at the position have already been computed.
         let span = Duration::from_us(span_us.max(1));
-        let us = self.run().map_or(0, |run| run.at().saturating_add_unsigned(span.0));
+        // `target_us` and `until` are the same time. The first counts from t = 0, and the second includes the warm-up.
+        let target_us = self.run().map_or(0, |run| run.at().saturating_add_unsigned(span.0));
         let (lab, reached) = self.replay.frontier_mut();
         let until = reached + span;
 
         for (node, input) in inputs {
             lab.give_real_input(until, node, input);
         }
-        if self.replay.warm_up_until(until) {
-            self.run_until(us);
+
+        let is_warm_up_over = self.replay.warm_up_until(until);
+        if is_warm_up_over {
+            self.run_until(target_us);
             let progress = self.simulate(&mut || false).map_err(|error| error.message)?;
             if let Some(why) = progress.stop_message {
                 return Err(why);
             }
-            self.seek(us).map_err(|error| error.to_message())?;
+            self.seek(target_us).map_err(|error| error.to_message())?;
         }
 
         let us = self.run().ok().map(|run| run.at());

@@ -1,5 +1,7 @@
-//! A session that replays a host's journal, as it arrives or from a report. Its past can be viewed but not changed,
-//! because the real clients will not run again.
+//! A session that replays the journal of an embedded cluster, which its host has recorded while real clients used it.
+//!
+//! The journal either arrives piece by piece while the host runs, or comes from a report. The run can be viewed but not
+//! changed, because the real clients will not run again.
 
 use bytes::Bytes;
 use serde::Serialize;
@@ -17,7 +19,7 @@ use crate::node::Instant;
 use crate::ordered::BTreeMap;
 use crate::wire::frame::FrameSplitter;
 
-/// What has been received, whatever the position.
+/// A summary of the journal that has been received so far. It does not depend on the position.
 #[derive(Debug, Clone, Default, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -28,6 +30,7 @@ pub struct RecordingInfo {
     /// Where the host serves the brokers.
     pub addresses: Vec<String>,
     /// Why the host records no more.
+    // The Rust API gives English text. JavaScript gets the translatable `stop_message` under this name.
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub stopped: Option<String>,
     #[serde(rename = "stopped", skip_serializing_if = "Option::is_none")]
@@ -52,9 +55,12 @@ pub(crate) struct FaultAction {
 pub(super) struct Recorded {
     setup: Setup,
     journal: SharedJournal,
+    /// The size of the journal's header, after which its entries start.
     header_bytes: usize,
+    /// The received bytes that have not been moved into `journal` yet.
     received: FrameSplitter,
     pub info: RecordingInfo,
+    /// The controls that the host has applied, oldest first.
     pub controls: Vec<(Instant, Control)>,
     /// Whether a status has arrived. The host writes the first one after its warm-up.
     pub has_status: bool,
@@ -89,6 +95,7 @@ impl Recorded {
         Some(())
     }
 
+    /// Applies a status entry, which has the faults only if they have changed, and only the new or changed findings.
     fn update(&mut self, Status { end_us, faults, findings, finding_count, stopped }: Status) {
         let info = &mut self.info;
         info.end_us = end_us;
@@ -99,7 +106,8 @@ impl Recorded {
         if let Some(faults) = faults {
             for fault in &faults {
                 let known = info.faults.iter().find(|known| known.id == fault.id);
-                // A fault that is used up ends with a hit.
+                // A fault becomes inactive when it is cancelled or used up. Only in the second case have its hits
+                // grown.
                 let is_cancellation =
                     known.is_some_and(|known| known.active && !fault.active && known.hits == fault.hits);
                 if known.is_none() || is_cancellation {
@@ -141,6 +149,7 @@ impl Session {
         session.replay = recorded.replay()?;
         session.is_live = true;
         session.recorded = Some(recorded);
+        // `bytes` may already contain entries after the header.
         session.append_recording(&[])?;
         Ok(session)
     }
@@ -163,7 +172,8 @@ impl Session {
         Ok(recorded.journal.lock().read(from))
     }
 
-    /// How far to compute to reach `us`. If the run has discarded that instant, the replay starts again.
+    /// If the session replays a journal, returns `us` limited to the journal's end. If the run has already discarded
+    /// that instant, the replay starts again from the beginning.
     pub(super) fn reach_recorded(&mut self, us: i64) -> Option<i64> {
         let recorded = self.recorded.as_ref()?;
         if self.replay.run().is_some_and(|run| us.max(0) < run.start()) {
@@ -188,6 +198,7 @@ fn no_recording() -> SessionError {
     error(message!("session-no-recording"))
 }
 
+/// The error for a journal that is damaged, or that another version of steplog has written.
 fn other_build() -> SessionError {
     error(message!("session-recording-damaged"))
 }

@@ -1,4 +1,7 @@
-//! Turns a journal into a live run, one event at a time: the warm-up, the journal's actions, then the rest of the run.
+//! Turns a journal into a run, one event at a time: the warm-up, the journal's actions, then the rest of the run.
+//!
+//! The run is *ready*, and can be viewed, once all the journal's actions have been taken. Computing continues after
+//! that: to the end of the run, or for a live run to its horizon.
 
 use std::sync::Arc;
 
@@ -49,6 +52,7 @@ fn end_of_instant(us: i64) -> TimePosition {
 fn horizon_for(placement: &Placement, run: &Run) -> TimePosition {
     let Placement::Named(Entry { position, action }) = placement else { return end_of_instant(VERSION_1_RUN_US_MAX) };
     let affects_frame = matches!(action, UserAction::FrameFault { .. } | UserAction::FrameError { .. });
+    // With a Java program, a frame may be sent somewhat later than the time in its name, so look further ahead.
     if affects_frame && let Some(drift_us) = run.frame_drift_us() {
         return end_of_instant(position.us + drift_us);
     }
@@ -69,7 +73,8 @@ impl Replay {
         let mut experiment = journal.experiment(lesson).map_err(RunError::Config)?;
         let presentation = &journal.variant(lesson).presentation;
 
-        // The story covers only topics in focus. An empty list means all.
+        // The run's history records only the topics in focus, so add those that the narration draws. An empty focus
+        // already includes all topics.
         if !experiment.focus.topics.is_empty() {
             let of_steps = presentation.steps.iter().flat_map(|step| &step.topics);
             experiment
@@ -86,6 +91,7 @@ impl Replay {
             remaining: journal.timed.iter().rev().cloned().collect(),
             is_ready: false,
             narrator: journal.is_scripted().then(|| Narrator::new(presentation)),
+            // A live run starts with its horizon at t = 0.
             horizon_us: journal.timed.iter().any(needs_live_run).then_some(0),
         })
     }
@@ -162,17 +168,19 @@ impl Replay {
             }
         };
 
+        // A live run has its horizon at the next action, so that action is due once the run is computed.
         let is_due = |next: &mut Placement| match next {
             Placement::Named(_) if run.is_live() => run.is_computed(),
             _ => run.has_reached(next),
         };
         if let Some(next) = self.remaining.pop_if(is_due) {
+            // A live run can stop before its horizon, when it reaches a limit.
             let is_out_of_reach =
                 matches!(&next, Placement::Named(entry) if run.is_live() && run.end() < entry.position.us);
             let located = if is_out_of_reach { None } else { run.locate(&next) };
             match located {
                 Some(intervention) => run.act(intervention),
-                // Later actions depend on this one.
+                // The action does not apply. The later actions depend on it, so they are dropped too.
                 None => self.remaining.clear(),
             }
             self.is_ready = run.is_live() && self.remaining.is_empty();
@@ -180,6 +188,7 @@ impl Replay {
             return Ok(());
         }
 
+        // No action is due, so compute an event, and show it to the narrator.
         let has_advanced = run.advance();
         if !run.is_story_current() {
             return Ok(());
@@ -190,7 +199,9 @@ impl Replay {
             _ => {}
         }
 
-        if !self.is_ready && self.remaining.is_empty() && (run.is_live() || !run.awaits_action()) {
+        // The run becomes ready once the last action has had its event. The position then moves to that event.
+        let has_taken_all_actions = self.remaining.is_empty() && (run.is_live() || !run.awaits_action());
+        if !self.is_ready && has_taken_all_actions {
             self.is_ready = true;
             if let Some(event) = run.action_event() {
                 run.seek_event(event)?;
@@ -199,8 +210,8 @@ impl Replay {
         Ok(())
     }
 
-    /// Acts at the position of a run that is ready, and returns the actions that it now has. A live run stays ready, with
-    /// its horizon at the position.
+    /// Acts at the position of a run that is ready, and returns the actions that it now has. A live run stays ready,
+    /// with its horizon at the position.
     pub fn act(&mut self, intervention: Intervention) -> Vec<Entry> {
         if matches!(intervention, Intervention::Control(_)) {
             self.make_live();
@@ -214,8 +225,8 @@ impl Replay {
         run.entries()
     }
 
-    /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken. Returns
-    /// the remaining actions, or `None` if the journal has to be replayed instead.
+    /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken.
+    /// Returns the remaining actions, or `None` if the journal has to be replayed instead.
     pub fn remove_action(&mut self, index: usize) -> Result<Option<Vec<Entry>>, RunError> {
         let Some(run) = self.run_mut().filter(|run| run.is_live()) else { return Ok(None) };
         if !run.remove_action(index)? {

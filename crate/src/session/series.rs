@@ -43,21 +43,24 @@ fn per_second(before: &Sample, now: &Sample, count: fn(&Sample) -> u64) -> f64 {
 }
 
 impl Session {
-    /// `points` evenly spaced values from `from_us` to `to_us`, without those before t = 0 or not computed yet. Values are
-    /// sampled twice a second, and kept for the last hour.
+    /// The values at `points` evenly spaced instants from `from_us` to `to_us`. Instants before t = 0, and those that
+    /// are not computed yet, are left out. The run takes a sample twice a second, and keeps those of the last hour.
     pub fn series(&self, from_us: i64, to_us: i64, points: usize) -> Result<Series, SessionError> {
         let run = self.run()?;
         let points = points.min(POINTS_MAX) as i64;
-        let step = to_us.saturating_sub(from_us).max(0) / (points - 1).max(1);
+        // The instants are counted back from `to_us`, so that the last is exactly there despite the rounding of `step`.
+        let intervals = (points - 1).max(1);
+        let step = to_us.saturating_sub(from_us).max(0) / intervals;
         let instants = (0..points)
             .rev()
-            .map(|before_last| to_us.saturating_sub(before_last * step));
+            .map(|steps_back| to_us.saturating_sub(steps_back * step));
 
         let mut series = Series::default();
         let mut lag: BTreeMap<&str, Vec<i64>> = BTreeMap::new();
         for us in instants.filter(|us| (0..=run.end()).contains(us)) {
             let Some(now) = run.sample(us) else { break };
             let Some(before) = run.sample(us - step.max(RATE_SPAN_US_MIN)) else { break };
+            // An instant before the oldest sample that is still kept has no value.
             if now.us > us {
                 continue;
             }

@@ -31,7 +31,7 @@ pub struct SettingKey {
     pub values: Vec<String>,
 }
 
-/// The keys that have an effect here.
+/// The keys of this kind that have an effect in the simulator.
 pub fn setting_keys(kind: SettingKind) -> Vec<SettingKey> {
     match kind {
         SettingKind::Producer => client_keys(ClientKind::Producer),

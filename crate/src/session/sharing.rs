@@ -16,6 +16,7 @@ impl Session {
             .collect()
     }
 
+    /// An action for each knob whose value differs from that in the first branch.
     pub(super) fn knob_entries(&self) -> impl Iterator<Item = Entry> {
         let initial = &self.branches[0].journal.knobs;
         let knobs = self
@@ -26,15 +27,17 @@ impl Session {
         knobs.map(|(name, value)| Entry::from_start(UserAction::Knob { name: name.clone(), value: value.clone() }))
     }
 
-    /// Starts to replay a share link's actions on the initial knobs. The first action that does not apply and those after
-    /// it are reported in [`super::Progress::unapplied`].
+    /// Starts to replay a share link's actions on the initial knobs. The first action that does not apply and those
+    /// after it are reported in [`super::Progress::unapplied`].
     pub(crate) fn replay_link(&mut self, actions: &[String]) -> Result<(), Localized<SessionError>> {
-        let (journal, count) = self.branches[0]
+        let (journal, accepted) = self.branches[0]
             .journal
             .without_timed()
             .with_link(&self.lesson, actions);
-        // Timed actions stay in `unapplied` until the replay has taken them.
-        let applied = count - journal.timed.len();
+
+        // The actions that apply from the start are done. Timed actions stay in `unapplied` until the replay takes
+        // them.
+        let applied = accepted - journal.timed.len();
         self.show(journal)?;
         self.unapplied = actions[applied..].to_vec();
         self.link_error = None;
@@ -58,13 +61,14 @@ impl Session {
         if self.unapplied.is_empty() { None } else { self.link_error.as_ref() }
     }
 
-    /// Why a link's action does not apply where its replay has stopped.
+    /// Why the link's action with this text does not apply at the point where the replay has stopped.
     pub(super) fn rejection_reason(&self, text: &str) -> Message {
         let Some(entry) = Entry::parse(text, &self.variant().experiment) else {
             return message!("link-unknown-action");
         };
         match self.check_entry(entry) {
             Err(error) => error.message,
+            // The action is valid in itself, so the run must lack the frame or the position that it refers to.
             Ok(()) => message!("link-no-counterpart"),
         }
     }
@@ -93,8 +97,8 @@ impl Session {
         Ok(())
     }
 
-    /// Opens a link of release 0.1.0, as [`Session::open_link`] opens a newer one. `hash` is the link's experiment hash,
-    /// and `table` is the experiment's translation table, or empty if it has none.
+    /// Opens a link of release 0.1.0, as [`Session::open_link`] opens a newer one. `hash` is the link's experiment
+    /// hash, and `table` is the experiment's translation table, or empty if it has none.
     pub fn open_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) {
         let experiment = &self.branches[0].journal.variant(&self.lesson).experiment;
         let seed = self.seed.unwrap_or(experiment.seed);

@@ -1,4 +1,4 @@
-//! Direct control and the console.
+//! The JavaScript methods for the playground's controls and its console.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;

@@ -1,4 +1,4 @@
-//! The flow and the records of a real application.
+//! The JavaScript methods for the views of a real application: its flow of records, and its record table.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;

@@ -1,4 +1,7 @@
 //! The exports that only the site's build calls: compiling all experiments together, and measuring a finished run.
+//!
+//! A *twin* is an experiment that another lesson offers as the value of a knob. It gets no page of its own: its name
+//! opens that lesson, with the knob set to it.
 
 use serde::{Deserialize, Serialize};
 use tsify::{Ts, Tsify};
@@ -36,7 +39,7 @@ pub struct CompiledExperiment {
     /// The large experiment of which this is a small version.
     full_size: Option<String>,
     run_modes: Vec<String>,
-    /// The other run modes, each with the reason.
+    /// The run modes in which the experiment does not run, each with the reason.
     left_out: Vec<(String, Text)>,
     /// What the page opens under this name. For a twin, that is the lesson that offers it.
     #[tsify(type = "Uint8Array")]
@@ -100,9 +103,9 @@ fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
 
                 let mut opened = lesson.clone();
                 opened.knobs[index].default = value.clone();
-                let first = &twins.entry(twin.clone()).or_insert(opened).name;
-                if *first != lesson.name {
-                    let message = format!("{first} and {} both offer the twin {twin}: keep one", lesson.name);
+                let offered_by = &twins.entry(twin.clone()).or_insert(opened).name;
+                if *offered_by != lesson.name {
+                    let message = format!("{offered_by} and {} both offer the twin {twin}: keep one", lesson.name);
                     return Err(Message::verbatim(message).into());
                 }
             }
@@ -122,7 +125,8 @@ fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
 #[wasm_bindgen]
 pub struct FinishedRun(Lab);
 
-/// The value of an expression as text: one item unless it is a list, and none if it has no value.
+/// The value of an expression, as texts: a list gives its items, any other value gives one text, and no value gives
+/// none.
 #[derive(Serialize, Tsify)]
 pub struct Measured(Vec<String>);
 
@@ -140,6 +144,7 @@ impl FinishedRun {
         self.0.elapsed().0 as f64
     }
 
+    /// Evaluates an expression in the syntax of facts, at the end of the run.
     pub fn evaluate(&self, text: &str) -> Result<Ts<Measured>> {
         let experiment = self.0.experiment();
         let kept = experiment.programs.iter().flat_map(|program| &program.kept);

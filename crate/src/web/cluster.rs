@@ -224,7 +224,7 @@ impl EmbeddedCluster {
         Ok(events.map_or(0, |events| events.deliveries))
     }
 
-    /// The present on a report's timeline.
+    /// The current time as a report's timeline shows it: microseconds since the end of the warm-up.
     #[wasm_bindgen(js_name = timelineUs)]
     pub fn timeline_us(&self) -> f64 {
         self.0.now().since(self.0.lab().begun().unwrap_or_default()).0 as f64
@@ -277,8 +277,8 @@ impl EmbeddedCluster {
             .transpose()
     }
 
-    /// Why a record of this size cannot be handed to a producer. It may use half of the brokers' reserve, so that a
-    /// broker gets to free the data of deleted topics.
+    /// Why there is not enough memory to give a producer a record of this size, or `undefined` if there is. Half of
+    /// the memory that is reserved for the brokers must remain, so that they can still free the data of deleted topics.
     #[wasm_bindgen(js_name = reasonToRejectRecord)]
     pub fn reason_to_reject_record(&self, bytes: usize) -> Option<String> {
         wasm_memory::shortage(bytes.saturating_add(wasm_memory::RESERVE_BYTES / 2))

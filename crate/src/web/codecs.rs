@@ -33,10 +33,11 @@ pub fn text_names_codec(text: &str) -> bool {
     crate::experiment::may_name_codec(text)
 }
 
-/// Calls the selected function. `number` is the level or the size limit. The error is the value that it throws.
+/// Calls the function that `select` chooses. `number` is the compression level, or the size limit for decompression.
+/// The error is the value that the function throws.
 fn call(select: impl Fn(&Functions) -> &Function, codec: Codec, bytes: &[u8], number: f64) -> Result<Vec<u8>, JsValue> {
     FUNCTIONS.with_borrow(|functions| {
-        // Returning an error here would look like a corrupt batch, and the run would show records as lost.
+        // Missing codecs must panic. An error would look like a corrupt batch, and the run would show records as lost.
         let functions = functions
             .as_ref()
             .expect("the codec wasm is loaded before a run that uses a codec");
@@ -51,7 +52,7 @@ fn call(select: impl Fn(&Functions) -> &Function, codec: Codec, bytes: &[u8], nu
 
 /// Compresses, in place of the native `codecs::compress`.
 pub fn compress(codec: Codec, level: i32, bytes: &[u8]) -> Vec<u8> {
-    // Only a lack of memory makes it fail, which ends a native process too.
+    // Compression fails only for lack of memory, which would end a native process too.
     call(|functions| &functions.compress, codec, bytes, level.into())
         .unwrap_or_else(|thrown| wasm_bindgen::throw_val(thrown))
 }
@@ -59,7 +60,8 @@ pub fn compress(codec: Codec, level: i32, bytes: &[u8]) -> Vec<u8> {
 /// Decompresses, in place of the native `codecs::decompress`.
 pub fn decompress(codec: Codec, bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     call(|functions| &functions.decompress, codec, bytes, limit as f64).map_err(|thrown| {
-        // A refusal is thrown as a number. Anything else is a failure of the codec wasm, and says nothing about the batch.
+        // The codec wasm refuses invalid input by throwing the number of a `Refused` variant. Any other thrown value is
+        // its own failure, which says nothing about the batch, and is thrown on.
         let number = thrown.as_f64().unwrap_or_else(|| wasm_bindgen::throw_val(thrown));
         let known = [Refused::Truncated, Refused::TooLarge]
             .into_iter()

@@ -1,4 +1,5 @@
-//! The exports for the npm package's `run`, `explain`, `grade`, `list` and `new`. They block until the command has ended.
+//! The exports for the npm package's `run`, `explain`, `grade`, `list` and `new`. They block until the command has
+//! ended.
 
 use std::cell::LazyCell;
 
@@ -112,7 +113,7 @@ pub fn is_java_argument(path: &str, is_directory: bool) -> bool {
     is_java_file(path, is_directory)
 }
 
-/// Throws if the arguments do not fit Java files. `others` are the options that only experiments have.
+/// Throws if the arguments are not valid for Java files. `others` are the given options that only experiments have.
 #[wasm_bindgen(js_name = checkJavaArguments)]
 pub fn check_java_arguments(paths: Vec<String>, others: Vec<String>) -> Result {
     Ok(check_arguments(&paths, &others.iter().map(String::as_str).collect::<Vec<_>>())?)
@@ -146,7 +147,8 @@ pub fn run_java_command(
     }
 }
 
-/// Runs `steplog explain`. `name` is for the headings. `lang` is `en` or `zh`. With `all`, `knobs` has no effect.
+/// Runs `steplog explain`. `name` is the lesson's name in the headings, and `lang` is `en` or `zh`. With `all`, every
+/// variant is explained, and `knobs` has no effect.
 #[wasm_bindgen(js_name = explainCommand)]
 pub fn explain_command(
     compiled: &[u8],
@@ -205,7 +207,8 @@ pub fn is_path_query(query: &str, exists: bool) -> bool {
     is_path(query, exists)
 }
 
-/// What `list` searches. The package's build stores it, since parsing the sources takes longer than the search.
+/// The serialized summaries of the built-in experiments, which `list` searches. The package's build stores them,
+/// because parsing the sources takes longer than the search.
 #[wasm_bindgen]
 pub fn summarize(sources: Ts<BuiltInSources>) -> Result<Vec<u8>> {
     let summaries = Catalog { experiments: &sources.to_rust()?.0 }.summaries()?;
@@ -213,7 +216,7 @@ pub fn summarize(sources: Ts<BuiltInSources>) -> Result<Vec<u8>> {
 }
 
 /// Runs `steplog list`. `words_file` is the text of book/search.toml. If `query` is a path, `compiled` is its lesson.
-/// `prepare_compiler` is called only before a built-in experiment is compiled.
+/// `prepare_compiler` loads the built-in experiments' sources. It is called only if one of them must be compiled.
 #[wasm_bindgen(js_name = listCommand)]
 pub fn list_command(
     summaries: &[u8],
@@ -249,8 +252,8 @@ pub fn list_command(
     })
 }
 
-/// Runs `steplog new`. `create` writes a new file. It returns the text of one that exists, and throws an `Error` if it
-/// fails.
+/// Runs `steplog new`. `create` writes a new file, and returns `undefined`. If the file already exists, it returns that
+/// file's text instead. If it fails, it throws an `Error`.
 #[wasm_bindgen(js_name = newCommand)]
 pub fn new_command(
     sources: Ts<BuiltInSources>,

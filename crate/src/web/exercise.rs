@@ -1,4 +1,5 @@
-//! Exercises: their texts, the checker, and its choice of points, which the sweep shares.
+//! The JavaScript interface for exercises: their texts, and the checker that runs an answer under faults. The npm
+//! package's `sweep` command also uses the checker's choice of the points at which to inject faults.
 
 use serde::Serialize;
 use tsify::{Ts, Tsify};
@@ -27,7 +28,7 @@ fn fault_named(name: &str) -> Option<ExerciseFault> {
     Some(fault)
 }
 
-/// The order in which to try `count` points.
+/// The indexes of `count` points at which a fault can be injected, in the order in which to try them.
 #[wasm_bindgen(js_name = spreadPoints)]
 pub fn spread_points(count: usize) -> Vec<usize> {
     fault_points::spread(count, count)

@@ -1,4 +1,4 @@
-//! The Files tab's interface.
+//! The JavaScript interface of the Files tab, which shows a partition's segments and indexes.
 
 use std::num::NonZeroUsize;
 
@@ -34,7 +34,8 @@ impl Directory {
         self.0.bytes(name).map(|bytes| bytes.to_vec())
     }
 
-    /// The page of `length` batches that holds `position`. With `Infinity`, the last batches.
+    /// Divides a segment into pages of `length` batches, and returns the page with the byte at `position`. With
+    /// `Infinity` as the position, it returns the last batches.
     pub fn page(&self, name: &str, position: f64, length: usize) -> Result<Ts<SegmentPage>> {
         let length = NonZeroUsize::new(length).unwrap_or(NonZeroUsize::MIN);
         let page = self.0.page(name, position as usize, length);

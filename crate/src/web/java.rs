@@ -20,14 +20,17 @@ pub struct JavaSources(Vec<Source>);
 #[derive(Serialize, Tsify)]
 pub struct CreatedConfig(Vec<(String, String)>);
 
-/// Checks a program. `earlier` is how many of the other sources precede it in a text. Without that number, only the
-/// customary names are supplied.
+/// Compiles a program, and reports its errors. Names that the program uses without declaring them are supplied.
+///
+/// `earlier` is how many of the other sources precede the program in its chapter, and can lend it their declarations.
+/// Without that number, only customary names such as `producer` are supplied.
 #[wasm_bindgen(js_name = checkJava)]
 pub fn check_java(sources: Ts<JavaSources>, earlier: Option<usize>) -> Result<Ts<JavaCheck>> {
     to_js(JavaCheck::in_text(sources.to_rust()?.0, earlier))
 }
 
-/// The sources of a check without errors, as files that javac accepts. A supplied consumer reads `topics`.
+/// Converts sources that `checkJava` has accepted into files that javac accepts. If the program uses a consumer without
+/// declaring it, the supplied consumer reads `topics`.
 #[wasm_bindgen(js_name = jvmFiles)]
 pub fn jvm_files_of(sources: Ts<JavaSources>, topics: Vec<String>) -> Result<Ts<JavaSources>> {
     to_js(JavaSources(jvm_files(&sources.to_rust()?.0, &BTreeMap::new(), topics.into_iter().collect())))

@@ -20,7 +20,8 @@ pub fn set_java_library(library: Ts<JavaLibrary>) -> super::Result {
     Ok(())
 }
 
-/// Does a short step of what the first compilation would do. Returns whether nothing is left.
+/// Does a small part of the preparation that the first compilation would otherwise do at once. Returns whether the
+/// preparation is complete.
 #[wasm_bindgen(js_name = prepareJavaLibrary)]
 pub fn prepare_java_library() -> super::Result<bool> {
     Ok(crate::experiment::java::prepare_library()?)

@@ -1,4 +1,5 @@
-//! What a chapter's runner reads. `session/outcomes.rs` describes each method.
+//! The JavaScript methods by which the page learns whether a chapter's code block has finished and succeeded.
+//! `session/outcomes.rs` describes each method.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;

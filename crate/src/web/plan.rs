@@ -1,4 +1,4 @@
-//! What a chapter's plan needs before it has a cluster.
+//! The exports with which the page plans how to run a chapter's code blocks, before it has a cluster.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;
@@ -8,6 +8,7 @@ use crate::console::{self, DryLine};
 use crate::experiment::Lesson;
 use crate::ordered::BTreeMap;
 
+/// A console without a cluster. It lists each command that needs the cluster, instead of running it.
 #[wasm_bindgen]
 pub struct DryRun(console::DryRun);
 

@@ -1,4 +1,4 @@
-//! The TOML reader's exports.
+//! The exports that compile an `experiment.toml`, and that support an editor for it.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;
@@ -10,7 +10,8 @@ use crate::experiment::reader::editor::{self, Diagnostic, Vocabulary};
 use crate::message::{Argument, Message};
 
 /// Compiles the text of an `experiment.toml` to the bytes that the engine opens. Throws all of its errors, each as a
-/// line `file:line:column: message`. The `listed` clients get their programs from `withListings`.
+/// line `file:line:column: message`. The `listed` clients need no program in the file, because `withListings` supplies
+/// theirs later.
 #[wasm_bindgen]
 pub fn compile(name: &str, file: &str, text: &str, listed: Option<Vec<String>>) -> Result<Vec<u8>> {
     let checked = reader::check_lesson(name, file, text, None, &listed.unwrap_or_default());
@@ -25,7 +26,7 @@ pub fn warnings(compiled: &[u8]) -> Result<Vec<Ts<ReturnedMessage>>> {
     list_to_js(warnings.into_iter().map(ReturnedMessage).collect())
 }
 
-/// All errors in the text of an `experiment.toml`, in its order. If `compile` accepts it, its warnings.
+/// All errors in the text of an `experiment.toml`, in the order of the text. If it has none, returns its warnings.
 #[wasm_bindgen]
 pub fn diagnose(text: &str) -> Result<Vec<Ts<Diagnostic>>> {
     list_to_js(editor::diagnose(text, None))

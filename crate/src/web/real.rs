@@ -1,4 +1,5 @@
-//! What `steplog check --real` calls. `session/real.rs` describes each method.
+//! The JavaScript methods for a session on native nodes, which `steplog check --real` calls. `session/real.rs`
+//! describes each method.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! A session that replays a host's journal. The codecs must be loaded first.
+//! The JavaScript methods for a session that replays the recording of an embedded cluster. The codecs must be loaded
+//! first, because the journal is compressed.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;

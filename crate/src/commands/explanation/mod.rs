@@ -49,6 +49,7 @@ impl Explanation {
         let mut steps = Vec::new();
         narrator.observe(&run.frontier_snapshot());
         loop {
+            // Keep the scene of each step that the last event has reached.
             for step in narrator.steps().iter().skip(steps.len()) {
                 let options = SceneOptions { topics: step.topics.clone(), ..options.clone() };
                 steps.push((step.clone(), run.frontier_snapshot().scene(presentation, &options)));

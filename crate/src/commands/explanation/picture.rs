@@ -1,4 +1,6 @@
-//! A scene as lines of text.
+//! Draws a scene of a lesson as lines of text, for `steplog explain`: the nodes, each partition's logs, the clients and
+//! the groups. Most functions here format the view that they are named after. Their `cells` says whether a record is
+//! shown by its key, its value or both.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -150,6 +152,8 @@ fn offsets(from: i64, to: i64) -> String {
     if to - from == 1 { from.to_string() } else { format!("{from}-{}", to - 1) }
 }
 
+/// The text of a replica's log in one column: a record, `…` for offsets that are not shown singly, or nothing if the
+/// log has none of the column's offsets.
 fn cell(replica: &ReplicaView, index: usize, column: &Column, cells: CellText) -> String {
     if let Some(Some(view)) = replica.cells.get(index) {
         return record(view, cells);
@@ -177,6 +181,7 @@ fn record(view: &RecordView, cells: CellText) -> String {
     marked(text, view.mark)
 }
 
+/// The text followed by the mark's serialized name in brackets, such as `[compacted]`.
 fn marked(text: String, mark: Option<RecordMark>) -> String {
     match mark.and_then(|mark| serde_json::to_value(mark).ok()) {
         Some(serde_json::Value::String(name)) => format!("{text}[{name}]"),
@@ -246,12 +251,12 @@ fn list(list: &RecordList, cells: CellText) -> String {
 }
 
 fn group(view: &GroupView) -> String {
-    let (kind, epoch, committed) = if view.is_share_group() {
+    let (kind, epoch_label, offset_label) = if view.is_share_group() {
         ("share group", "epoch", "start offset")
     } else {
         ("group", "generation", "committed")
     };
-    let mut text = format!("{kind} {}: {}, {epoch} {}", view.id, view.state, view.generation);
+    let mut text = format!("{kind} {}: {}, {epoch_label} {}", view.id, view.state, view.generation);
 
     for member in &view.members {
         text += &format!("; {} has {}", member.client_id, partitions(&member.assignment));
@@ -261,7 +266,7 @@ fn group(view: &GroupView) -> String {
         if offset.committed.is_none() && offset.pending.is_none() {
             continue;
         }
-        let numbers = [(committed, offset.committed), ("pending", offset.pending), ("lag", offset.lag)];
+        let numbers = [(offset_label, offset.committed), ("pending", offset.pending), ("lag", offset.lag)];
         let known = numbers
             .into_iter()
             .filter_map(|(name, number)| Some(format!("{name} {}", number?)));
@@ -285,6 +290,7 @@ fn rows(rows: &[RowView]) -> String {
     )
 }
 
+/// A counter or a bar as `label = value`, with `(!)` if it is alarming.
 fn reading(reading: &Reading, language: Language) -> String {
     let value = match &reading.value {
         Some(ReadingValue::Number(number)) => format!("{number} {}", reading.unit).trim_end().to_string(),

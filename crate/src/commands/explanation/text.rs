@@ -76,6 +76,7 @@ fn steps(variant: &Variant, explanation: &Explanation, language: Language) -> St
         text += &format!("\n{}\n", draw(scene));
     }
 
+    // No step shows the end if the lesson has no steps, or if the run did not reach them all.
     if count == 0 || explanation.steps.len() < count {
         text += &format!("At the end of the run\n\n{}\n", draw(&explanation.end));
     }

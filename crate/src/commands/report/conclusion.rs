@@ -1,4 +1,4 @@
-//! How a lesson ends: its counters and the text of its last step.
+//! The end of `steplog run`'s report on a lesson: the values of its counters, and the text of its last narration step.
 
 use crate::commands::explanation::Explanation;
 use crate::experiment::Variant;
@@ -13,14 +13,17 @@ pub struct Conclusion {
 }
 
 impl Conclusion {
-    /// Plays the lesson as the page does, which needs the events that `steplog run` does not keep.
+    /// The conclusion of a simulated run. It plays the lesson a second time, as the page does, because the narration
+    /// needs the run's events, which `steplog run` does not keep.
     pub fn simulated(variant: &Variant, seed: Option<u64>) -> Conclusion {
         let presentation = &variant.presentation;
         if presentation.steps.is_empty() && presentation.counters.is_empty() {
             return Conclusion::default();
         }
 
-        let Ok(Explanation { steps, end, .. }) = Explanation::with_seed(variant, seed, &SceneOptions::new(1, 1)) else {
+        // Only the counters are read, so the smallest scene suffices.
+        let options = SceneOptions::new(1, 1);
+        let Ok(Explanation { steps, end, .. }) = Explanation::with_seed(variant, seed, &options) else {
             return Conclusion::default();
         };
 

@@ -1,5 +1,5 @@
-//! What a run must report besides its facts: programs that failed or did not finish, faults that never began, facts
-//! without a value, and programs that lack a `flush` or a `wait for`.
+//! Collects the errors and warnings that `steplog run` reports besides the facts: programs that failed or did not
+//! finish, faults that never began, facts without a value, and programs that lack a `flush` or a `wait for`.
 
 use crate::experiment::{ClientKind, Experiment, Fault, FaultKind, Report, Variant, When};
 use crate::message::{Message, message};
@@ -24,6 +24,7 @@ pub enum Ending {
     TimedOut(Duration),
 }
 
+/// A finished run with everything that its report needs.
 pub struct Run<'a> {
     pub variant: &'a Variant,
     pub report: Report,
@@ -61,12 +62,12 @@ impl<'a> Run<'a> {
             Ending::Ended => {}
             Ending::Stopped => warnings.extend(unfinished_lines),
             Ending::TimedOut(limit) => {
-                let longer = limit
+                let longer_s = limit
                     .as_ms()
                     .div_ceil(1000)
                     .max(1)
                     .saturating_mul(SUGGESTED_LIMIT_FACTOR);
-                errors.push(message!("report-time-limit", limit = seconds(limit), longer));
+                errors.push(message!("report-time-limit", limit = seconds(limit), longer = longer_s));
                 errors.extend(unfinished_lines);
                 warnings.extend(timeout_causes(experiment, unfinished));
             }
@@ -153,7 +154,8 @@ fn at_line(experiment: &Experiment, client: &str, line: Option<u32>) -> Message 
     Message::verbatim("")
 }
 
-/// Warns of a share consumer whose group skips the existing records, because no program changes that default.
+/// Warns of a share consumer whose group starts at the latest offset, and so never gets the records that were sent
+/// earlier. That is the default, which applies unless some program sets `share.auto.offset.reset`.
 fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<Message> {
     const KEY: &str = "share.auto.offset.reset";
     let client = experiment
@@ -176,6 +178,7 @@ fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<Message> {
 
 /// Warns of a program that ends without waiting for its last sends, if some of them never completed.
 fn missing_flush(program: &Program, measures: &Measures) -> Option<Message> {
+    // The last statement that does something must be a send without a wait, and no endless loop may precede it.
     let mut statements = program.steps.iter().map(|step| &step.what);
     let last = statements.rfind(|what| !matches!(what, StatementKind::End { .. } | StatementKind::Print(_)))?;
     let ends_without_waiting = matches!(last, StatementKind::Send(send) if !send.awaited);
@@ -194,7 +197,8 @@ fn missing_flush(program: &Program, measures: &Measures) -> Option<Message> {
     (pending > 0).then(|| message!("report-missing-flush", client = program.client, pending, total = sends().count()))
 }
 
-/// Warns of a `drain` that waits for no other program, if it missed an acknowledged send.
+/// Warns of a `drain`, which reads a topic to its end, that came too early: its program does not wait for another
+/// program first, and it missed a record that another client sent and got acknowledged.
 fn early_drain(program: &Program, measures: &Measures) -> Option<Message> {
     let waits = |what: &StatementKind| matches!(what, StatementKind::WaitFor { .. } | StatementKind::WaitUntil(_));
     let mut before_waiting = program.steps.iter().take_while(|step| !waits(&step.what));
@@ -209,6 +213,7 @@ fn early_drain(program: &Program, measures: &Measures) -> Option<Message> {
     })
 }
 
+/// The likely reason why a fault never began in a run that lasted for `elapsed`.
 fn why_not_begun(fault: &Fault, elapsed: Duration) -> Message {
     match (&fault.begins, &fault.what) {
         (When::At(at), _) if *at >= elapsed => {

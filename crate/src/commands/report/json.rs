@@ -1,4 +1,4 @@
-//! The contract of `run --json`. The keys are printed in the order of the fields.
+//! The report of `steplog run --json`. Scripts rely on its keys, which are printed in the order of the fields.
 
 use serde::Serialize;
 
@@ -30,7 +30,7 @@ struct JsonFact<'a> {
     expected: JsonValue<'a>,
     holds: Option<bool>,
     book: Option<JsonValue<'a>>,
-    /// This key and `value_text` are kept for release 0.2.0 of the npm package.
+    /// The expected value as text. This key and `value_text` remain because release 0.2.0 of the npm package has them.
     expected_text: String,
     /// The value as text, which is present only for a list or a text.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -14,6 +14,7 @@ use crate::script::expression::{Expr, Value};
 /// A longer value continues in the next line of its cell.
 const CELL_WIDTH: u16 = 48;
 
+/// The most lines of a section, items of a list, and characters of a line, unless `--full` is given.
 const LINES_MAX: usize = 20;
 const ITEMS_MAX: usize = 12;
 const CHARACTERS_MAX: usize = 200;
@@ -86,7 +87,8 @@ fn details(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> String {
     if let Some(last_step) = &conclusion.last_step {
         sections.push(("last step", unshortened(last_step)));
     }
-    // A playground or a challenge has neither facts nor narration. `about` describes the run with the default knobs.
+    // A playground or a challenge has neither facts nor narration, so its `about` text is shown instead. That text
+    // describes the run with the default knobs, so it is left out if there are knobs.
     if report.facts.is_empty() && variant.presentation.steps.is_empty() && variant.choices.is_empty() {
         sections.push(("about", unshortened(&experiment.about.en)));
     }
@@ -130,21 +132,25 @@ fn fetched_batches(experiment: &Experiment, measures: &Measures) -> Vec<String> 
 
 /// Joins the lines, each with a line break. With a bounded length, a note replaces the middle of a long list.
 pub fn lines(mut lines: Vec<String>, length: Length, language: Language) -> String {
+    // The note takes a line itself, so a list that is only one line too long is not shortened.
     if length == Length::Bounded && lines.len() > LINES_MAX + 1 {
-        let hidden = LINES_MAX - 2..lines.len() - 2;
+        const LAST_LINES: usize = 2;
+        let hidden = LINES_MAX - LAST_LINES..lines.len() - LAST_LINES;
         let note = message!("report-more-lines", count = hidden.len()).text(language);
         lines.splice(hidden, [note]);
     }
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
+/// The table of facts.
 fn facts(run: &Run<'_>, length: Length) -> String {
     let facts = &run.report.facts;
     // The last column is shown only if some fact has a published figure.
     let headings = ["fact", "kind", "value", "expected", "holds", "published"];
     let columns = if facts.iter().any(|fact| fact.book.is_some()) { headings.len() } else { headings.len() - 1 };
     let mut table = table::new(&headings[..columns]);
-    table::wrap(&mut table, 2..=5, CELL_WIDTH);
+    let from_value_to_published = 2..=5;
+    table::wrap(&mut table, from_value_to_published, CELL_WIDTH);
 
     let mut is_shortened = false;
     let mut show = |value: &Value| {
@@ -153,8 +159,8 @@ fn facts(run: &Run<'_>, length: Length) -> String {
         shown
     };
 
-    for (fact, written) in facts.iter().zip(&run.variant.experiment.facts) {
-        let is_in_ms = fact.kind == FactKind::Timing && written.is.is_time();
+    for (fact, declared) in facts.iter().zip(&run.variant.experiment.facts) {
+        let is_in_ms = fact.kind == FactKind::Timing && declared.is.is_time();
         let unit = if is_in_ms { " ms" } else { "" };
         // The expected value and the published figure of an unjudged fact belong to other knob values.
         let applies = !run.variant.unjudged.contains(&fact.name);
@@ -204,6 +210,7 @@ fn literal(value: &Value, length: Length) -> String {
     }
 }
 
+/// A list in brackets. A shortened one keeps its first three and last two items: `[0, 1, 2, …, 98, 99] (100 items)`.
 fn list<T>(items: &[T], show: impl Fn(&T) -> String, length: Length) -> String {
     let join = |items: &[T]| items.iter().map(&show).collect::<Vec<_>>().join(", ");
     match items.len() {
@@ -222,7 +229,8 @@ fn printable(text: &str, length: Length) -> String {
     escape_controls(&line).replace('\n', "\\n") + if characters.next().is_some() { "…" } else { "" }
 }
 
-/// Where a list that does not hold first differs from the expected one: the table may have elided that item.
+/// The first index at which the list of a failed fact differs from the expected list. The table may have left that
+/// item out.
 fn first_difference(fact: &Judged) -> Option<String> {
     let items = |value: &Value| match value {
         Value::List(numbers) => Some(numbers.iter().copied().map(Value::Int).collect::<Vec<_>>()),
@@ -246,7 +254,8 @@ fn first_difference(fact: &Judged) -> Option<String> {
     Some(format!("{}: at index {index}, found {}, expected {}", fact.name, item(&found), item(&expected)))
 }
 
-/// The values that a condition compares, in its first part that is false.
+/// The two values that the first false comparison in a failed fact's condition compares. For example,
+/// `a == b and c < d` may give `in part 2, left is 5, right is 3`.
 fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, length: Length) -> Option<String> {
     if fact.holds != Some(false) || !matches!(fact.value, Some(Value::Bool(false))) {
         return None;
@@ -269,9 +278,10 @@ fn has_batch_fact(experiment: &Experiment, topic: &str) -> bool {
     })
 }
 
-/// Each distinct exception with the ids of its sends, in the order of the first of them.
+/// A line for each distinct exception, with the ids of the sends that failed with it, in the order of first occurrence.
 fn exceptions(measures: &Measures, length: Length) -> Vec<String> {
     let mut found: Vec<(String, Vec<i64>)> = Vec::new();
+    // The index of each exception in `found`.
     let mut indexes: BTreeMap<String, usize> = BTreeMap::new();
     for id in (0..).take(measures.sends.len()) {
         let Some(exception) = measures.exception_of(id) else { continue };
@@ -297,13 +307,13 @@ fn summary(run: &Run<'_>) -> String {
         .filter(|fact| variant.unjudged.contains(&fact.name))
         .count();
 
-    let facts = match (run.ending, checked, skipped) {
-        (Ending::TimedOut(_), ..) => "FAILED: cut off at the time limit, so no fact was checked".to_string(),
-        (Ending::Stopped, ..) => "stopped by --until, so no fact was checked".to_string(),
+    let facts = match run.ending {
+        Ending::TimedOut(_) => "FAILED: cut off at the time limit, so no fact was checked".to_string(),
+        Ending::Stopped => "stopped by --until, so no fact was checked".to_string(),
         _ if report.facts.is_empty() => "this experiment has no facts to check".to_string(),
-        (_, 0, 0) => "this experiment has only timing facts, which are not checked".to_string(),
-        (_, 0, _) => "no structural fact is declared for these knob values".to_string(),
-        (_, _, 0) => format!("{held} of {checked} structural facts hold"),
+        _ if checked == 0 && skipped == 0 => "this experiment has only timing facts, which are not checked".to_string(),
+        _ if checked == 0 => "no structural fact is declared for these knob values".to_string(),
+        _ if skipped == 0 => format!("{held} of {checked} structural facts hold"),
         _ => format!("{held} of {checked} structural facts hold, {skipped} not judged for these knob values"),
     };
 

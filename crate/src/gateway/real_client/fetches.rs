@@ -1,4 +1,7 @@
-//! What a real consumer fetches. A Fetch names no member, so its connection is attributed by the partitions' owner.
+//! Observes what a real consumer fetches.
+//!
+//! A Fetch request does not name its group member. So the first Fetch on a connection is attributed to the member that
+//! is assigned its first partition, and later ones on that connection to the same member.
 
 use super::{Exchange, FrameObserver, batches, for_each_record, kept};
 use crate::experiment::ClientKind;
@@ -8,7 +11,7 @@ use crate::record::Record;
 use crate::wire::messages::fetch::{FetchRequest, FetchResponse, PartitionData};
 use crate::wire::messages::share::fetch::{self as share, ShareFetchResponse};
 
-/// How many records of one partition in a response are decoded.
+/// How many of the newest records of each partition in a response are kept for the views. The others are only counted.
 const NEWEST_RECORDS: i64 = 32;
 
 /// The `isolation_level` of a Fetch that reads only committed records.
@@ -32,6 +35,7 @@ impl FrameObserver {
         Some(client)
     }
 
+    /// The client that fetches on this connection. It is determined at the connection's first Fetch.
     fn fetching_client(&mut self, conn: ConnId, request: &FetchRequest) -> Option<usize> {
         if let Some(state) = &self.connections.get(&conn)?.fetch {
             return Some(state.client);
@@ -50,7 +54,7 @@ impl FrameObserver {
         Some(client)
     }
 
-    /// A member that owns the partition and does not fetch from this broker yet, and whether it is the only owner.
+    /// The group member that sends the first Fetch on `conn`, and whether that is certain.
     fn fetching_member(&self, conn: ConnId, partition: &TopicPartition) -> Option<(usize, bool)> {
         let members = self
             .clients
@@ -58,10 +62,14 @@ impl FrameObserver {
             .iter()
             .enumerate()
             .filter(|(_, client)| client.kind == ClientKind::Consumer && client.member_id.is_some());
+
+        // A member that has already used this connection for its group's requests is certain.
         if let Some((index, _)) = members.clone().find(|(_, member)| member.connections.contains(&conn)) {
             return Some((index, true));
         }
 
+        // Otherwise take an owner of the partition that has no fetch connection to this broker yet. Several groups can
+        // own the partition, so that is certain only if there is one owner.
         let owners = members.filter(|(_, member)| !member.has_exited && member.assignment.contains(partition));
         let broker = &self.connections.get(&conn)?.broker;
         let fetches_here = |index| {
@@ -85,6 +93,7 @@ impl FrameObserver {
         for topic in &request.topics {
             for wanted in &topic.partitions {
                 let partition = self.topics.partition(&topic.topic, topic.topic_id, wanted.partition);
+                // A consumer outside a group assigns itself whatever it fetches.
                 if client.member_id.is_none() {
                     client.assignment.insert(partition.clone());
                 }
@@ -178,7 +187,8 @@ fn read(partition: &TopicPartition, data: &PartitionData, from: i64) -> Fetched 
     let mut count = 0;
     let mut newest = Vec::new();
     for batch in batches(data.records.as_ref()).filter(|batch| !batch.is_control_batch()) {
-        // A batch whose records all count, and are too old to be shown, need not be decompressed.
+        // A batch that lies wholly after `from` and before the newest records is only counted, without decompressing
+        // it.
         if batch.base_offset() >= from && batch.next_offset() <= end - NEWEST_RECORDS {
             count += batch.record_count().unsigned_abs();
             continue;

@@ -1,4 +1,4 @@
-//! A real client's assignment and commits, from the responses of the coordinators.
+//! Follows a real client's assignment and commits, from its requests to the coordinators and their responses.
 
 use super::{Exchange, FrameObserver, TopicNames};
 use crate::client::decode_assignment;
@@ -78,6 +78,7 @@ impl FrameObserver {
             ApiKey::LEAVE_GROUP => client.assignment.clear(),
             ApiKey::CONSUMER_GROUP_HEARTBEAT => {
                 let response: ConsumerGroupHeartbeatResponse = exchange.response()?;
+                // A negative epoch confirms that the member has left. A response has an assignment only if it changed.
                 if response.member_epoch < 0 {
                     client.assignment.clear();
                 }

@@ -10,7 +10,8 @@ use crate::wire::schema::Kind;
 use crate::wire::tree::{self, Label, Leaf};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, messages};
 
-/// The most clients of each kind. A further one is shown as an earlier one, if possible one that has disconnected.
+/// The most clients of each kind. A further client is merged with an earlier one, if possible one that has
+/// disconnected.
 const CLIENTS_MAX: usize = 32;
 const CLIENT_ID_CHARS_MAX: usize = 200;
 /// The name of the assignor that Kafka Streams sends in JoinGroup.
@@ -45,7 +46,7 @@ pub(crate) struct RealClient {
     pub connections: Vec<ConnId>,
     /// Whether the client has closed its last connection itself.
     pub has_exited: bool,
-    /// Whether the client sends no LeaveGroup when it closes, like a static member or Kafka Streams.
+    /// Whether the client sends no LeaveGroup when it closes, as is the case for a static member and for Kafka Streams.
     stays_in_group: bool,
     /// Whether the last Fetch continued a session. The Java consumer ends its sessions when it closes.
     pub(super) has_fetch_session: bool,
@@ -96,7 +97,8 @@ pub(super) struct Clients {
 }
 
 impl Clients {
-    /// The index of the first client of this kind that matches. If none does, a client is added or reused.
+    /// The index of the first client of this kind that matches. If none does, a client is added. At [`CLIENTS_MAX`],
+    /// the client with the fewest connections is reused instead.
     fn find_or_add(&mut self, conn: ConnId, kind: ClientKind, matches: &dyn Fn(&RealClient) -> bool) -> usize {
         let of_kind = self.all.iter().enumerate().filter(|(_, client)| client.kind == kind);
         let index = if let Some((index, _)) = of_kind.clone().find(|(_, client)| matches(client)) {
@@ -124,8 +126,11 @@ impl Clients {
     /// Finds or adds a producer. One that gets a new producer id is recognized by its connection.
     pub fn producer(&mut self, conn: ConnId, transactional_id: Option<String>, producer_id: Option<i64>) -> usize {
         let index = self.find_or_add(conn, ClientKind::Producer, &|known| {
-            known.transactional_id == transactional_id
-                && (transactional_id.is_some() || known.producer_id == producer_id || known.connections.contains(&conn))
+            if known.transactional_id != transactional_id {
+                return false;
+            }
+            // A transactional id alone identifies a producer.
+            transactional_id.is_some() || known.producer_id == producer_id || known.connections.contains(&conn)
         });
 
         let client = &mut self.all[index];
@@ -134,7 +139,8 @@ impl Clients {
         index
     }
 
-    /// The consumer that is no member of a group. The frames cannot tell several apart.
+    /// Finds or adds the consumer that is not a member of a group. Several such consumers are shown as one, because
+    /// their frames do not tell them apart.
     pub fn standalone_consumer(&mut self, conn: ConnId) -> usize {
         self.find_or_add(conn, ClientKind::Consumer, &|known| known.member_id.is_none())
     }
@@ -148,14 +154,15 @@ impl Clients {
 
         let client = &mut self.all[index];
         client.group = Some(group);
+        // A joining member sends an empty id, which must not replace a known one.
         if !member_id.is_empty() || client.member_id.is_none() {
             client.member_id = Some(member_id);
         }
         index
     }
 
-    /// The sender of a commit without a member id: a consumer that assigns partitions itself, or librdkafka after it has
-    /// left its group.
+    /// The sender of a commit without a member id: a consumer that assigns partitions itself, or librdkafka after it
+    /// has left its group.
     fn committer(&mut self, conn: ConnId, group: String, has_generation: bool) -> usize {
         let members = self
             .all
@@ -164,7 +171,7 @@ impl Clients {
             .filter(|(_, known)| known.member_id.is_some() && known.group.as_ref() == Some(&group));
         let mut sender = members.clone().find(|(_, member)| member.connections.contains(&conn));
         if sender.is_none() && has_generation {
-            // Only a former member knows a generation.
+            // Only a former member knows a generation, and a member that has left has no assignment.
             sender = members.clone().rfind(|(_, member)| member.assignment.is_empty());
         }
 
@@ -179,9 +186,10 @@ impl Clients {
 
     /// The client that sends a request of a group or a transaction. Other requests have `None`.
     pub fn sender_of(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
-        // Some names have a prefix, such as `v3_and_below_`.
+        // Decode the request only if its API has a field that names the sender, because other requests can list
+        // thousands of topics. Fields are matched by the end of their names, since some have a prefix such as
+        // `v3_and_below_`.
         let names_sender = |field: &str| field.ends_with("transactional_id") || field.ends_with("member_id");
-        // The other requests are not decoded, because they can list thousands of topics.
         let schema = messages::schema(Kind::Request(request.api_key().0))?;
         if !schema.root.has_field(names_sender) {
             return None;

@@ -1,7 +1,8 @@
-//! Derives what the real clients with one `client.id` do from their frames.
+//! Derives what the real clients with one `client.id` do, by decoding their requests and responses.
 //!
-//! In: each request and response, and each connection's start and end. Out: a [`RealClient`] for each producer and
-//! consumer, [`Observation`]s, and for Produce the notes of our own producer, so that the views need no second path.
+//! The observer also gets the start and the end of each connection. It keeps a [`RealClient`] for each producer and
+//! consumer, and emits [`Observation`]s. For Produce requests it also emits the notes that a simulated producer would,
+//! so that the views can show both kinds of producer with the same code.
 
 mod fetches;
 mod groups;
@@ -59,6 +60,7 @@ struct Connection {
 #[derive(Clone)]
 struct PendingRequest {
     request: RequestFrame,
+    /// The index of the client that sent it, if that is known.
     client: Option<usize>,
     /// The body of a Fetch, which is needed again for its response.
     fetch: Option<Arc<FetchRequest>>,
@@ -68,6 +70,7 @@ struct PendingRequest {
 #[derive(Clone, Default)]
 pub(crate) struct TopicNames {
     by_id: BTreeMap<Uuid, String>,
+    /// The end offset of the metadata from which the names were last taken.
     metadata_end: i64,
 }
 
@@ -105,7 +108,8 @@ struct Exchange {
 
 impl Exchange {
     fn response<M: Message>(&self) -> Option<M> {
-        Some(decode_response(&self.response, self.request.version()).ok()?.1)
+        let (_correlation_id, body) = decode_response(&self.response, self.request.version()).ok()?;
+        Some(body)
     }
 }
 
@@ -155,6 +159,7 @@ impl FrameObserver {
         let client = match request.api_key() {
             ApiKey::PRODUCE => {
                 let (client, completions) = self.on_produce(conn, &request, out)?;
+                // With `acks=0` the batches are complete at once, and no response will follow.
                 if !completions.is_empty() {
                     return Some(completions);
                 }

@@ -1,8 +1,14 @@
-//! Recognizes a real producer's retry of a record.
+//! Recognizes when a real producer retries a record, so that the views show one record with several attempts.
 //!
-//! A record with the producer id, epoch, partition and sequence number of a failed one is its retry. Otherwise only equal
-//! content suggests one: librdkafka batches the records anew, and kafkajs gives them new timestamps and even partitions.
-//! When kafkajs partitions a send anew, it also repeats records that were in a request to another broker.
+//! For an idempotent producer there is proof: a record with the producer id, epoch, partition and sequence number of a
+//! failed record is its retry.
+//!
+//! Otherwise the only evidence is equal content, compared record by record. That is necessary because librdkafka puts
+//! retried records into new batches, and kafkajs gives them new timestamps and even other partitions. When kafkajs
+//! partitions a send again, it also repeats the records that it had sent to other brokers, which did not fail.
+//!
+//! Equal content proves little if the application itself sends equal records. So recent first attempts are compared
+//! with each other, and the rules become stricter once two of them are equal.
 
 use std::collections::VecDeque;
 
@@ -20,15 +26,16 @@ const RETRY_WINDOW: Duration = Duration::from_ms(120_000);
 /// The most records that are kept after they have been shown as failed, so that a later retry is still recognized.
 const FAILED_RECORDS_MAX: usize = 32_768;
 
-/// kafkajs retries after a timeout without closing the connection. No request timeout is assumed to be shorter.
+/// The shortest request timeout that a producer is assumed to have. kafkajs retries after a timeout without closing the
+/// connection, so a timeout shows only as a repeated batch that comes at least this much later.
 const REQUEST_TIMEOUT_MIN: Duration = Duration::from_ms(100);
 
-/// How many records are remembered, and how many of those are compared to find out whether the application sends equal
-/// ones.
+/// How many first attempts are remembered.
 const RECENT_RECORDS: usize = 1_024;
+/// How many of the newest first attempts are compared with a new one, to see if the application sends equal records.
 const COMPARED_RECORDS: u64 = 64;
 
-/// Requests that are further apart do not come from one call of the application.
+/// The longest time between two requests that are taken to come from one call of the application.
 const ONE_CALL_MAX: Duration = Duration::from_ms(1_000);
 
 /// The request that a record was in.
@@ -94,7 +101,7 @@ pub(super) struct SentRecord {
     pub content: Content,
     /// Identifies the record across all its attempts.
     pub id: u64,
-    /// The send that the views show. To them, a retry to another partition is another send.
+    /// Identifies the send in the views. They show a retry to another partition as a new send, with a new `call`.
     pub call: CallId,
 }
 
@@ -103,6 +110,7 @@ pub(super) struct SentRecord {
 pub(super) struct Attempt {
     pub origin: Origin,
     pub correlation_id: i32,
+    /// The batch's id in the views.
     pub batch: u64,
     pub partition: TopicPartition,
     /// The sequence of the batch's first record.
@@ -137,12 +145,13 @@ pub(super) struct Unacknowledged {
     client: usize,
     sequence: Option<Sequence>,
     failed_at: Instant,
-    /// Whether an equal record was taken for its retry. One with its sequence number may still follow.
+    /// Whether an equal record has already been taken for its retry, without a matching sequence number. The entry
+    /// remains, because a retry with that number may still follow.
     is_resent: bool,
 }
 
 impl Unacknowledged {
-    /// Whether a sequence number proves that the next record of `attempt` is this one.
+    /// Whether this record has the partition and the sequence number that the next record of `attempt` will have.
     fn is_next_in(&self, attempt: &Attempt) -> bool {
         let sequence = attempt.sequence_at(attempt.records.len());
         sequence.is_some() && self.sequence == sequence && self.partition == attempt.partition
@@ -155,8 +164,10 @@ type RecordKey = (Content, u64);
 #[derive(Clone, Default)]
 pub(super) struct Retries {
     unacknowledged: BTreeMap<RecordKey, Unacknowledged>,
+    /// When the first pending record is given up.
     pub next_expiry: Option<Instant>,
-    /// When each producer id was assigned, if a record was unacknowledged then.
+    /// When each new producer id was assigned, if a record was unacknowledged then. Such a producer may replace the one
+    /// that failed, and resend its records.
     successors: BTreeMap<i64, Instant>,
     /// First attempts, newest first.
     recent: VecDeque<(SentRecord, Origin)>,
@@ -164,9 +175,11 @@ pub(super) struct Retries {
     remembered_count: u64,
     /// The value of `remembered_count` after the newest record of each content in `recent`.
     newest_by_content: BTreeMap<Content, u64>,
-    /// The origin of the last record that left `recent`, and that of the last one before it on another connection.
+    /// The origin of the last record that was evicted from `recent`, and that of the last evicted record on a different
+    /// connection. Whatever the connection of a failed request, one of the two is on another.
     forgotten: [Option<Origin>; 2],
-    /// The last request that failed, until a retry shows that the producer keeps the partition.
+    /// The last request that failed. It is cleared when a retry goes to the same partition again, which shows that the
+    /// producer does not partition its sends anew.
     failure: Option<Origin>,
     /// Whether the application sends equal records. If so, equal content is evidence of a retry only after a failure in
     /// the same partition.
@@ -187,27 +200,31 @@ impl Retries {
     /// Remembers a record's first attempt, and notes whether the application has just sent an equal one.
     pub fn remember(&mut self, record: SentRecord, origin: Origin) {
         self.remembered_count += 1;
-        let equal = self.newest_by_content.insert(record.content, self.remembered_count);
+        let previous_equal_at = self.newest_by_content.insert(record.content, self.remembered_count);
         let mut compared = self
             .recent
             .iter()
             .take(COMPARED_RECORDS as usize)
             .map(|(other, _)| other.content.payload);
         self.has_equal_payloads = self.has_equal_payloads || compared.any(|other| other == record.content.payload);
-        self.has_equal_records |= equal.is_some_and(|count| self.remembered_count - count <= COMPARED_RECORDS);
+        self.has_equal_records |=
+            previous_equal_at.is_some_and(|count| self.remembered_count - count <= COMPARED_RECORDS);
 
         if self.recent.len() == RECENT_RECORDS
-            && let Some((evicted, oldest)) = self.recent.pop_back()
+            && let Some((evicted, evicted_origin)) = self.recent.pop_back()
         {
+            // The new record is already counted, so the evicted one has the index `RECENT_RECORDS`. If the newest
+            // record with its content has that index, no other has that content.
             if self.recent_index(evicted.content) == Some(RECENT_RECORDS) {
                 self.newest_by_content.remove(&evicted.content);
             }
+
             let on_other_connection = self
                 .forgotten
                 .into_iter()
                 .flatten()
-                .find(|other| other.conn != oldest.conn);
-            self.forgotten = [Some(oldest), on_other_connection];
+                .find(|other| other.conn != evicted_origin.conn);
+            self.forgotten = [Some(evicted_origin), on_other_connection];
         }
 
         self.recent.push_front((record, origin));
@@ -220,8 +237,9 @@ impl Retries {
             .map(|count| (self.remembered_count - count) as usize)
     }
 
-    /// The equal record that went to another broker at the time of the failed request.
-    pub fn sent_beside_failure(&self, content: Content, new: Origin) -> Option<SentRecord> {
+    /// The record with this content that went to another broker at the time of the last failed request. A new record
+    /// from the origin `new` then repeats it, as kafkajs does when it partitions a whole send again.
+    pub fn sent_in_parallel_with_failure(&self, content: Content, new: Origin) -> Option<SentRecord> {
         let failure = self.failure?;
         let may_be_retry = failure.client == new.client && new.sent_at < failure.sent_at + RETRY_WINDOW;
         if self.has_equal_records || !may_be_retry {
@@ -237,8 +255,10 @@ impl Retries {
         new.sequence.is_some() || !self.has_equal_records
     }
 
-    /// Whether `new`, whose first record has this content, repeats a batch that is in flight.
+    /// Whether the batch `new` repeats the batch `old`, which is still in flight. `content` is that of the first record
+    /// of `new`.
     pub fn repeats(&self, old: &Attempt, new: &Attempt, content: Content) -> bool {
+        // Both batches must start with the same record, or with one that differs only in its headers.
         let is_similar = !self.has_equal_payloads
             && old.partition.topic == new.partition.topic
             && old
@@ -252,6 +272,8 @@ impl Retries {
             return true;
         }
 
+        // Without proof, it is a retry if `old` may have timed out. But in the partition of an idempotent `old`,
+        // another sequence number means that `new` is simply the next batch.
         let has_timed_out =
             old.origin.client == new.origin.client && old.origin.sent_at + REQUEST_TIMEOUT_MIN <= new.origin.sent_at;
         let is_next_batch = old.sequence.is_some() && old.partition == new.partition;
@@ -263,16 +285,17 @@ impl Retries {
         let key = self.find_retried(content, attempt)?;
         let earlier = self.unacknowledged.remove(&key)?;
 
-        // A retry with the record's own sequence number may still follow.
+        // If only the content matched, keep the entry: a retry with the record's own sequence number may still follow.
         if earlier.sequence.is_some() && !earlier.is_next_in(attempt) {
             self.unacknowledged
                 .insert(key, Unacknowledged { is_resent: true, is_pending: false, ..earlier.clone() });
         }
 
+        // A retry in another partition means that the producer may repeat the records that it sent to other brokers.
         if earlier.partition == attempt.partition {
             self.failure = None;
         } else if let Some(failure) = self.failure {
-            self.has_forgotten |= self.has_evicted_records_beside(failure);
+            self.has_forgotten |= self.has_evicted_parallel_records(failure);
         }
         Some(earlier)
     }
@@ -292,7 +315,8 @@ impl Retries {
             return None;
         }
 
-        // An application's own resend may get a new trace id in its headers.
+        // When the application itself resends a record, the headers may differ, for example by a new trace id. So
+        // search all keys with the same `payload` hash.
         let first = (Content { whole: 0, ..content }, 0);
         let last = (Content { whole: u64::MAX, ..content }, u64::MAX);
         let mut similar = self.unacknowledged.range(first..=last);
@@ -302,7 +326,7 @@ impl Retries {
     }
 
     /// Whether `recent` may have lost records that went to another broker at the time of the failed request.
-    fn has_evicted_records_beside(&self, failure: Origin) -> bool {
+    fn has_evicted_parallel_records(&self, failure: Origin) -> bool {
         self.forgotten.into_iter().flatten().any(|origin| {
             // If a record from after the failure was evicted, so were those from the time of the failure.
             let sent_at = origin.sent_at.min(failure.sent_at);
@@ -310,23 +334,35 @@ impl Retries {
         })
     }
 
-    /// Whether an equal record of `attempt` suggests a retry, although no sequence number proves it.
+    /// Whether the next record of `attempt` can be taken for a retry of the equal record `earlier`, although no
+    /// sequence number proves it.
     fn may_resend(&self, attempt: &Attempt, earlier: &Unacknowledged) -> bool {
-        let is_distinctive = !self.has_equal_records || (earlier.is_pending && earlier.partition == attempt.partition);
+        if earlier.is_resent {
+            return false;
+        }
+
+        // If the application sends equal records, equal content counts only for a pending failure in the same
+        // partition.
+        let is_content_evidence =
+            !self.has_equal_records || (earlier.is_pending && earlier.partition == attempt.partition);
         match (earlier.sequence, attempt.sequence) {
-            _ if earlier.is_resent => false,
-            (None, None) => is_distinctive,
-            // Only a producer that started after the failure can have replaced the other.
+            // The producer is not idempotent.
+            (None, None) => is_content_evidence,
+            // Another producer can have replaced the failed one only if it started after the failure.
             (Some(old), Some(new)) if old.producer_id != new.producer_id => {
                 let assigned_at = self.successors.get(&new.producer_id);
                 !self.has_equal_records && assigned_at.is_some_and(|at| *at >= earlier.failed_at)
             }
-            (Some(old), Some(new)) if old.epoch != new.epoch => is_distinctive,
+            // The producer has a new epoch, in which its sequence numbers start again.
+            (Some(old), Some(new)) if old.epoch != new.epoch => is_content_evidence,
+            // The same producer has given the record another sequence number, so it sent the record as a new one.
             (Some(_), Some(_)) => !self.has_equal_records,
+            // Only one of the two comes from an idempotent producer.
             _ => false,
         }
     }
 
+    /// Stores the records of a failed attempt, so that their retries are recognized.
     pub fn await_retry(&mut self, attempt: Attempt, error: ErrorCode, now: Instant) {
         self.failure = Some(attempt.origin);
         self.next_expiry.get_or_insert(now + RETRY_WINDOW);
@@ -372,6 +408,8 @@ impl Retries {
         expired
     }
 
+    /// Marks the matching pending records as no longer pending, and returns them. They stay in `unacknowledged`, so
+    /// that a late retry is still recognized.
     fn give_up(&mut self, matches: &dyn Fn(&Unacknowledged) -> bool) -> Vec<Unacknowledged> {
         let mut given_up = Vec::new();
         for failed in self.unacknowledged.values_mut() {

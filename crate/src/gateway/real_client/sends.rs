@@ -20,15 +20,19 @@ const ACKNOWLEDGED_MAX: usize = 64;
 
 #[derive(Clone, Default)]
 pub(crate) struct Sends {
-    /// The batches without a response, oldest first. They are shared with keyframes.
+    /// The batches without a response, oldest first. The `Arc`s make it cheap to clone the lab for a keyframe.
     in_flight: VecDeque<Arc<Attempt>>,
-    /// How many batches in flight start with each key and value. This spares searching thousands for every new batch.
+    /// How many batches in flight start with each hash of a key and value. A new batch can repeat one of them only if
+    /// its first hash is here, which avoids searching thousands of batches.
     first_payloads: BTreeMap<u64, usize>,
     /// The last acknowledged batches that have sequence numbers, newest first.
     acknowledged: VecDeque<Attempt>,
     retries: Retries,
+    /// How many batches have been created, which is the next batch's id.
     batch_count: u64,
+    /// How many records have been observed, including retries. It is the next record's id.
     call_count: u64,
+    /// Whether a batch was too large to decompress, so that its records were not observed.
     has_skipped_batch: bool,
 }
 
@@ -48,6 +52,7 @@ impl FrameObserver {
         let mut attempts = Vec::new();
         for topic in &topic_data {
             for data in &topic.partition_data {
+                // A Produce request has one batch for each partition.
                 let Some(records) = batches(data.records.as_ref()).next() else { continue };
                 let producer_id = records.has_producer_id().then(|| records.producer_id());
                 let client = self.clients.producer(conn, transactional_id.clone(), producer_id);
@@ -74,6 +79,7 @@ impl FrameObserver {
         // The attempts are added only now, because no batch repeats another of its own request.
         for attempt in attempts {
             if acks == 0 {
+                // Without a response, the offset is unknown.
                 completions.push(Note::BatchCompleted { batch: attempt.batch, base_offset: -1 });
             } else {
                 self.sends.add_attempt(attempt);
@@ -151,6 +157,8 @@ impl Sends {
 
     fn remove_attempt(&mut self, index: usize) -> Option<Attempt> {
         let attempt = Arc::unwrap_or_clone(self.in_flight.remove(index)?);
+
+        // Decrement the count of its first record's hash. A count of 1 is only removed.
         if let Some(first) = attempt.records.first()
             && let Some(count @ 2..) = self.first_payloads.remove(&first.content.payload)
         {
@@ -168,6 +176,7 @@ impl Sends {
 
         let is_read = for_each_record(records, &mut |record| {
             let content = Content::of(&attempt.partition.topic, &record);
+            // The batch's first record shows whether it repeats a batch that has timed out.
             if observed.is_empty() {
                 self.detect_timeout(content, &attempt, out);
             }
@@ -176,8 +185,12 @@ impl Sends {
             self.call_count += 1;
             let mut sent = SentRecord { content, id, call: CallId(id) };
             let mut has_other_headers = false;
+
+            // The record either retries a failed one, repeats one that was sent in parallel with a failure, or is new.
             if let Some(earlier) = self.retries.take(content, &attempt) {
-                if retried_batch.replace(earlier.batch) != Some(earlier.batch) {
+                // The retry of a batch is noted only once, at its first record.
+                if retried_batch != Some(earlier.batch) {
+                    retried_batch = Some(earlier.batch);
                     out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
                 }
                 sent.id = earlier.record.id;
@@ -188,8 +201,9 @@ impl Sends {
                     moved.push(earlier);
                 }
             } else if record.key.is_none()
-                && let Some(earlier) = self.retries.sent_beside_failure(content, attempt.origin)
+                && let Some(earlier) = self.retries.sent_in_parallel_with_failure(content, attempt.origin)
             {
+                // Only a record without a key can move to another partition like this.
                 sent.id = earlier.id;
             } else {
                 self.retries.remember(sent, attempt.origin);
@@ -251,8 +265,8 @@ impl Sends {
         }
     }
 
-    /// If `new` repeats a batch that has not failed, the producer must have timed that batch out. `content` is that of
-    /// the first record of `new`.
+    /// If `new` repeats a batch that has not failed, the producer must have timed that batch out, so it is marked as
+    /// failed now. `content` is that of the first record of `new`.
     fn detect_timeout(&mut self, content: Content, new: &Attempt, out: &mut Outbox<'_>) {
         if let Some(old) = self.take_repeated(content, new) {
             self.retries

@@ -1,4 +1,5 @@
-//! Console commands as the controls that have the same effect.
+//! The part of the export that translates console commands into the controls with the same effect. For example,
+//! `kafka-topics.sh --create` becomes [`Control::CreateTopic`], and a console producer becomes a client of the file.
 
 use super::{Export, free_name};
 use crate::console::{Arguments, ConsoleEvent, ConsoleEventKind};
@@ -94,12 +95,16 @@ impl Export<'_> {
         }
     }
 
-    /// Whether the tool that has just started exits with an error, before it has read anything.
+    /// Whether the tool that has just started in this terminal fails at once: its exit with status 1 is the terminal's
+    /// first event after the instant of the start, or comes at that very instant.
     fn has_failed(&self, terminal: usize) -> bool {
-        let (past, later) = self.lab.console.history().split_at(self.consoles.added);
-        let is_later = |event: &ConsoleEvent| past.last().is_some_and(|start| event.at > start.at);
-        let mut in_terminal = later.iter().filter(|event| event.terminal == terminal);
-        let next = in_terminal.find(|event| matches!(event.kind, ConsoleEventKind::Exited(_)) || is_later(event));
+        // The last of the added events is the tool's start.
+        let (added, remaining) = self.lab.console.history().split_at(self.consoles.added);
+        let is_after_start = |event: &ConsoleEvent| added.last().is_some_and(|start| event.at > start.at);
+        let is_exit = |event: &ConsoleEvent| matches!(event.kind, ConsoleEventKind::Exited(_));
+
+        let mut in_terminal = remaining.iter().filter(|event| event.terminal == terminal);
+        let next = in_terminal.find(|event| is_exit(event) || is_after_start(event));
         next.is_some_and(|event| matches!(event.kind, ConsoleEventKind::Exited(1)))
     }
 
@@ -160,6 +165,7 @@ impl Export<'_> {
             _ => return None,
         };
 
+        // A tool whose settings a simulated client would refuse cannot be exported.
         self.experiment.simulated_client_config(&client).ok()?;
         self.consoles.clients.insert(terminal, ToolClient { name, input });
         Some(control)

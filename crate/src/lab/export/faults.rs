@@ -1,4 +1,7 @@
-//! The reader's commands to nodes as faults: each command that starts one is paired with the one that ends it.
+//! The part of the export that turns the reader's commands to nodes into the file's faults.
+//!
+//! A fault in a file has a start and a duration, so each command that begins an outage is paired with the command that
+//! ends it. For example, `Kill` at 2 s and `Start` at 5 s become one fault at 2 s with a restart after 3 s.
 
 use crate::experiment::{
     ADMIN, Experiment, Fault, FaultKind, NodeCommand, NodeSelector, Party, Restart, StopMode, Until, When,
@@ -13,11 +16,14 @@ const DOWN_MIN: Duration = Duration::from_ms(1);
 
 struct Outage {
     node: i32,
+    /// The command that began the outage.
     command: NodeCommand,
     from: Duration,
     /// How long the outage lasts, or `None` if the reader has not ended it.
     lasts: Option<Duration>,
+    /// How long the node takes to exit.
     dying: Duration,
+    /// How long the node takes to boot again.
     boot: Duration,
 }
 
@@ -43,13 +49,14 @@ impl NodeFaults {
             }
             Start => match self.end(at, node, &[Kill, ShutDown, CutPower]) {
                 Some(outage) => outage.boot = delay,
-                // The experiment's own fault took the node down. Killing it again has no effect, and gives the start a
-                // fault to end.
+                // One of the experiment's faults took the node down, not the reader. A file can start a node only as
+                // the end of a fault, so add a short kill, which has no effect on a node that is down.
                 None => self
                     .outages
                     .push(Outage { command: Kill, lasts: Some(DOWN_MIN), boot: delay, ..new }),
             },
             Kill | CutPower | ShutDown | Pause | Isolate => {
+                // A crash also ends a pause.
                 if matches!(command, Kill | CutPower) {
                     self.end(at, node, &[Pause]);
                 }

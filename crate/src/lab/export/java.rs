@@ -1,4 +1,5 @@
-//! The Java programs that the reader has run. Each start becomes a client of its own, with `start_at` and `stop_at`.
+//! The part of the export for the Java programs that the reader has run. In the file, each start of a program becomes a
+//! separate client with `start_at` and `stop_at`.
 
 use super::{Export, free_name};
 use crate::experiment::{Client, ClientCommand};
@@ -17,9 +18,10 @@ pub(super) struct JavaStart {
 impl Export<'_> {
     /// Adds a start of a program, and stops its previous one. The error describes what the file cannot express.
     pub(super) fn run_java(&mut self, at: Duration, name: &str, files: Vec<Source>) -> Result<(), String> {
-        let what = || format!("run {name} again");
+        let description = || format!("run {name} again");
+        // A file cannot replace one of its own programs during the run.
         if self.experiment.client(name).is_some() {
-            return Err(what());
+            return Err(description());
         }
 
         self.stop_java(at, Some(name));
@@ -28,7 +30,7 @@ impl Export<'_> {
             let is_other_client = new != name && self.lab.experiment().client(new).is_some();
             is_earlier_start || is_other_client
         };
-        let client = Client::for_java(&free_name(name, is_taken), &files).map_err(|_| what())?;
+        let client = Client::for_java(&free_name(name, is_taken), &files).map_err(|_| description())?;
 
         self.java.push(JavaStart {
             name: name.to_owned(),
@@ -48,6 +50,7 @@ impl Export<'_> {
             .then(|| clients[owner].name.clone())
     }
 
+    /// Adds a restart, a close or a crash of a program. The error describes what the file cannot express.
     pub(super) fn command_java(&mut self, at: Duration, name: &str, command: ClientCommand) -> Result<(), String> {
         let last = self
             .java
@@ -58,6 +61,8 @@ impl Export<'_> {
         if command == ClientCommand::Restart {
             return self.run_java(at, name, last.program.files.clone());
         }
+
+        // A file can stop a program only with Ctrl-C. So a crash is exported as that, and is also reported as an error.
         self.stop_java(at, Some(name));
         if command == ClientCommand::Crash { Err(format!("crash {name}, which gets Ctrl-C instead")) } else { Ok(()) }
     }
@@ -72,6 +77,7 @@ impl Export<'_> {
         }
     }
 
+    /// Stops the programs that still run at `end`, and adds all starts to the experiment.
     pub(super) fn add_java(&mut self, end: Duration) {
         self.stop_java(end, None);
         for JavaStart { client, program, .. } in self.java.drain(..) {

@@ -1,7 +1,17 @@
-//! Turns a run's controls into an experiment file: clients with programs, faults with instants, and an operator.
+//! Turns a run with the reader's controls into an experiment file that repeats it.
 //!
-//! An admin client named `clock` reaches one label at the instant of each control, and the other programs wait for these.
-//! What the file cannot express becomes a comment at its top.
+//! A control on a client becomes statements in that client's program, which a [`Script`] writes. A command to a node
+//! becomes a fault. An admin request becomes a statement of an added admin client named `operator`.
+//!
+//! Another added admin client, named `clock`, keeps the time. Its program waits until the instant of each control, and
+//! then reaches a label. The other programs wait for that label before they act:
+//!
+//! ```text
+//! clock:     wait 2 s                        producer:  wait until reached(clock_1)
+//!            reach clock_1                              send(orders, null, "a")
+//! ```
+//!
+//! An action that the file cannot express becomes a comment at its top.
 
 mod console;
 mod faults;
@@ -39,8 +49,10 @@ struct Moment {
 pub(crate) struct Export<'a> {
     /// The run at the end of what is exported.
     lab: &'a Lab,
+    /// The experiment that is being written.
     experiment: Experiment,
     clock: Script,
+    /// The last instant that the clock's program has reached.
     now: Moment,
     operator: Script,
     /// The scripts of the clients that the reader has added or acted on.
@@ -52,7 +64,9 @@ pub(crate) struct Export<'a> {
     used_topics: BTreeSet<String>,
     /// The topics that the operator creates.
     created_topics: BTreeSet<String>,
+    /// How many streams have been started. The count gives each stream's values a different prefix.
     streams: usize,
+    /// The comment lines about the actions that the file cannot express.
     comments: Vec<String>,
 }
 
@@ -67,7 +81,8 @@ fn busy(verb: &str, client: &str) -> String {
     format!("{verb} {client}, which is running its own program")
 }
 
-/// Facts that are only printed. They replace the experiment's own, which describe the run without the reader's actions.
+/// The facts of an exported file: counts of records, which are printed but have no expected value. They replace the
+/// experiment's facts, which describe the run without the reader's actions.
 fn counts(experiment: &Experiment) -> Vec<Fact> {
     let count = |ids| Expr::Call(Function::Count, vec![Expr::Ids(ids)]);
     let mut counts = vec![
@@ -135,7 +150,7 @@ impl<'a> Export<'a> {
         }
     }
 
-    /// Makes the clock reach a label at `at`.
+    /// The moment for the instant `at`. If that is a new instant, it is added to the clock's program.
     fn moment(&mut self, at: Duration) -> Moment {
         if at > self.now.at {
             // Each moment takes two lines of the clock's program.
@@ -198,13 +213,14 @@ impl<'a> Export<'a> {
             Control::Client { name, command } if let Some(program) = self.java_owner(name) => {
                 return self.command_java(at, &program, *command);
             }
-            // The console's own history has what these did.
+            // These reach the file through `add_console_events`, which reads what the commands did.
             Control::Console { .. } | Control::ConsoleWithoutDelays { .. } | Control::Signal { .. } => {}
             _ => return self.drive_client(at, control),
         }
         Ok(())
     }
 
+    /// Adds a control that acts on an existing client to that client's script.
     fn drive_client(&mut self, at: Duration, control: &Control) -> Result<(), String> {
         let now = self.moment(at);
         match control {
@@ -254,6 +270,7 @@ impl<'a> Export<'a> {
             return Some(index);
         }
 
+        // A consumer's program can `use` a producer. Neither of those two clients can get a script then.
         let shares_producer = self.experiment.programs.iter().any(|program| {
             program
                 .used_producer()
@@ -271,7 +288,8 @@ impl<'a> Export<'a> {
         Some(self.scripts.len() - 1)
     }
 
-    /// The producer's script. While it runs its own program, a second producer with the same settings sends for it.
+    /// The script to which the reader's sends from this producer are added. If the producer is busy with its own
+    /// program, it is the script of a second producer with the same settings, named `NAME-direct`.
     fn sender(&mut self, name: &str, at: Duration) -> Result<&mut Script, String> {
         let second = free_name(&format!("{name}-direct"), |name| self.lab.experiment().client(name).is_some());
         let existing = self.scripts.iter().position(|script| script.client.name == second);
@@ -324,16 +342,19 @@ impl<'a> Export<'a> {
 
     /// Adds the next broker. A file has all its nodes from the start, so the broker is shut down until `at`.
     fn add_broker(&mut self, at: Duration) {
-        let nodes = &mut self.experiment.cluster.nodes;
-        let later = &self.lab.experiment().cluster.nodes;
-        let Some(added) = later.get(nodes.len()) else { return };
-        nodes.push(added.clone());
+        // The run has the nodes of the file so far, followed by those that the reader added later.
+        let file_nodes = &mut self.experiment.cluster.nodes;
+        let run_nodes = &self.lab.experiment().cluster.nodes;
+        let Some(added) = run_nodes.get(file_nodes.len()) else { return };
+        file_nodes.push(added.clone());
 
-        for (node, later) in nodes.iter_mut().zip(later) {
+        // Copy the settings whose defaults depend on the number of brokers, because the file starts with more brokers.
+        for (file_node, run_node) in file_nodes.iter_mut().zip(run_nodes) {
             let pinned = INTERNAL_TOPIC_KEYS
                 .iter()
-                .filter_map(|(key, _)| later.config.get_key_value(*key));
-            node.config
+                .filter_map(|(key, _)| run_node.config.get_key_value(*key));
+            file_node
+                .config
                 .extend(pinned.map(|(key, value)| (key.clone(), value.clone())));
         }
 
@@ -342,7 +363,8 @@ impl<'a> Export<'a> {
                 .add(Duration::ZERO, added.id, NodeCommand::ShutDown, Duration::ZERO)
                 .ok();
             self.faults.add(at, added.id, NodeCommand::Start, Duration::ZERO).ok();
-            // Otherwise a topic that is created at once may get replicas on it.
+            // The operator first waits until the broker is down. Otherwise a topic that it creates early could get
+            // replicas on that broker.
             self.operator
                 .push_front(format!("wait until dead_at({}) >= 0", added.id));
         }
@@ -388,7 +410,8 @@ impl<'a> Export<'a> {
         }
     }
 
-    /// Gives each producer's endless loop a finite loop until `end`, because sends in `repeat forever` are not measured.
+    /// Writes each producer's endless loop as a finite loop up to `end`. The sends in `repeat forever` are not
+    /// measured, so the file's facts would miss them.
     fn end_streams(&mut self, end: Duration) {
         let end = self.moment(end);
         for script in &mut self.scripts {
@@ -417,6 +440,7 @@ impl<'a> Export<'a> {
         self.add_java(end + SETTLING_TIME);
         self.end_streams(end);
 
+        // The clock keeps the run going until the producers have ended and their last records have settled.
         for script in self.scripts.iter().filter(|script| script.is_finite_producer()) {
             self.clock.push(&format!("wait for {}", word(&script.client.name)));
         }
@@ -427,6 +451,7 @@ impl<'a> Export<'a> {
         experiment.opening.question.en.clear();
         experiment.focus = Focus { apis: experiment.focus.apis, ..Focus::default() };
 
+        // Each script replaces its client's program. The operator and the clock are added only if they do something.
         let admins = [operator, clock].into_iter().filter(|script| script.len() > 0);
         for (client, lines) in scripts.into_iter().chain(admins).map(Script::finish) {
             experiment.programs.retain(|program| program.client != client.name);

@@ -1,6 +1,14 @@
 //! Writes one client's program from the reader's actions on it.
 //!
-//! Between two actions the client repeats its activity, which is a poll loop or a stream, or else waits.
+//! Between two actions, a client either waits or repeats its *activity*, which is a poll loop or a stream of sends.
+//! Each action interrupts that loop, so the loop is written once for each span between actions. Those copies are its
+//! *parts*:
+//!
+//! ```text
+//! repeat until reached(clock_1):     part 1
+//!   poll 500 ms
+//! close                              the reader's action
+//! ```
 
 use super::Moment;
 use crate::experiment::writer::{duration, quoted, word};
@@ -10,34 +18,28 @@ use crate::node::Duration;
 use crate::ordered::BTreeMap;
 use crate::script::program::{INTERVAL_MIN, Program, StatementKind, TransactionCall};
 
-/// Follows each exported call. An error in one of the reader's calls never ends a client, so it must not in the file.
+/// The line that follows each exported call. In the run, an error in one of the reader's calls never ends the client,
+/// so the exported program must catch it too.
 pub(super) const ON_ERROR: &str = "  on error: print \"{class}: {message}\"";
 
 /// The most iterations of a counted `repeat`.
 const RECORDS_MAX: u64 = 1_000_000;
 
-/// What a client repeats. `parts` counts the loops that have been written for it.
+/// What a client repeats between actions. `parts` is how many copies of the loop have been written so far.
 enum Activity {
-    /// A program's own `repeat forever`: what follows these words in its first line, and its body.
-    Loop {
-        interval: String,
-        body: Vec<BodyLine>,
-        parts: usize,
-    },
-    Stream {
-        stream: Stream,
-        prefix: String,
-        began: Duration,
-        parts: usize,
-    },
+    /// The `repeat forever` of the client's own program. `interval` is the text ` every …`, or empty.
+    Loop { interval: String, body: Vec<BodyLine>, parts: usize },
+    /// Sends at a fixed rate, which the reader started at `began`. Each value starts with `prefix`.
+    Stream { stream: Stream, prefix: String, began: Duration, parts: usize },
 }
 
 /// A line in a loop, as its author wrote it.
 #[derive(Default)]
 struct BodyLine {
     text: String,
+    /// Whether the line is a `handle` statement, which processes a record.
     is_handle: bool,
-    /// A `wait` that is the time for each record.
+    /// Whether the line is the `wait` that stands for the processing time of each record.
     is_processing_time: bool,
     /// Whether the line uses `{i}` as a number, which cannot have a prefix.
     has_numeric_iteration: bool,
@@ -63,7 +65,8 @@ impl BodyLine {
     }
 }
 
-/// The prefix of the values in the loop with this number. Every loop starts at `{i}` = 0, so the later ones need one.
+/// The text before `{i}` in the part with this number: nothing for part 1, `2-` for part 2, and so on. Every part
+/// counts `{i}` from 0, so without it the parts would send the same values.
 fn part_name(part: usize) -> String {
     if part == 1 { String::new() } else { format!("{part}-") }
 }
@@ -79,6 +82,8 @@ fn loop_lines(body: &[BodyLine], part: usize, processing_time: Option<Duration>)
         }
 
         lines.push(if *has_numeric_iteration { text.clone() } else { text.replace("{i}", &counter) });
+
+        // The reader's processing time becomes a `wait` after each `handle`.
         if *is_handle
             && let Some(time) = processing_time
             && time > Duration::ZERO
@@ -109,7 +114,7 @@ enum Status {
 pub(super) struct Script {
     pub client: Client,
     lines: Vec<String>,
-    /// What a restart runs before the activity.
+    /// The lines before the program's endless loop, such as `subscribe`. A restart runs them again.
     setup: Vec<String>,
     activity: Option<Activity>,
     status: Status,
@@ -151,6 +156,7 @@ impl Script {
             script.setup.clear();
         }
 
+        // Find the state in which the program leaves its client.
         for step in &program.steps {
             match step.what {
                 StatementKind::Close => script.status = Status::Closed,
@@ -164,12 +170,14 @@ impl Script {
             }
         }
 
-        (script.activity.is_some() || (has_ended && !is_consumer)).then_some(script)
+        let is_idle = has_ended && !is_consumer;
+        (script.activity.is_some() || is_idle).then_some(script)
     }
 
     /// Appends a program's lines. A `repeat forever` at its end becomes the activity instead.
     fn load(&mut self, program: &Program) {
         let Program { lines, steps, .. } = program;
+        // Look for an endless loop whose body ends with the program's last step.
         let endless = steps.iter().find_map(|step| match step.what {
             StatementKind::RepeatUntil { every, end, .. }
                 if step.what.is_endless() && end as usize + 1 == steps.len() =>
@@ -178,16 +186,16 @@ impl Script {
             }
             _ => None,
         });
-        let Some((at, every)) = endless else {
+        let Some((loop_line, every)) = endless else {
             self.lines.extend_from_slice(lines);
             return;
         };
 
-        let body = (at + 1..lines.len()).map(|index| BodyLine::of(program, index));
-
+        let body = (loop_line + 1..lines.len()).map(|index| BodyLine::of(program, index));
         let interval = if every > INTERVAL_MIN { format!(" every {}", duration(every)) } else { String::new() };
         self.activity = Some(Activity::Loop { interval, body: body.collect(), parts: 0 });
-        self.setup = lines.iter().take(at).cloned().collect();
+
+        self.setup = lines.iter().take(loop_line).cloned().collect();
         self.lines.extend_from_slice(&self.setup);
     }
 
@@ -225,7 +233,8 @@ impl Script {
 
     /// Writes what the client does from the script's current instant until `now`.
     fn continue_until(&mut self, now: &Moment) {
-        // `restart after` covers the time after a crash.
+        // Nothing is written for a crashed client, because its `restart after …` statement includes the time since
+        // then.
         if now.at <= self.at || matches!(self.status, Status::Crashed(_)) {
             return;
         }
@@ -235,13 +244,17 @@ impl Script {
         if let Some(Activity::Stream { stream, began, .. }) = &self.activity {
             // A stream gets a counted loop. `repeat until` tests its condition before it pauses, so it would send one
             // record too many.
-            let due_before = |at: Duration| at.0.saturating_sub(began.0).div_ceil(stream.interval().0);
-            let records = (due_before(now.at) - due_before(since)).min(RECORDS_MAX);
+            let records_before = |at: Duration| at.0.saturating_sub(began.0).div_ceil(stream.interval().0);
+            let records = (records_before(now.at) - records_before(since)).min(RECORDS_MAX);
             if records > 0 {
                 self.repeat(|interval| format!("repeat {records}{interval}:"));
             }
             self.push(&wait);
-        } else if !self.repeat(|interval| format!("repeat{interval} until reached({}):", now.label)) {
+            return;
+        }
+
+        let has_loop = self.repeat(|interval| format!("repeat{interval} until reached({}):", now.label));
+        if !has_loop {
             self.push(&wait);
         }
     }
@@ -276,6 +289,7 @@ impl Script {
         self.overrides.get(key).or_else(|| self.client.config.get(key))
     }
 
+    /// Adds a send. `data` is the record's key and its value.
     pub fn send(&mut self, now: &Moment, topic: &str, data: [&Option<String>; 2], partition: Option<i32>) {
         let [key, value] = data.map(|text| text.as_deref().map_or_else(|| "null".to_owned(), quoted));
         let partition = partition.map_or_else(String::new, |partition| format!(", partition {partition}"));
@@ -323,6 +337,7 @@ impl Script {
         match (command, self.status) {
             (ClientCommand::Restart, _) => self.restart(now),
             (_, Status::Crashed(_)) | (ClientCommand::Close, Status::Closed) => {}
+            // No statement is written yet: `restart` includes the crash, and otherwise `finish` writes it.
             (ClientCommand::Crash, _) => self.status = Status::Crashed(now.at),
             (ClientCommand::Close, _) => {
                 self.push("close");
@@ -363,6 +378,7 @@ impl Script {
         }
     }
 
+    /// Ends the program, and returns the client with its lines. The activity, if there is one, repeats for ever.
     pub fn finish(mut self) -> (Client, Vec<String>) {
         let repeats = self.repeat(|interval| format!("repeat forever{interval}:"));
         match self.status {

@@ -1,4 +1,5 @@
-//! A lab whose nodes are native processes, which a host runs. Its clients, console and faults are those of any lab.
+//! A lab whose nodes are native processes instead of simulated ones. Its clients, console and faults remain simulated.
+//! The host, which is the program that embeds the lab, starts those processes and owns their sockets.
 //!
 //! Each node's place in the simulated network is taken by a [`Relay`], and the nodes reach each other directly. The
 //! host's inputs are in no journal, so such a run cannot be replayed.
@@ -52,7 +53,7 @@ impl ChangedFile {
     }
 }
 
-/// Why the experiment's nodes cannot be native processes.
+/// Why the experiment's nodes cannot be native processes, or `None` if they can.
 pub(crate) fn real_obstacle(experiment: &Experiment) -> Option<Message> {
     if let Some(left) = experiment.left_out.iter().find(|left| left.place == RunMode::Real) {
         let reason = Message::translated(left.reason.en.clone(), left.reason.zh.clone());
@@ -95,6 +96,7 @@ pub(crate) fn node_addresses(experiment: &Experiment) -> Vec<String> {
     let mut nodes = experiment.cluster.nodes.clone();
     let highest = nodes.iter().map(|node| node.id).max().unwrap_or(0);
     let addable = NODES_MAX.saturating_sub(nodes.len());
+    // The ids after `highest`. `skip` avoids the overflow of `highest + 1`.
     for id in (highest..=i32::MAX).skip(1).take(addable) {
         nodes.push(ServerNode { id, roles: vec![Role::Broker], config: Default::default() });
     }
@@ -111,12 +113,13 @@ pub(crate) fn node_addresses(experiment: &Experiment) -> Vec<String> {
 #[derive(Clone)]
 pub(super) struct RealNodes {
     read_changed_files: ReadChangedFiles,
+    /// The effects that the host has not taken yet, each with its node id.
     effects: Vec<(i32, RealEffect)>,
 }
 
 impl RealNodes {
-    /// Collects the effects for the host, and updates the copies of the nodes' files. Call this after each event, before
-    /// the console gets it.
+    /// Collects the effects for the host, and updates the copies of the nodes' files. Call this after each event,
+    /// before the console gets it.
     pub fn follow(&mut self, scenario: &mut Scenario, stepped: &Stepped) {
         for (node, process) in scenario.cluster.servers().clone() {
             let effect = process_effect(scenario, node, process, stepped.change);
@@ -126,12 +129,13 @@ impl RealNodes {
                 .extend(relay.effects.drain(..).map(|effect| (node, effect)));
         }
 
-        // A command, which may read files, starts only when a line is entered or the previous command has ended.
+        // Console commands may read the nodes' files, so the copies must be current when a command starts. That happens
+        // only when a line is entered, which is a control, or when the previous command has exited.
         let is_exit = |(_, _, reply): &(_, _, Reply)| matches!(reply, Reply::Console(ConsoleOutput::Exit(_)));
         if stepped.change == Some(Change::Woke(CONTROL_TOKEN)) || stepped.replies.iter().any(is_exit) {
             for file in (self.read_changed_files)() {
                 if let Some(relay) = scenario.cluster.relay_mut(file.node) {
-                    // This disk has neither a capacity nor faults.
+                    // The copy is on a disk without a capacity or faults, so the result is ignored.
                     _ = file.copy_to(relay.server.disk_mut());
                 }
             }
@@ -139,7 +143,8 @@ impl RealNodes {
     }
 }
 
-/// The effect that does to a native process what has just happened to its relay.
+/// The effect that repeats on a node's native process what `change` has done to its relay. For example, a killed relay
+/// gives SIGKILL.
 fn process_effect(scenario: &Scenario, node: i32, process: ProcessId, change: Option<Change>) -> Option<RealEffect> {
     match change? {
         Change::Booted(booted) if booted == process => {
@@ -158,6 +163,7 @@ fn process_effect(scenario: &Scenario, node: i32, process: ProcessId, change: Op
         Change::Fault(fault) if fault.process() == Some(process) => {
             let signal = match fault {
                 Fault::Kill(_) => "SIGKILL",
+                // `Die` only pauses the process at first. A `Kill` follows later.
                 Fault::Stop(_) | Fault::Die { .. } => "SIGSTOP",
                 Fault::Continue(_) => "SIGCONT",
                 _ => return None,
@@ -187,6 +193,7 @@ impl Lab {
         Some(std::mem::take(&mut self.real.as_mut()?.effects))
     }
 
+    /// Queues an input at a node's relay, and schedules a command that makes the relay handle it.
     pub(crate) fn give_real_input(&mut self, at: Instant, node: i32, input: RealInput) -> Option<()> {
         let cluster = &mut self.scenario.cluster;
         cluster.relay_mut(node)?.inputs.push(input);

@@ -1,4 +1,7 @@
-//! A node's process in the simulated network, if the node itself is a native process. It handles no request.
+//! Represents a native node in the simulated network.
+//!
+//! A relay handles no request itself. It passes the bytes of simulated clients to the host as [`RealEffect`]s, and
+//! gets the native node's responses back as [`RealInput`]s. It also polls the node for its topics and groups.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -13,7 +16,8 @@ use crate::ordered::BTreeMap;
 use crate::server::Server;
 use crate::wire::frame::FrameSplitter;
 
-/// The relay's own connection to its broker. The world numbers the others from 0.
+/// The id of the connection on which the relay polls its broker's status. It is far above the world's connection ids,
+/// which count from 0.
 const STATUS_CONN: u64 = 1 << 50;
 const STATUS_INTERVAL: Duration = Duration::from_ms(200);
 
@@ -70,6 +74,7 @@ pub(in crate::lab) struct Relay {
     pub effects: Vec<RealEffect>,
     /// Splits each connection's responses, because a fault on a frame needs each response in a write of its own.
     responses: BTreeMap<u64, FrameSplitter>,
+    /// When to request the broker's status next. It is `None` until the node is ready, and for a dedicated controller.
     next_status: Option<Instant>,
 }
 
@@ -104,6 +109,7 @@ impl Relay {
 
     fn request_status(&mut self, now: Instant) {
         if !self.responses.contains_key(&STATUS_CONN) {
+            // The first listener is the broker's.
             self.connect(STATUS_CONN, ListenerId(0));
         }
         self.effects
@@ -128,6 +134,7 @@ impl Relay {
                 for (index, (_, address)) in (0..).zip(self.listeners()) {
                     out.emit(EffectKind::Listen { listener: ListenerId(index), address: address.clone() });
                 }
+                // The relay does not know the native broker's epoch.
                 out.note(Note::Serving { broker_epoch: -1 });
                 let is_broker = self.server.config().process_roles.broker;
                 self.next_status = is_broker.then_some(out.at().now.mono);

@@ -1,4 +1,5 @@
-//! A native broker's topics and groups. The lab reads a simulated broker's from its memory, and must request these.
+//! Requests the topics and groups of a native broker, with Metadata and ListGroups. The lab needs this because it can
+//! read only a simulated broker's state directly.
 
 use bytes::Bytes;
 

@@ -15,8 +15,8 @@
 //! | `processing-time/CLIENT/MS` | |
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
 //! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
-//! | `shell/TERMINAL/LINE` | a line with `docker kill` or `docker start`, which take no time in `console` |
-//! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | the last three for each file |
+//! | `shell/TERMINAL/LINE` | a line whose `docker kill` or `docker start` takes time; under `console` it takes none |
+//! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | `FILE_NAME/TEXT/SETUP` repeats for each file |
 //! | `run-listing/NAME/COUNT/SUPPLIED…/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | `run-java`, with the first file's supplied declarations and arguments |
 //! | `add-instance/NAME/OF` | |
 //! | `lose-response/ID` | |
@@ -123,6 +123,7 @@ pub(super) fn write(control: &Control) -> String {
             }
             parts.add_pair(key, value);
         }
+        // `shell` marks a line whose container commands take time. See the table above.
         Control::Console { terminal, line } if may_have_delays(line) => parts.add(&[&"shell", terminal, line]),
         Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {
             parts.add(&[&"console", terminal, line])
@@ -220,6 +221,7 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["configure", "topic", name, pair] => configure(Target::Topic { name: name.into() }, pair)?,
         ["configure", "node", id, pair] => configure(Target::Node { id: id.parse().ok()? }, pair)?,
         ["configure", "brokers", pair] => configure(Target::Brokers, pair)?,
+        // Under `console`, container commands take no time. Only `shell` has their delays.
         ["console", terminal, line] if may_have_delays(line) => {
             Control::ConsoleWithoutDelays { terminal: terminal.parse().ok()?, line: line.into() }
         }

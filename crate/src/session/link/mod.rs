@@ -2,7 +2,7 @@
 //!
 //! An action names its frame by content and its position by time, never by event ordinal, so a link still applies after
 //! a release has added or reordered events. A position is `US_EVENTS`: microseconds since t = 0, and how many events of
-//! that microsecond have happened.
+//! that microsecond have happened. For example, `do.2000000_3.node/1/kill` kills node 1 after the third event at 2 s.
 //!
 //! | text | action |
 //! |---|---|
@@ -28,7 +28,7 @@ use crate::experiment::Experiment;
 use crate::history::action::{Entry, FrameFaultKind, Target, TimePosition, UserAction};
 use crate::lab::Setting;
 
-/// A link is limited to this many of the actions that each compute a whole run, such as settings.
+/// The most actions of a link that apply from the start, such as settings. Each is costly to check.
 pub(crate) const ACTIONS_MAX: usize = 100;
 
 impl fmt::Display for Entry {
@@ -71,6 +71,7 @@ impl Entry {
                 setting(Target::Topic { name }, rest)
             }
             "java" => {
+                // `java.CLIENT.=TEXT` has the form of a client setting with an empty key.
                 let Setting { client, key, value: text } = client_setting(rest, experiment)?;
                 if !key.is_empty() {
                     return None;
@@ -123,7 +124,8 @@ fn strip_position(text: &str) -> Option<(TimePosition, &str)> {
     Some((TimePosition { us: us.parse().ok()?, events: events.parse().ok()? }, rest))
 }
 
-/// Splits `NAME.REST` after the longest of the names, because both parts may contain dots.
+/// Splits `NAME.REST`, where `NAME` is one of `names`. Both parts may contain dots, so the longest matching name is
+/// taken: with the names `a` and `a.b`, `a.b.acks=1` gives `a.b` and `acks=1`.
 fn strip_name<'a>(text: &'a str, names: &mut dyn Iterator<Item = &String>) -> Option<(String, &'a str)> {
     let splits = names.filter_map(|name| Some((name.clone(), text.strip_prefix(name)?.strip_prefix('.')?)));
     splits.max_by_key(|(name, _)| name.len())

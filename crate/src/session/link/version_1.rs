@@ -4,9 +4,11 @@
 //! `HASH SEED ORDINAL`. One line per event follows, from that ordinal on: the microseconds since the previous event,
 //! then `EFFECT:NAME` for each frame that the event sent.
 //!
-//! The engine numbers the events of an unchanged experiment as the release did, so ordinals apply directly. To verify
-//! that, the experiment is run with the table's seed. If the run no longer matches the table, only a first action with
-//! that seed can be translated: the others count events in a run that no table lists.
+//! Normally today's engine numbers the events of an unchanged experiment as the release did, so the link's ordinals can
+//! be used as they are. To verify that, the experiment is run with the table's seed, and compared with the table.
+//!
+//! If they differ, the table is used to replace ordinals with times and frame names. That works only for the link's
+//! first action, and only if the link has the table's seed, because the table lists a run without any action.
 
 use super::client_setting;
 use crate::experiment::Experiment;
@@ -16,11 +18,13 @@ use crate::sim::{TraceHash, WriteId};
 
 /// The release's run of an experiment, without any action of a reader.
 struct Table {
+    /// The hash of the experiment in the release, in hexadecimal.
     hash: String,
     seed: u64,
     first_ordinal: u64,
     /// The time of each event from `first_ordinal` on, in microseconds since t = 0.
     instants: Vec<i64>,
+    /// Each frame that the run sent: the write that sent it, and its name.
     frames: Vec<(WriteId, String)>,
 }
 
@@ -56,7 +60,7 @@ impl Table {
         Some(TimePosition { us, events: happened.iter().rev().take_while(|at| **at == us).count() })
     }
 
-    /// Whether the run sends every frame in the event with the same ordinal.
+    /// Whether `run` sends each of the table's frames in the same event as the release did.
     fn matches(&self, run: &Run) -> bool {
         self.frames
             .iter()
@@ -108,8 +112,8 @@ pub(crate) struct Translation {
 }
 
 impl Translation {
-    /// Starts to translate a link with this `hash` and `seed`. No action applies unless the hash is the table's, or that
-    /// of the experiment as it is today.
+    /// Starts to translate a link with this `hash` and `seed`. No action applies unless the hash is the table's, or
+    /// that of the experiment as it is today.
     pub fn new(table: &str, hash: &str, actions: &[String], experiment: &Experiment, seed: u64) -> Translation {
         let table = Table::parse(table).filter(|table| table.hash == hash);
         let verification = table.and_then(|table| {
@@ -130,12 +134,15 @@ impl Translation {
     /// called again.
     pub fn advance(&mut self) -> Option<Vec<Placement>> {
         let Some((table, warm_up)) = &mut self.verification else { return Some(std::mem::take(&mut self.placements)) };
+
+        // First warm up the run to compare. If it does not start, no action applies.
         let Some(run) = &mut self.run else {
             let Ok(run) = warm_up.advance() else { return Some(Vec::new()) };
             self.run = run;
             return None;
         };
 
+        // Then compute it up to the table's last frame.
         let last_frame = table.frames.last().map_or(0, |(write, _)| write.ordinal);
         if run.story().next_ordinal() <= last_frame && run.advance() {
             return None;
@@ -144,7 +151,8 @@ impl Translation {
             return Some(std::mem::take(&mut self.placements));
         }
 
-        // The run differs from the release's, so only the first action can be translated, and only with the table's seed.
+        // The run differs from the release's, so only the first action can be translated, and only with the table's
+        // seed.
         if self.seed != table.seed {
             return Some(Vec::new());
         }

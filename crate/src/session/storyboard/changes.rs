@@ -1,4 +1,7 @@
-//! The events of a step that change the scene, each with the most important thing that happens in it.
+//! Finds the events of a narration step that change the scene, and rates how much each matters to the reader.
+//!
+//! The changes come from messages that arrive, from the controller's decisions on leaders, and from *marks*, which are
+//! the things that the run's history notes about one process, such as "appended" or "killed".
 
 use super::StepEvents;
 use super::messages::Arrival;
@@ -21,7 +24,7 @@ pub(super) enum Importance {
     Disruption,
 }
 
-/// Changes of one kind are repeats of each other.
+/// What kind of change it is. A change that has the same kind as an earlier one counts as a repeat.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ChangeKind {
     Mark(MarkKind),
@@ -45,7 +48,7 @@ pub(super) struct Change {
     pub importance: Importance,
 }
 
-/// The changes of a step, in the order of its events. An event with several keeps the most important.
+/// The changes of a step, in the order of their events. Of several changes in one event, the most important is kept.
 pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
     let mut changes = BTreeMap::<u64, Change>::new();
     let mut add = |event: u64, kind, importance| {
@@ -61,7 +64,8 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
     }
 
     for Arrival { event, message, importance, sent, .. } in arrivals {
-        // The departure continues the call, so one scene shows the records in flight.
+        // When records leave the producer, that counts as a repeat of the `send()` call. The two changes are then
+        // merged, and the one scene for both shows the records in flight.
         let sends_records = !message.is_response && !message.records.is_empty() && message.acknowledgement.is_none();
         if sends_records && events.ordinals.contains(sent) {
             add(*sent, ChangeKind::Mark(MarkKind::SendCalled), Importance::Progress);
@@ -101,7 +105,8 @@ fn importance(mark: &MarkRow) -> Option<Importance> {
     use MarkKind as Kind;
     Some(match mark.what.kind() {
         Kind::SendCalled => Importance::Progress,
-        // A leader's high watermark moves with a message, and a follower's only repeats it.
+        // A leader's high watermark moves when a message arrives, which is a change already. A follower's high
+        // watermark only copies the leader's.
         Kind::HighWatermark => return None,
         _ if mark.background => return None,
         Kind::Ok | Kind::Polled | Kind::Processed | Kind::OffsetCommitted | Kind::MemberAssigned => Importance::Result,

@@ -1,4 +1,8 @@
-//! The requests and responses that travel between the cards.
+//! Chooses the requests and responses that a narration step draws between the cards, which are the boxes of the clients
+//! and brokers.
+//!
+//! [`arrivals`] turns each frame that is worth drawing into a message. [`rounds`] then groups the messages of one kind,
+//! such as all Produce requests, so that they are animated together.
 
 use std::ops::Range;
 
@@ -18,7 +22,7 @@ use crate::view::scene::RecordView;
 use crate::wire::messages::end_txn::EndTxnRequest;
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, tree};
 
-/// How many records a message lists. It only counts the others.
+/// The most records that a message lists. Further records are only counted, in `more_records`.
 const RECORDS_MAX: usize = 3;
 
 /// A frame that takes this long was held, or its receiver was paused.
@@ -58,6 +62,7 @@ pub struct ShotMessage {
 }
 
 impl ShotMessage {
+    /// Whether both messages have the same sender, receiver and labels, so that they can be drawn as one.
     fn has_route_of(&self, other: &ShotMessage) -> bool {
         self.from == other.from
             && self.to == other.to
@@ -107,6 +112,7 @@ pub(super) struct Round {
 }
 
 impl Round {
+    /// Whether the round adds nothing to `earlier`: it has the same kind, and no new route.
     pub fn repeats(&self, earlier: &Round) -> bool {
         let has_route = |message: &ShotMessage| earlier.messages.iter().any(|other| other.has_route_of(message));
         self.kind == earlier.kind && self.messages.iter().all(has_route)
@@ -139,6 +145,8 @@ struct ArrivingFrame<'a> {
 }
 
 impl<'a> ArrivingFrame<'a> {
+    /// Returns `None` unless the frame arrives or is lost during the step. For a paused broker, the arrival is the
+    /// event in which the frame reaches its socket.
     fn new(events: &'a StepEvents<'a>, frame: &'a FrameRow) -> Option<ArrivingFrame<'a>> {
         let ends_in_step = frame.ended.is_some_and(|event| events.ordinals.contains(&event));
         let is_lost = ends_in_step && frame.outcome != DELIVERED;
@@ -189,29 +197,37 @@ impl<'a> ArrivingFrame<'a> {
     }
 
     /// The importance of a frame that neither fetches nor acknowledges records, or `None` if it is not drawn.
+    ///
+    /// Most frames are routine traffic. Each case below says when a frame has a visible effect nevertheless.
     fn importance_without_records(&self) -> Option<Importance> {
         let events = self.events;
+        // A lost heartbeat or fetch is simply repeated, so it is not drawn.
         if self.is_lost {
             return (self.is_in_focus() && !self.is_periodic()).then_some(Importance::Disruption);
         }
 
         match self.api {
+            // A share consumer's response without records is drawn only if it has an error.
             ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE if self.is_response => {
                 error_of(events, self.frame).map(|_| Importance::Disruption)
             }
             ApiKey::SHARE_FETCH => None,
             ApiKey::VOTE if events.presentation.shows(Detail::Quorum) => Some(Importance::Progress),
             ApiKey::FETCH if !self.is_response => {
-                // A fetch of an internal topic can complete a coordinator's write, and thereby an append.
+                // A follower's fetch request is drawn if it moves the high watermark. It is not drawn if its event also
+                // has an append, because then it is the fetch of an internal topic that has completed a coordinator's
+                // write.
                 let appends = [MarkKind::Appended, MarkKind::CommitMarker, MarkKind::AbortMarker];
                 let has_append = appends.into_iter().any(|kind| self.has_mark(kind));
                 (self.has_mark(MarkKind::HighWatermark) && !has_append).then_some(Importance::Progress)
             }
-            // Brokers also fetch metadata and internal topics from each other.
+            // This is a fetch response to a follower. Without records, it matters only if the follower truncates its
+            // log.
             ApiKey::FETCH if !events.is_client(self.frame.to) => {
                 self.has_mark(MarkKind::Truncated).then_some(Importance::Detail)
             }
-            // Whether such a request is background traffic depends on its response, which may come after the step.
+            // A periodic request is drawn only if it has an effect. Its `background` flag cannot be used, because that
+            // depends on its response, which may come after the step.
             _ if !self.is_response && self.is_periodic() => self.has_effect().then_some(Importance::Detail),
             _ => (self.has_effect() || !self.frame.background).then_some(Importance::Detail),
         }
@@ -248,11 +264,12 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let from = events.card(frame.from)?;
     let to = events.card(frame.to)?;
 
-    let fetched = if api == ApiKey::FETCH && is_response { fetched(events, event) } else { None };
-    let shared = events.run.share_records(frame);
-    let mut importance = if shared.is_some() && is_lost {
+    // Find the records that a fetch delivers, or that a share consumer acquires or acknowledges.
+    let fetched = if api == ApiKey::FETCH && is_response { fetched_sends(events, event) } else { None };
+    let share_records = events.run.share_records(frame);
+    let mut importance = if share_records.is_some() && is_lost {
         Importance::Disruption
-    } else if shared.is_some() || (fetched.is_some() && !is_lost) {
+    } else if share_records.is_some() || (fetched.is_some() && !is_lost) {
         Importance::Progress
     } else {
         arriving.importance_without_records()?
@@ -260,26 +277,29 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
 
     let is_received_response = is_response && !is_lost;
     let error = if is_received_response { error_of(events, frame) } else { None };
-    // Every new member, and the first client of a coordinator, gets one of these and repeats its request.
+    // These two errors are routine, and are not drawn. Every new member gets the first, and the first client of a
+    // coordinator gets the second. Both just repeat their request.
     if matches!(error, Some(ErrorCode::MEMBER_ID_REQUIRED | ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)) {
         return None;
     }
     let error = error.map(ErrorCode::name);
 
-    let acknowledgement = shared.as_ref().and_then(ShareRecords::acknowledgement);
+    // Build the message, with the records that it carries.
+    let acknowledgement = share_records.as_ref().and_then(ShareRecords::acknowledgement);
     let mut message = ShotMessage { error, acknowledgement, ..arriving.message(from, to) };
-    let ids = match (fetched, shared) {
+    let send_ids = match (fetched, share_records) {
         (Some(fetched), _) => fetched,
-        (None, Some(shared)) => events.run.sends_of(&shared),
-        (None, None) => produced(events, frame),
+        (None, Some(share_records)) => events.run.sends_of(&share_records),
+        (None, None) => produced_sends(events, frame),
     };
     let history = events.run.frontier_snapshot().history;
-    let sends = || ids.iter().filter_map(|id| history.sends.get(*id));
+    let sends = || send_ids.iter().filter_map(|id| history.sends.get(*id));
     for send in sends() {
         message.add_record(record_view(send));
     }
     message.is_background = !arriving.is_in_focus() && !is_lost && error.is_none() && message.records.is_empty();
 
+    // An error, records or a visible effect make the message more important.
     if error.is_some() {
         importance = Importance::Disruption;
     } else if !message.records.is_empty() || arriving.has_effect() {
@@ -337,8 +357,10 @@ fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u6
     (last == MarkKind::Dying).then_some(event)
 }
 
-/// The sends that a follower appends or a poll returns in this event. `None` if there are no records of a drawn topic.
-fn fetched(events: &StepEvents<'_>, event: u64) -> Option<Vec<usize>> {
+/// The ids of the sends whose records a follower appends or a poll returns in this event. It is `None` if the event has
+/// no records of a drawn topic.
+fn fetched_sends(events: &StepEvents<'_>, event: u64) -> Option<Vec<usize>> {
+    // Each record as its partition, leader epoch and offset.
     let mut positions = Vec::new();
     for effect in events.run.event(event)?.effects() {
         match &effect.kind {
@@ -366,8 +388,8 @@ fn fetched(events: &StepEvents<'_>, event: u64) -> Option<Vec<usize>> {
     Some(sends.collect())
 }
 
-/// The sends in a Produce request, or in the request that a response belongs to.
-fn produced(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
+/// The ids of the sends in a Produce request. For a response, they are those of its request.
+fn produced_sends(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
     if ApiKey(frame.api_key) != ApiKey::PRODUCE {
         return Vec::new();
     }
@@ -393,14 +415,16 @@ fn error_of(events: &StepEvents<'_>, response: &FrameRow) -> Option<ErrorCode> {
     fields.errors().next()
 }
 
-/// The messages of these events. Each round is placed where its first message arrives.
+/// Groups the messages that arrive in these events into rounds, one for each kind. The rounds are in the order of their
+/// first messages. Within a round, messages with the same route are merged.
 pub(super) fn rounds(arrivals: &[Arrival], ordinals: Range<u64>) -> Vec<Round> {
     let mut rounds: Vec<Round> = Vec::new();
     for Arrival { event, message, importance, kind, appended, .. } in arrivals {
         if !ordinals.contains(event) {
             continue;
         }
-        // A response is drawn on the scene before these events, which must already have its records.
+        // The messages are animated on the scene from before these events. A successful response is left out if that
+        // scene does not have its records yet, because it would acknowledge records that the reader cannot see.
         if appended.is_some_and(|appended| appended >= ordinals.start) {
             continue;
         }

@@ -1,4 +1,8 @@
-//! The storyboard of a lesson: for each step, the short list of scenes that leads to it from the step before.
+//! The storyboard of a lesson: for each narration step, the short list of scenes that leads to it from the step before.
+//!
+//! A step can cover thousands of events, but its animation lasts about five seconds. So [`changes`] finds the events
+//! that change the scene, [`selection`] chooses the few that get a scene, and [`messages`] and [`waits`] say what is
+//! animated between two scenes. A scene together with the animation that leads to it is a [`Shot`].
 //!
 //! Nothing here reads the run beyond the step's event, so the result does not depend on how far the run is computed.
 
@@ -22,7 +26,7 @@ use crate::sim::ReplayDiverged;
 use crate::view::narration::StepView;
 use crate::view::scene::{Scene, SceneOptions};
 
-/// The widest logs and lists that a shot can be drawn with.
+/// The most cells of a log, and the most items of a list, that a shot can be drawn with.
 const COLUMNS_MAX: usize = 24;
 const CHIPS_MAX: usize = 12;
 
@@ -63,8 +67,11 @@ struct StepEvents<'a> {
 }
 
 impl StepEvents<'_> {
-    /// The client name or node id of the card that stands for a lane. A dedicated controller usually has none, and a
-    /// producer that a consumer's program uses has that consumer's.
+    /// The name of the card that shows a lane's process: a client name or a node id. A lane is the history's index of a
+    /// process, and a card is its box in the scene.
+    ///
+    /// A dedicated controller has no card, nor has a client that the lesson does not draw. A producer that a consumer's
+    /// program uses is shown on that consumer's card.
     fn card(&self, lane: usize) -> Option<&str> {
         let lab = self.run.frontier();
         let lane = self.story.lanes.get(lane)?;
@@ -89,7 +96,7 @@ impl StepEvents<'_> {
         if self.topics.is_empty() { !topic.starts_with("__") } else { self.topics.iter().any(|drawn| drawn == topic) }
     }
 
-    /// The marks of these events that are about a card, and not about a topic that is not drawn.
+    /// The marks of these events that the scene can show: their process has a card, and their topic, if any, is drawn.
     fn marks(&self, ordinals: Range<u64>) -> impl DoubleEndedIterator<Item = &MarkRow> {
         let index = |ordinal| self.story.mark_rows.partition_point(|mark| mark.event < ordinal);
         let marks = &self.story.mark_rows[index(ordinals.start)..index(ordinals.end)];
@@ -111,6 +118,7 @@ pub(super) fn shots(
     previous: Option<&StepView>,
     step: &StepView,
 ) -> Result<Vec<Shot>, ReplayDiverged> {
+    // The waits depend on the leaders and ISRs at the end of the step, so read those first.
     run.seek_event(step.event)?;
     let last_decisions = waits::committed_decisions(run);
     run.seek_event(previous.map_or(0, |previous| previous.event))?;
@@ -129,7 +137,8 @@ pub(super) fn shots(
         run.seek_event(event)?;
         let shot = Shot { event, us: run.at(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
 
-        // Time that passes without a result is shown only if nothing else happens in the step.
+        // A wait without a setting is idle time. It is shown only if nothing else has happened in the step, that is,
+        // while the only shot is the initial one.
         let is_wait_shown = |wait: &Wait| wait.setting.is_some() || shots.len() == 1;
         let has_transition = shot.wait.as_ref().is_some_and(is_wait_shown) || !shot.rounds.is_empty();
         match shots.last_mut() {
@@ -163,6 +172,8 @@ fn plan_transitions(events: &StepEvents<'_>, last_decisions: &[Decision], first:
             if event <= first {
                 continue;
             }
+
+            // The transition covers the events after `from` up to `event`, and shows a wait that ends in their time.
             let span_us = run.at_event(from).max(first_us) + 1..=run.at_event(event);
             let wait = waits.iter().find(|wait| span_us.contains(&wait.until_us)).cloned();
             transitions.push(Transition { event, wait, rounds: messages::rounds(&arrivals, from + 1..event + 1) });
@@ -181,8 +192,10 @@ fn plan_transitions(events: &StepEvents<'_>, last_decisions: &[Decision], first:
     plan
 }
 
-/// Moves each wait for a broker's heartbeat before the scene that shows the fencing. That scene can come earlier,
-/// because it shows a fencing once it is committed, even if no broker is up to apply it.
+/// Moves each wait for a broker's heartbeat back to the shot in which the leaders or ISRs change.
+///
+/// The wait ends when a broker applies the fencing. A scene shows the fencing as soon as the controller has committed
+/// it, which is earlier if no broker is up. The wait would then be animated after its own result.
 fn place_session_waits(shots: &mut [Shot]) {
     let leaders = |shot: &Shot| -> Vec<_> {
         let partitions = shot.scene.partitions.iter();
@@ -196,14 +209,19 @@ fn place_session_waits(shots: &mut [Shot]) {
             .wait
             .as_ref()
             .is_some_and(|wait| wait.kind == WaitKind::BrokerHeartbeat);
-        if awaits_heartbeat && let Some(shown) = (1..=index).rfind(|at| leaders(&shots[*at]) != leaders(&shots[at - 1]))
-        {
-            shots[shown].wait = shots[index].wait.take();
+        if !awaits_heartbeat {
+            continue;
+        }
+
+        let changes_leaders = |shot: &usize| leaders(&shots[*shot]) != leaders(&shots[shot - 1]);
+        if let Some(fencing) = (1..=index).rfind(changes_leaders) {
+            shots[fencing].wait = shots[index].wait.take();
         }
     }
 }
 
-/// The scene without what only the Code tab shows, and what changes with time alone.
+/// The part of a scene that decides whether it looks different from another. It leaves out what only the Code tab
+/// shows, and what changes just because time passes.
 fn visible(scene: &Scene) -> Scene {
     let mut scene = Scene { lag_charts: Vec::new(), ..scene.clone() };
     for client in &mut scene.clients {

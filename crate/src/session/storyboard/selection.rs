@@ -1,4 +1,7 @@
-//! Chooses the changes that get a scene of their own. The first change of each kind does; repeats are merged.
+//! Chooses the changes of a narration step that get a scene of their own. The event of such a change is a *cut*.
+//!
+//! Each change gets a [`Priority`], and the cuts are filled from the highest priority down. The first change of each
+//! kind ranks above its repeats.
 
 use super::changes::{Change, ChangeKind, Importance, is_fault};
 use super::waits::Wait;
@@ -24,8 +27,11 @@ pub(super) enum Repeats {
 /// How much a change deserves a scene, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
+    /// A minor change, or a change in the middle of a series.
     Repeat,
+    /// A result or a disruption of a kind that has already been shown.
     RepeatedResult,
+    /// The first progress or result of its kind.
     First,
     /// A disruption, a restart, or the state before a fault or a wait.
     Essential,
@@ -69,13 +75,14 @@ fn candidates(changes: &[Change], waits: &[Wait], last_event: u64) -> Vec<Candid
             continue;
         }
 
-        // A series of changes of one kind is represented by its last.
+        // A series of changes of one kind is represented by its last change. An earlier change of the series is a
+        // candidate only if the next does not follow at once.
         let next = changes.get(index + 1);
-        let is_repeated = next.is_some_and(|next| next.kind == change.kind);
-        if is_repeated && next.is_some_and(|next| next.us - change.us < SIMULTANEOUS_US) {
+        let is_series_continued = next.is_some_and(|next| next.kind == change.kind);
+        if is_series_continued && next.is_some_and(|next| next.us - change.us < SIMULTANEOUS_US) {
             continue;
         }
-        let is_first = !is_repeated && !seen.contains(&change.kind);
+        let is_first = !is_series_continued && !seen.contains(&change.kind);
         if is_first {
             seen.push(change.kind);
         }
@@ -83,14 +90,15 @@ fn candidates(changes: &[Change], waits: &[Wait], last_event: u64) -> Vec<Candid
         let precedes_fault = next.is_some_and(|next| matches!(next.kind, ChangeKind::Mark(kind) if is_fault(kind)));
         let until_next = change.us..next.map_or(i64::MAX, |next| next.us);
         let precedes_wait = waits.iter().any(|wait| until_next.contains(&wait.from_us));
-        // Messages travel on the scene before them, where their sender must be up.
+        // A restart needs a scene. Later messages are animated on the scene before them, which must show their sender
+        // up.
         let is_start = change.kind == ChangeKind::Mark(MarkKind::Started);
 
         let priority = match change.importance {
             _ if precedes_fault || precedes_wait || is_start => Priority::Essential,
             Importance::Disruption if is_first || change.kind == ChangeKind::Leadership => Priority::Essential,
             Importance::Progress | Importance::Result if is_first => Priority::First,
-            Importance::Result | Importance::Disruption if !is_repeated => Priority::RepeatedResult,
+            Importance::Result | Importance::Disruption if !is_series_continued => Priority::RepeatedResult,
             _ => Priority::Repeat,
         };
         candidates.push(Candidate { event: change.event, priority });

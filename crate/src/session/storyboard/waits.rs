@@ -1,4 +1,11 @@
-//! The spans of a step in which a timeout runs. Each is recognized by the event that ends it.
+//! Finds the waits of a narration step: the spans in which a timeout runs, such as `linger.ms` or a session timeout.
+//! The storyboard shows a wait with its setting, so that the reader sees why time passes.
+//!
+//! The history does not record the start of a timer. So each `wait_for_…` function recognizes the event that ends one
+//! kind of wait, and computes the start from the setting or from an earlier event.
+//!
+//! A *decision* is a change of a partition's leader or ISR. A *mark* is something that the history notes about one
+//! process, and a *lane* is the history's index of that process.
 
 use serde::Serialize;
 
@@ -18,7 +25,7 @@ use crate::sim::EventKind;
 use crate::sorting::SharedSort;
 use crate::wire::{ApiKey, ErrorCode};
 
-/// The shortest wait that is shown.
+/// The shortest wait that is shown. It is also the tolerance when a duration is compared with a setting.
 const WAIT_US_MIN: i64 = 20_000;
 
 /// The shortest idle time that is shown. No timeout explains it, as with a program's `wait`.
@@ -27,7 +34,8 @@ const IDLE_US_MIN: i64 = 1_000_000;
 /// The most waits of one step. The longest are kept.
 const WAITS_MAX: usize = 2;
 
-/// A decision that brokers apply this soon after a step's start was committed in the step before.
+/// The time that a decision may need to reach the brokers. If they apply it this soon after a step's start, it was
+/// committed in the step before, and its wait belongs to that step.
 const PROPAGATION_US_MAX: i64 = 200_000;
 
 /// How long before a decision the leader may have requested it.
@@ -140,8 +148,10 @@ pub(super) fn committed_decisions(run: &Run) -> Vec<Decision> {
         .collect()
 }
 
-/// The waits that end in the step, which begins at `first_us`. The longest with a setting is first.
+/// The waits to show in the step, which begins at `first_us`. They are the longest that end in it, longest first, and
+/// then its idle time. `last_decisions` are the leaders and ISRs at the end of the step.
 pub(super) fn of(events: &StepEvents<'_>, changes: &[Change], last_decisions: &[Decision], first_us: i64) -> Vec<Wait> {
+    // Only the part of a wait that lies within the step counts.
     let shown_us = |wait: &Wait| wait.until_us - wait.from_us.max(first_us);
     let mut candidates = timeouts(events, last_decisions, first_us);
     candidates.retain(|wait| shown_us(wait) >= WAIT_US_MIN);
@@ -153,8 +163,10 @@ pub(super) fn of(events: &StepEvents<'_>, changes: &[Change], last_decisions: &[
 
     let mut waits: Vec<Wait> = Vec::new();
     for wait in candidates {
-        let covers_wait = |other: &Wait| other.kind == wait.kind || 2 * other.overlap_us(&wait) > shown_us(&wait);
-        if waits.len() < WAITS_MAX && !waits.iter().any(covers_wait) {
+        // A wait is redundant if a chosen one has the same kind, or overlaps more than half of it.
+        let makes_redundant =
+            |chosen: &Wait| chosen.kind == wait.kind || 2 * chosen.overlap_us(&wait) > shown_us(&wait);
+        if waits.len() < WAITS_MAX && !waits.iter().any(makes_redundant) {
             waits.push(wait);
         }
     }
@@ -211,6 +223,7 @@ fn removed_broker(before: &Decision, after: &Decision) -> Option<i32> {
         .into_iter()
         .chain(before.in_sync_replicas.iter().copied());
     members.find(|node| {
+        // A partition without a leader has the leader -1.
         let has_left_isr = !after.in_sync_replicas.contains(node);
         let was_last_leader = *node == before.leader && after.leader < 0;
         *node >= 0 && (has_left_isr || was_last_leader)
@@ -235,6 +248,7 @@ impl StepEvents<'_> {
             .lane_named(&name)
             .and_then(|lane| self.last_fault(lane, decision.event));
 
+        // If the leader has asked for the removal, the broker was a follower that lagged for too long.
         if self.has_leader_requested_removal(removed, decision) {
             let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
             return Some(
@@ -244,7 +258,8 @@ impl StepEvents<'_> {
             );
         }
 
-        // Otherwise the broker's session has expired, unless it has told the controller of its fault.
+        // Otherwise the controller has removed the broker because its session expired. There is no such wait after a
+        // controlled shutdown or a failed log directory, because the broker reports those itself.
         let fault = fault?;
         if matches!(fault.what.kind(), MarkKind::ShuttingDown | MarkKind::LogDirFailed) {
             return None;
@@ -304,6 +319,7 @@ impl StepEvents<'_> {
         isr.iter().copied().find(|node| !proposed.contains(node))
     }
 
+    /// The wait that ends with this mark, if the mark is the result of a timeout.
     fn wait_for_mark(&self, mark: &MarkRow) -> Option<Wait> {
         let card = self.card(mark.lane)?;
         let expired = |kind, key| Some(self.client_limit(mark.lane, key)?.expired(kind, card, mark.at));
@@ -314,6 +330,7 @@ impl StepEvents<'_> {
                 expired(WaitKind::Response, "request.timeout.ms")
             }
             MarkEvent::Failed { record_id, .. } => {
+                // A send has failed. It waited for metadata if it had been blocked for about `max.block.ms`.
                 let waiting = MarkEvent::WaitingForMetadata { record_id: Some(*record_id) };
                 let blocked = self.marks(0..mark.event).rfind(|earlier| earlier.what == waiting)?;
                 let limit = self.client_limit(mark.lane, "max.block.ms")?;
@@ -379,9 +396,11 @@ impl StepEvents<'_> {
 
     /// The wait that ends when a lock expires. It begins with the acquisition of the records, or the last renewal.
     fn wait_for_lock(&self, mark: &MarkRow, holder: &str) -> Option<Wait> {
+        // A transition is a change of the delivery state of some records of a share partition.
         let transitions_at = |mark: &MarkRow| self.run.event(mark.event).into_iter().flat_map(transitions);
         let expired = transitions_at(mark).find(|transition| transition.cause == TransitionCause::LockExpired)?;
 
+        // Search backwards for the last transition that locked the first of the expired records.
         for earlier in self.marks(0..mark.event).rev() {
             for transition in transitions_at(earlier) {
                 if covers(transition, &expired.group, &expired.partition, expired.first_offset)
@@ -395,8 +414,8 @@ impl StepEvents<'_> {
         None
     }
 
-    /// The wait that ends when a follower resumes while it is still in the ISR, if a record that the leader has appended
-    /// is not acknowledged yet.
+    /// The wait that ends when a follower resumes while it is still in the ISR, if a record that the leader has
+    /// appended is not acknowledged yet.
     fn wait_for_resumed_follower(&self, mark: &MarkRow) -> Option<Wait> {
         let node = node_of(self.run.frontier(), self.story.lanes.get(mark.lane)?.process)?;
         let decision = self
@@ -408,6 +427,7 @@ impl StepEvents<'_> {
             return None;
         }
 
+        // Find the append of a record that was neither acknowledged nor failed when the follower resumed.
         let mut waiting = self.story.records.iter().filter(|record| {
             let completed = record
                 .ok
@@ -421,6 +441,7 @@ impl StepEvents<'_> {
         Some(limit.wait(WaitKind::Follower, &node.to_string(), self.run.at_event(appended.event), mark.at))
     }
 
+    /// The wait that ends with this frame, such as the `linger.ms` before a Produce request.
     fn wait_for_frame(&self, frame: &FrameRow) -> Option<Wait> {
         let is_request = frame.kind == FrameKind::Request;
         let client = if is_request { frame.from } else { frame.to };
@@ -443,10 +464,12 @@ impl StepEvents<'_> {
 
     /// The wait before a Produce request, if it was sent `linger.ms` after its first record.
     fn wait_for_linger(&self, request: &FrameRow, name: &str) -> Option<Wait> {
-        let first = self.story.record(usize::try_from(request.records.0).ok()?)?;
+        let (first_record_id, ..) = request.records;
+        let first = self.story.record(usize::try_from(first_record_id).ok()?)?;
         let limit = self.client_limit(request.from, "linger.ms")?;
         let from_us = self.run.at_event(first.sent);
-        let has_lingered = limit.us() >= WAIT_US_MIN && (request.sent - from_us - limit.us()).abs() < WAIT_US_MIN;
+        let lingered_us = request.sent - from_us;
+        let has_lingered = limit.us() >= WAIT_US_MIN && (lingered_us - limit.us()).abs() < WAIT_US_MIN;
         has_lingered.then(|| limit.wait(WaitKind::Linger, name, from_us, request.sent))
     }
 
@@ -456,11 +479,12 @@ impl StepEvents<'_> {
             return None;
         }
 
+        // The commit is automatic if the client sent it on a timer or in a poll, and not in a call to commit.
         let EventKind::Handled { input, .. } = &self.run.event(request.event)?.what else { return None };
         let is_automatic = matches!(input, Input::Tick | Input::Command(_, Command::Poll { .. }));
         let arrival = request.ended?;
-        let is_new = self.marks(arrival..arrival + 1).any(|mark| !mark.background);
-        if !is_automatic || !is_new {
+        let changes_offset = self.marks(arrival..arrival + 1).any(|mark| !mark.background);
+        if !is_automatic || !changes_offset {
             return None;
         }
 
@@ -523,7 +547,7 @@ impl StepEvents<'_> {
         self.story.lanes.iter().position(|lane| lane.name == name)
     }
 
-    /// The lane's latest fault before an event.
+    /// The lane's latest fault before an event. A fault between two lanes, such as a cut link, counts for both.
     fn last_fault(&self, lane: usize, before: u64) -> Option<&MarkRow> {
         let mut faults = self
             .story
@@ -543,6 +567,7 @@ impl StepEvents<'_> {
             .get(self.story.lanes.get(lane)?.client?)
     }
 
+    /// Whether the experiment sets one of these keys for the lane's client.
     fn configures(&self, lane: usize, keys: &[&str]) -> bool {
         self.client(lane)
             .is_some_and(|client| keys.iter().any(|key| client.config.contains_key(*key)))

@@ -1,5 +1,5 @@
-//! The requests and events of an embedded cluster as JavaScript values. Offsets and timestamps leave as floats, because
-//! serializing an integer above 2^53 would throw.
+//! The requests and events of an embedded cluster as JavaScript values. Offsets and timestamps are passed as floats,
+//! because serializing an integer above 2^53 would throw.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
