@@ -1,4 +1,5 @@
-// The package's copies of the built-in experiments' files, their summaries and their JSON Schema.
+// Reads the data files that ship with the npm package: the built-in experiments' TOML, their summaries, and the
+// JSON Schema of an experiment.
 
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,5 +1,5 @@
-// Runs the commands on the standard input of `steplog broker`. The engine parses them, as it does for `steplog cluster`.
-// The responses of both are the same, which tests/package/transcript.txt tests.
+// Runs the commands, such as `kill 1`, that `steplog broker` reads from standard input. The native `steplog cluster`
+// has the same parser and gives the same responses, which tests/package/transcript.txt checks.
 
 import { type Verb, parseClusterCommand } from "../../pkg/steplog.js";
 import type { WasmCluster } from "../cluster/cluster.js";
@@ -77,7 +77,7 @@ function describeNode({ addresses }: WasmCluster, { id, state, isolated }: Broke
   return isolated ? `${id} is isolated` : `${id} serves at ${addresses[id - 1]}`;
 }
 
-/** As with SIGSTOP and SIGCONT, a repeated `pause` or `resume` succeeds. */
+/** Runs a command such as `kill 1`. A repeated `pause` or `resume` succeeds, as SIGSTOP and SIGCONT do. */
 async function actOnNode(cluster: WasmCluster, verb: Verb, id: number): Promise<string> {
   const state = cluster.brokers.find((broker) => broker.id === id)?.state;
 

@@ -1,4 +1,4 @@
-// `steplog broker`: `createCluster` and `listen`, until Ctrl-C.
+// `steplog broker`: starts a simulated cluster that real clients can connect to, and serves it until Ctrl-C.
 
 import { COMMANDS_HELP, serveCommands } from "./broker-commands.js";
 import { clusterOptions, listenOptions, listeningCluster } from "./cluster-options.js";
@@ -46,6 +46,7 @@ export function brokerOptions(args: string[]) {
   };
 }
 
+/** Converts a size such as `512M`, `1GiB` or `1000` to a number of bytes. */
 function bytesOf(size: string): string {
   const [, number, unit = ""] = /^(\d+) *(?:([KMG])(?:I?B)?|B)?$/.exec(size.toUpperCase()) ?? [];
   const bytes = BigInt(number ?? 0) * (UNIT_BYTES[unit] ?? 1n);

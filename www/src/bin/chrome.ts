@@ -53,7 +53,8 @@ export async function whileOpen<T>(url: string, done: Promise<T>): Promise<T> {
   // Chrome does not start as root with its sandbox. It opens only our own page.
   if (process.getuid?.() === 0) flags.push("--no-sandbox");
 
-  // The browser exits when the pipe closes, so also if this process is killed.
+  // With --remote-debugging-pipe, the browser reads commands from descriptor 3, and replies on 4.
+  // It exits when that pipe closes, and so also if this process is killed.
   const chrome = spawn(program, [...flags, "--remote-debugging-pipe", `--user-data-dir=${profile}`, url], {
     stdio: ["ignore", "ignore", "pipe", "pipe", "pipe"],
   });
@@ -64,7 +65,8 @@ export async function whileOpen<T>(url: string, done: Promise<T>): Promise<T> {
   commands.on("error", () => undefined);
   replies.resume();
 
-  // Not "exit": the program may be a script that starts the browser, and the profile is in use until all have ended.
+  // Wait for "close" and not "exit": the program may be a script that starts the browser, and the profile is in use
+  // until the browser has ended too.
   const exited = once(chrome, "close");
   try {
     const failure = exited.then(() =>

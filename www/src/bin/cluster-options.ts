@@ -1,4 +1,4 @@
-// The options of the commands that start a cluster, and its start.
+// Parses the options that `broker`, `lab` and `sweep` share, such as `--brokers` and `--topic`, and starts the cluster.
 
 import { clientAddresses } from "../cluster/addresses.js";
 import { BROKERS_MAX, type WasmCluster, startCluster } from "../cluster/cluster.js";
@@ -38,7 +38,7 @@ export function listenOptions(
 }
 
 interface Listening extends ListenOptions {
-  /** Says how to choose another port. */
+  /** A sentence that says how to choose another port. It is added to the error if listening fails. */
   advice?: string;
   live?: boolean;
 }

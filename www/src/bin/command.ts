@@ -1,4 +1,4 @@
-// What the bin's commands share: their interface, the values of their options, and their errors.
+// What all subcommands share: their interface, their errors with exit codes, and the parsers of option values.
 
 import { closest, distance } from "fastest-levenshtein";
 
@@ -9,9 +9,9 @@ import { type CommandMessages, commandMessages } from "./messages.js";
 import { NATIVE_PACKAGE, ownVersion } from "./native.js";
 
 export interface Command {
-  /** Ends its line of usage, after the arguments from the table of options. */
+  /** Text for the end of the usage line, after the arguments from the table of options. */
   usageSuffix?: string;
-  /** Ends its help. */
+  /** Text for the end of the command's help. */
   notes?: string;
   /** Resolves to the exit code. */
   execute(args: string[]): Promise<number>;
@@ -41,7 +41,7 @@ export class UnsupportedError extends UsageError {
   override readonly exitCode = 3;
 }
 
-/** The whole command goes to the native binary, if that is installed. */
+/** The command needs the native binary. main.ts catches this, and passes the command on if that binary is installed. */
 export class NeedsNative extends UnsupportedError {
   constructor(what: string) {
     super((say) => `${say.needsNative(what)}\n${installNative(say)}`);
@@ -51,6 +51,9 @@ export class NeedsNative extends UnsupportedError {
 export const installNative = (say: CommandMessages): string =>
   say.installNative(`${NATIVE_PACKAGE}-${ownVersion()}.tgz`);
 
+/**
+ * Suggests the name that is closest to `typed`. Empty if even that differs in more than about a third of its letters.
+ */
 export function didYouMean(typed: string, names: readonly string[], say = commandMessages.en): string {
   const nearest = closest(typed, names);
   return nearest && distance(typed, nearest) <= 1 + typed.length / 3 ? say.didYouMean(nearest) : "";
@@ -61,14 +64,14 @@ export function integer(option: string, text: string, min: number, max: number):
   throw new UsageError(`${option} ${text}: expected a whole number from ${min} to ${max}`);
 }
 
-/** The first choice is the default. */
+/** Returns the choice that `text` names, or the first choice if the option is not given. Throws for any other text. */
 export function oneOf<const T extends string>(option: string, text: string | undefined, choices: readonly T[]): T {
   const found = choices.find((choice) => text === undefined || choice === text);
   if (found) return found;
   throw new UsageError(`${option} ${text}: expected ${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}`);
 }
 
-/** The first of `count` consecutive ports, or 0. */
+/** Parses the first of `count` consecutive ports. 0 means that the system chooses free ones. */
 export function portOf(text: string, count = 1, option = "--port"): number {
   if (!/^\d+$/.test(text)) throw new UsageError(`${option} ${text}: expected a whole number from 0 to 65535`);
   try {

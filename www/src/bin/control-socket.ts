@@ -19,7 +19,7 @@ import { isToken, newToken } from "./token.js";
 const LINE_BYTES_MAX = 1 << 20;
 const LINE_FEED = 10;
 
-/** The command that ends a fault, by the first word of the response that reported it. Both take the same id. */
+/** The command that undoes a fault, by the first word of the response to it. `killed 2` is undone by `restart 2`. */
 const REPAIRS = new Map([
   ["injected", "cancel"],
   ["killed", "restart"],
@@ -73,6 +73,7 @@ async function serveHelper(
       continue;
     }
 
+    // This is the helper's first line, with the token and the options.
     try {
       const [given = "", ...args] = line.split("\t");
       if (!isToken(given, token)) throw new Error("STEPLOG_CONTROL is not from this sweep. Unset it.");
@@ -87,7 +88,8 @@ async function serveHelper(
   }
   socket.destroySoon();
 
-  // An isolated broker cannot restart, so restarts come last. A repair that the test has made fails, which is harmless.
+  // Undo the helper's faults. An isolated broker cannot restart, so restarts come last.
+  // If the test has undone a fault itself, the command fails, which is harmless.
   const restarts = repairs.filter((repair) => repair.startsWith("restart"));
   const others = repairs.filter((repair) => !repair.startsWith("restart"));
   for (const repair of [...others, ...restarts]) await respond(cluster, repair);

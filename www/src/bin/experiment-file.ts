@@ -30,7 +30,10 @@ function decodeUnicode(bytes: Buffer): string {
 
 export const readExperiment = (file: string): string => read(file, decodeUnicode);
 
-/** Reads a text that may also be in GBK, the default of Java 17 on Chinese Windows. A warning then says so. */
+/**
+ * Reads a Java file, or other text such as Markdown. Unlike an experiment, it may also be in GBK, which is the default
+ * of Java 17 on Chinese Windows. A warning then says so.
+ */
 export function readJava(file: string | Buffer, language: Language): string {
   return read(file, (bytes) => {
     try {

@@ -28,7 +28,7 @@ export function readCatalog(): Catalog {
 
 let hasJavaLibrary = false;
 
-/** Call `loadEngine` first. */
+/** Gives the engine the class library of Java programs, once. Call `loadEngine` first. */
 export function loadJava(): void {
   if (hasJavaLibrary) return;
   hasJavaLibrary = true;
@@ -54,7 +54,8 @@ export function openExperiment(nameOrPath: string, options: { knob?: string[]; s
   }
 }
 
-function bind(compiled: Uint8Array, listings: engine.ClientListing[]): Uint8Array {
+/** Makes each listing the program of its client in a compiled experiment. */
+function bindListings(compiled: Uint8Array, listings: engine.ClientListing[]): Uint8Array {
   return listings.length > 0 ? asUsage(() => engine.withListings(compiled, listings)) : compiled;
 }
 
@@ -71,7 +72,7 @@ export function loadExperiment(
 
 export const builtInNames = (): string[] => readCatalog().experiments.map(({ name }) => name);
 
-/** Call `loadEngine` first. */
+/** Loads a built-in experiment, with `listings` as the programs of its clients. Call `loadEngine` first. */
 export function loadBuiltIn(name: string, listings: engine.ClientListing[] = []): Uint8Array {
   const names = builtInNames();
   if (!names.includes(name)) {
@@ -83,7 +84,7 @@ export function loadBuiltIn(name: string, listings: engine.ClientListing[] = [])
 
   const compiled = readFileSync(join(packagedSite, "experiments", `${name}.bin`));
   if (engine.hasJava(compiled)) loadJava();
-  return bind(compiled, listings);
+  return bindListings(compiled, listings);
 }
 
 /** Throws all of the file's errors, and prints its warnings in `language`. Call `loadEngine` first. */
@@ -97,10 +98,13 @@ export function compileFile(
   const compiled = compileText(file, toml, listed);
   for (const warning of engine.warnings(compiled))
     console.error(`steplog: ${commandMessages[language].warning(warning[language])}`);
-  return { compiled: bind(compiled, listings), toml };
+  return { compiled: bindListings(compiled, listings), toml };
 }
 
-/** Throws all of its errors. The `listed` clients need no program. Call `loadEngine` first. */
+/**
+ * Compiles an experiment's TOML, and throws one error that lists all of its mistakes.
+ * The `listed` clients get their programs elsewhere, and need none in the file. Call `loadEngine` first.
+ */
 export function compileText(file: string, toml: string, listed: string[]): Uint8Array {
   if (mayHaveJava(toml)) loadJava();
   try {

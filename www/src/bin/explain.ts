@@ -1,4 +1,4 @@
-// `steplog explain`: a lesson's narration on the terminal, and the mistakes in it.
+// `steplog explain`: prints a lesson's narration, and any mistakes in it.
 
 import { explainCommand } from "../../pkg/steplog.js";
 import { type Command, UsageError, oneOf } from "./command.js";

@@ -53,6 +53,7 @@ export const exportCommand: Command = {
     const isChinese = /\p{sc=Han}/u.test(lesson.title.en);
     const language = oneOf("--lang", given.lang ?? (isChinese ? "zh" : values.lang), ["en", "zh"]);
     const output = values.output ?? `${lesson.name}${format === "strip" ? "-steps" : ""}${EXTENSIONS[format]}`;
+    // A file is replaced only if the user has named it with --output.
     const checkReplacing = (paths: string[]): void => {
       if (values.output !== undefined) return;
 
@@ -83,7 +84,10 @@ export const exportCommand: Command = {
   },
 };
 
-/** An extension that fits also keeps swapped arguments from overwriting the experiment. */
+/**
+ * The format that `--format` names, or else the one that fits the extension of `--output`.
+ * The extension must fit in either case, so that swapped arguments cannot overwrite the experiment.
+ */
 function formatOf(given: string | undefined, output: string | undefined): keyof typeof EXTENSIONS {
   const candidates = given === undefined ? FORMAT_NAMES : [oneOf("--format", given, FORMAT_NAMES)];
   const format = candidates.find((name) => output === undefined || EXTENSIONS[name] === extname(output).toLowerCase());
@@ -113,6 +117,7 @@ function linkOf({ name, seed, knobs, stepCount }: LessonInfo, { toml }: Experime
   return `${link.toString()}&end=1`;
 }
 
+/** Has a headless browser do the export. Its page gets the job from a local server, and posts the files back. */
 async function inBrowser(job: Job): Promise<{ name: string; base64: string }[]> {
   const token = randomUUID();
   let report: (result: JobResult) => void;

@@ -32,8 +32,9 @@ export const grade: Command = {
 };
 
 /**
- * Every entry below a folder. Any other path is read as Java, and so is a folder that cannot be listed.
- * `bytes` is the path for the system: a ZIP file from Windows can leave names that are not UTF-8.
+ * The submissions at a path: every entry below it if it is a folder. A file, or a folder that cannot be listed, is read
+ * as Java. `folder` is the path for display, and `bytes` is the same path for the system. They can differ, because a
+ * ZIP file from Windows can leave names that are not UTF-8.
  */
 function submissions(folder: string, bytes: Buffer, language: Language): Submission[] {
   let names;
@@ -57,7 +58,7 @@ function isFolder(path: Buffer): boolean {
   try {
     return lstatSync(path).isDirectory();
   } catch {
-    // It still gets its row, as a file.
+    // An entry that cannot be examined is treated as a file, so that it still gets its row in the results.
     return false;
   }
 }

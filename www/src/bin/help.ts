@@ -38,7 +38,7 @@ function section(title: string, rows: Row[]): string | undefined {
   if (rows.length === 0) return undefined;
 
   const indent = 4 + Math.max(...rows.map(([term]) => term.length));
-  // As many words as fit into a line. `default:` stays with its value.
+  // Matches as many words as fit into a line. It never breaks between `default:` and its value.
   const line = new RegExp(`\\S.{0,${LINE_COLUMNS - indent - 1}}(?<!default:)(?= |$)`, "g");
   const wrapped = (text: string): string => (text.match(line) ?? []).join(`\n${" ".repeat(indent)}`);
 

@@ -15,7 +15,7 @@ import { type Experiment, builtInNames, openExperiment } from "./experiment.js";
 import { parse } from "./options.js";
 import { writeOutput } from "./output.js";
 
-/** A folder can also stand for its experiment.toml, or happen to have a built-in experiment's name. */
+/** Whether `name` is a folder of chapters. A folder with an experiment.toml or a built-in experiment's name is not. */
 const isBook = (name: string): boolean => isFolder(name) && !existsSync(fileAt(name)) && !builtInNames().includes(name);
 
 export const html: Command = {
@@ -29,7 +29,7 @@ A folder gets a page for each chapter, index.html and steplog.js. Its --output i
     const { playground = false } = labOptions;
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     const hasPages = name !== undefined && isBook(name);
-    // This also keeps swapped arguments from overwriting the experiment.
+    // Requiring the extension also keeps swapped arguments from overwriting the experiment.
     if (output !== undefined && !hasPages && !/^\.html?$/i.test(extname(output)))
       throw new UsageError(`--output ${output}: the name must end in .html`);
 
@@ -47,6 +47,7 @@ A folder gets a page for each chapter, index.html and steplog.js. Its --output i
     const [labOption] = Object.keys(labOptions);
     if (name === undefined && labOption) throw new UsageError(`--${labOption} needs an experiment's name or file`);
 
+    // Without a name, the page is the whole site.
     const page =
       name === undefined
         ? sitePage(readPackagedSite, "index.html")

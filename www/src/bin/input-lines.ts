@@ -27,8 +27,9 @@ async function* linesOf(input: Readable, signal: AbortSignal): AsyncGenerator<st
 }
 
 /**
- * A background job that reads its terminal is stopped by SIGTTIN. If the reader ignores that signal, the read fails
- * instead. Node cannot ignore a signal, so `cat` reads.
+ * Reads the terminal without being stopped in the background. A background job that reads its terminal gets SIGTTIN,
+ * which stops it. If it ignores that signal, the read fails instead. Node cannot ignore a signal, so `cat` does the
+ * reading. When `cat` fails, it is started again a little later, in case the job has come to the foreground.
  */
 async function* terminalLines(signal: AbortSignal): AsyncGenerator<string> {
   for (;;) {

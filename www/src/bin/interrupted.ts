@@ -1,4 +1,8 @@
-// The signals that stop this process, each counted once however npm passes it on.
+// Handles Ctrl-C and SIGTERM, so that the listener is called once for each signal, even under `npx` or `npm run`.
+//
+// npm starts the command through a shell, which causes one of two problems. If the shell is bash, it replaces itself
+// with this process, which then gets a signal to its group twice: directly, and again from npm. If the shell is dash,
+// it exits on SIGTERM without passing that on, and only the change of this process's parent shows it.
 
 import { readFileSync } from "node:fs";
 
@@ -11,13 +15,13 @@ const isRunByNpm = /^["']?steplog\b[^&]*$/.test(process.env["npm_lifecycle_scrip
 const parent = process.ppid;
 
 /**
- * Bash, unlike dash, replaces itself with the command. A signal to the group then arrives directly and again from npm.
+ * Whether the parent is npm itself, and not a shell that npm has started. Signals then arrive twice.
  */
 function isChildOfNpm(): boolean {
   try {
     return isRunByNpm && !readFileSync(`/proc/${parent}/comm`, "utf8").match(/^\w*sh\n/);
   } catch {
-    // The sh of macOS is bash.
+    // There is no /proc. On macOS, sh is bash, which replaces itself with the command.
     return process.platform !== "win32";
   }
 }
@@ -54,7 +58,8 @@ export function interrupted(): Promise<void> {
     const restore = onStopSignals(["SIGINT", "SIGTERM"], (signal) => {
       count++;
       const isSecond = count > 1;
-      // The default action also ends a process whose event loop is blocked.
+      // Restore the default action as early as possible, because it also ends a process whose event loop is blocked.
+      // Under npm that must wait, or npm's copy of the first signal would end the process.
       if (isSecond || !isChildOfNpm()) restore();
       if (isSecond) process.kill(process.pid, signal);
       resolve();

@@ -24,8 +24,11 @@ const WATCH_INTERVAL_MS = 500;
 
 const hasChapters = (path: string): boolean => isChapter(path) || isFolder(path);
 
-/** Gives `--watch` the chapter as its value, if the arguments name one. */
+/**
+ * Turns `chapter.md --watch` into `chapter.md --watch=chapter.md`, because the parser requires a value for `--watch`.
+ */
 function withWatchedChapter(args: string[]): string[] {
+  // An argument after an option is that option's value, except after --watch and --listen, which can stand alone.
   const isOptionValue = (index: number): boolean => /^--(?!watch$|listen$)\w+$/.test(args[index - 1] ?? "");
   const chapter = args.find((arg, index) => hasChapters(arg) && !arg.startsWith("-") && !isOptionValue(index));
   return chapter ? args.map((arg) => (arg === "--watch" ? `--watch=${chapter}` : arg)) : args;
@@ -65,6 +68,7 @@ export const lab: Command = {
     if (!existsSync(join(site, "index.html"))) throw new UsageError(`--site ${site}: it has no index.html`);
     if (watch !== undefined && watch !== file && !(existsSync(watch) && statSync(watch).isFile()))
       throw new UsageError((say) => say.unreadable(watch, say.noSuchFile));
+    // --site can name any folder. Only steplog's own site has embed.html.
     const isOurSite = existsSync(join(site, "embed.html"));
     if (listen !== undefined && !isOurSite) throw new UsageError(`--site ${site}: --listen needs its embed.html`);
 

@@ -12,6 +12,7 @@ import { loadExperiment, loadJava } from "./experiment.js";
 import { parse } from "./options.js";
 import { printOutput } from "./output.js";
 
+/** Loads what compiling the built-in experiments needs, and returns their sources. The engine calls this on demand. */
 function prepareCompiler(): Sources {
   loadJava();
   return readSources();

@@ -83,7 +83,7 @@ function unlessRefused(request: IncomingMessage, callEngine: () => Reply): Reply
   }
 }
 
-/** The page accepts JSON, which has an error in every language. */
+/** If the request accepts JSON, as the page's do, the error is sent in every language. Otherwise it is in English. */
 function errorReply({ headers }: IncomingMessage, status: number, error: unknown): Reply {
   const texts = textsOf(error);
   const type = "application/json";

@@ -60,6 +60,7 @@ function unavailable(given: string): UsageError {
   const bare = given.replace(/^(.*[/\\])?(kafka-)?|\.(sh|bat)$/g, "");
   if (TABLE.some(({ name, builds }) => name === bare && !builds.includes("npm")))
     return new NeedsNative(`\`steplog ${given}\``);
+
   const names = COMMANDS.map(({ name }) => name);
   return new UsageError(`unknown command \`${given}\`${didYouMean(given, names)}. See --help.`);
 }
@@ -100,6 +101,7 @@ async function handOver(error: unknown): Promise<number> {
   const runsChapter = args[0] === "run" && args.some(isChapter);
   if (!runsChapter) return runNative(binary, args);
 
+  // The native binary does not read Markdown, so it gets the chapter's listings as Java files.
   const { withJavaFiles } = await import("./chapter/run.js");
   return withJavaFiles(args, languageOfErrors(args), (replaced) => runNative(binary, replaced));
 }

@@ -12,8 +12,9 @@ export const NATIVE_PACKAGE = `steplog-${process.platform}-${process.arch}`;
 export const EXECUTABLE = process.platform === "win32" ? "steplog.exe" : "steplog";
 
 /**
- * The binary stays in this process group, for terminal input and job control, so it may have received a signal already.
- * These let it tell a forwarded signal from a second one: see crate/src/native/os/unix/signals.rs.
+ * The signal that the binary is sent for each signal that this process gets. The binary stays in this process group,
+ * for terminal input and job control, so it may have received the same signal directly. Forwarding it under another
+ * name lets the binary tell a copy from a second Ctrl-C: see crate/src/native/os/unix/signals.rs.
  */
 const FORWARDED_AS = new Map<NodeJS.Signals, NodeJS.Signals>([
   ["SIGINT", "SIGUSR1"],
@@ -51,7 +52,7 @@ export async function runNative(binary: string, args: string[]): Promise<number>
   const [code, fatalSignal] = (await once(child, "exit")) as [number | null, NodeJS.Signals];
   if (code !== null) return code;
 
-  // As a shell reports a signal, but with the one that this process has got.
+  // A shell reports a fatal signal as 128 plus its number. Use the original signal, and not the forwarded name.
   const original = signals.find((signal) => FORWARDED_AS.get(signal) === fatalSignal);
   return 128 + constants.signals[original ?? fatalSignal];
 }

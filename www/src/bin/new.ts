@@ -26,7 +26,10 @@ export const newCommand: Command = {
   },
 };
 
-/** Creates a file. If the path exists already, it returns that file's text instead, or an empty one. */
+/**
+ * Creates a file for the engine, and returns undefined. It never overwrites: if the path exists, it returns the text of
+ * that file instead, or "" if the path is not a regular file.
+ */
 function create(path: string, text: string): string | undefined {
   mkdirSync(dirname(path), { recursive: true });
 
@@ -42,7 +45,7 @@ function create(path: string, text: string): string | undefined {
     writeFileSync(file, text);
     return undefined;
   } catch (error) {
-    // The next attempt would take a partial file for the author's.
+    // Remove the partial file. The next attempt would otherwise assume that the author has written it.
     rmSync(path);
     throw error;
   } finally {

@@ -1,4 +1,5 @@
-// Parses a command's arguments by the table of options, which crate/src/commands/mod.rs describes.
+// Parses a command's arguments by the table of options that the native binary uses too.
+// crate/src/commands/mod.rs describes that table, and the fields of its entries.
 
 import { parseArgs } from "node:util";
 
@@ -21,19 +22,26 @@ export interface Entry {
 }
 
 type Entries = Record<string, Omit<Entry, "name">>;
+
+// These types derive the result of `parse` from the table, so that each command's options are checked at compile time.
 type Table = typeof TABLE;
 export type CommandName = keyof Table["commands"];
-type Own<C extends CommandName> = Table["commands"][C]["options"];
+/** The entries that the table has under one command. */
+type Declared<C extends CommandName> = Table["commands"][C]["options"];
+/** A command's entries, each merged with the common entry of the same name. */
 type Options<C extends CommandName> = {
-  [N in keyof Own<C>]: Own<C>[N] & (N extends keyof Table["common"] ? Table["common"][N] : unknown);
+  [N in keyof Declared<C>]: Declared<C>[N] & (N extends keyof Table["common"] ? Table["common"][N] : unknown);
 };
+/** An option's value: a list if it can be repeated, a string if it takes a value, and otherwise a flag. */
 type Value<E> = E extends { multiple: boolean } ? string[] : E extends { value: string } ? string : boolean;
 type Given<O> = { [N in keyof O]?: Value<O[N]> };
+/** The options that have a default, and so always have a value. */
 type Defaults<O> = { [N in keyof O as O[N] extends { default: string } ? N : never]: Value<O[N]> };
 
 interface Parsed<O> {
   /** The options on the command line, in their order. */
   given: Given<O>;
+  /** The given options, and the defaults of the others. */
   values: Given<O> & Defaults<O>;
   positionals: string[];
 }
@@ -46,7 +54,10 @@ export function entriesOf(command: CommandName, kind: "arguments" | "options"): 
   return Object.entries(ofCommand).map(([name, entry]) => ({ name, ...common[name], ...entry }));
 }
 
-/** A command reports a missing argument itself, with an example. `surplus` is the error for one too many. */
+/**
+ * Parses and validates a command's arguments. `surplus` makes the error for a positional argument too many.
+ * A missing one is not an error here, because each command reports that itself, with an example.
+ */
 export function parse<C extends CommandName>(
   command: C,
   args: string[],
@@ -58,6 +69,7 @@ export function parse<C extends CommandName>(
   const extra = positionals[parameters.length];
   if (extra !== undefined && !parameters.at(-1)?.multiple) throw surplus(extra);
 
+  // How the user has written an option or a positional argument. Undefined if it is not given.
   const asGiven = (name: string): string | undefined =>
     name in given ? `--${name}` : positionals[parameters.findIndex((parameter) => parameter.name === name)];
   for (const { name, conflicts = [], requires } of options.filter(({ name }) => name in given)) {
@@ -92,7 +104,7 @@ function read(args: string[], entries: Entry[]): { values: object; positionals: 
     ]),
   );
 
-  // A strict parser would reject the same, but only in English.
+  // Node's strict mode would reject the same mistakes as the loop below, but only with English messages.
   const parsed = parseArgs({ args, options, strict: false, tokens: true });
   for (const token of parsed.tokens) {
     if (token.kind !== "option") continue;

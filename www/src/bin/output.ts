@@ -7,7 +7,7 @@ import { commandMessages } from "./messages.js";
 
 /** Prints the output of a command that the engine has run, and returns its exit code. */
 export function printOutput({ stdout, stderr, status }: CommandOutput): number {
-  // Unlike a stream, the console ignores a closed pipe. It adds the last line break again.
+  // `console` ignores a closed pipe, unlike a stream. It adds a line break, so the text's last one is removed.
   if (stdout) console.log(stdout.slice(0, -1));
   if (stderr) console.error(stderr.slice(0, -1));
   return status;

@@ -1,4 +1,4 @@
-// scripts/package.ts bundles such a file as its text.
+// scripts/package.ts bundles an imported TOML file as a string.
 declare module "*.toml" {
   const text: string;
   export default text;

@@ -12,7 +12,7 @@ export const SKIPPED = "data-step-skipped";
 /** The address at which a reader gets steplog. It can be on any element of the page, or on the script. */
 export const DOWNLOAD = "data-step-download";
 
-/** Whether it is an http(s) address or a relative one. */
+/** Whether `address` is an http(s) URL or a relative one. */
 export function isDownloadAddress(address: string): boolean {
   try {
     return address.trim() !== "" && /^https?:$/.test(new URL(address, "https://localhost/").protocol);

@@ -1,5 +1,8 @@
 // A chapter as a list of blocks, each with its set-up, cluster and expected output.
 // A page reads its parts from the DOM, and the command line from Markdown. docs/reference/chapters.md has the markup.
+//
+// A fence is any code block. A block is a fence that gets a Run button, and a listing is a block of Java.
+// A set-up is a hidden fence that runs before the next block. A lab is a `<step-lab>`, which provides a cluster.
 
 import { hasKafkaCommand } from "../run/kafka-command.js";
 import { ALL_BLOCKS } from "./attributes.js";
@@ -8,10 +11,10 @@ import { isPlainKafkaJava } from "./plain-java.js";
 /** The languages that authors write on a block of commands. */
 const SHELL =
   /^(sh|bash|zsh|shell(-?session|script)?|console|terminal|cmd|bat|batch|dos|powershell|text|txt|plain(text)?|none|default)$/;
-/** A command such as `docker stop kafka-2`, on a container whose name the console takes for a node's. */
+/** A command such as `docker stop kafka-2`. The console treats a container with such a name as a Kafka node. */
 const NODE_COMMAND =
   /\b(docker|podman)([ -]compose)?\s+(kill|stop|start|restart|pause|unpause)\s+(\S*(kafka|broker)|(k|node)-?\d\b)/;
-/** A variable with a broker's address, or a file for a tool. Later blocks need them. */
+/** A line such as `export BROKER=localhost:9092` or `cat > client.properties <<EOF`, which later blocks need. */
 const PREPARATION = /^(\$ )?(export \w+=["']?[\w.-]+:\d?909\d|cat (?=.*<<).*\.(json|properties)\b)/m;
 /** A line such as `$ export NAME=value`. It captures the variable's name. */
 export const ASSIGNMENT = /^(?:\S*[$#>] )?[ \t]*(?:export )?([A-Za-z_]\w*) ?=/gm;
@@ -37,24 +40,24 @@ export interface Fence {
   /** The reader's text, if they have edited the block. */
   edited?: string | undefined;
   language: string | undefined;
-  /** Its `<pre>`, and then the elements around that. */
+  /** Its `<pre>`, and then the ancestors of that. The `<pre>`, `tags[0]`, identifies the fence throughout. */
   tags: [Tag, ...Tag[]];
 }
 
 /** A code block that can run. */
 export interface Block extends Fence {
-  /** What names its lab, or else empty. */
+  /** The name by which the block selects its lab. Empty if it names none. */
   lab: string;
   /** The last element before it that begins a new cluster. */
   section: Tag | undefined;
-  /** The lab's client whose program it is, or else empty. */
+  /** The client of the lab for which this listing is the program. Empty for any other block. */
   client: string;
   shellSetup: Fence[];
   expected?: Fence;
   mustFail: "compile" | "run" | undefined;
   /** The text tells the reader to stop it before the next block. */
   stops: boolean;
-  /** No markup says anything about it, so what steplog lacks is skipped instead of failing it. */
+  /** The author has not marked the block. If it needs something that steplog lacks, it is skipped and does not fail. */
   isOptional: boolean;
 }
 
@@ -62,7 +65,7 @@ export interface Chapter {
   /** All code blocks, in any language. */
   fences: Fence[];
   blocks: Block[];
-  /** All Java, with the hidden set-up of each listing. A set-up itself has none. */
+  /** All Java fences. For a listing, `setup` lists its hidden set-ups. It is undefined if the fence is a set-up. */
   java: { fence: Fence; setup: Fence[] | undefined }[];
   skipped: { fence: Fence; reason: "excluded" | "java" | "shell" | "language" | "lab" | "empty" }[];
   /** Markup that applies to no block. */
@@ -122,7 +125,7 @@ class ChapterBuilder {
   readonly #chapter: Chapter;
   readonly #pageScope: string;
   readonly #forKafka: Set<Fence>;
-  /** The set-ups that wait for the next listing, and for the next block. */
+  /** The set-ups that have no block yet. Java ones go to the next listing, and shell ones to the next block. */
   readonly #javaSetup: Fence[] = [];
   readonly #shellSetup: Fence[] = [];
   /** The `<step-command>` elements that have their block already. */
@@ -182,7 +185,7 @@ class ChapterBuilder {
   /** Returns undefined if the code block gets no Run. */
   #addBlock(fence: Fence): Block | undefined {
     const chapter = this.#chapter;
-    // The other listings can use the classes of one that is skipped.
+    // A listing is recorded even if it is skipped below, because the other listings can use its classes.
     if (fence.language === "java") chapter.java.push({ fence, setup: this.#javaSetup.splice(0) });
 
     const command = commandOf(fence);
@@ -215,7 +218,8 @@ class ChapterBuilder {
 }
 
 /**
- * A part that is no code block begins a section. `pageScope` is the value of `data-step-commands` for the whole page.
+ * Reads a chapter from its code blocks, and from the elements between them that begin a section with a new cluster.
+ * `pageScope` is the value of `data-step-commands` for the whole page.
  */
 export function readChapter(parts: (Fence | Tag)[], pageScope = "off"): Chapter {
   const fences = parts.filter((part) => "tags" in part);

@@ -1,4 +1,8 @@
-// One cluster of a chapter, with the blocks that run on it side by side. It has the rule for when one of them must end.
+// One cluster of a chapter, with its jobs. A job is a block that has been started. Several can run at once, because a
+// consumer keeps running while the reader goes on to later blocks.
+//
+// This file starts jobs, and decides when an earlier job must end: for example, when a new block needs its terminal,
+// or needs its consumer group to be empty. For `steplog check`, it also skips time until a job has settled.
 
 import type { JavaCheck } from "../engine/index.js";
 import { LocalizedError, textsOf } from "../messages/error-message.js";
@@ -25,7 +29,12 @@ const STEP_SHARE = 1 / 16;
 const STEP_US_MIN = 20_000;
 const STEP_US_MAX = 2_000_000;
 
-/** A playground on the screen, one without a picture, a lab's scenario with a listing, or a copy of a lesson. */
+/**
+ * - `shown`: a playground on the screen.
+ * - `hidden`: a cluster without a picture.
+ * - `scenario`: a lab's own programs and faults, with a listing as one of its clients.
+ * - `copy`: a copy of a lesson at its current event.
+ */
 export type ClusterKind = "shown" | "hidden" | "scenario" | "copy";
 
 export class ChapterCluster {
@@ -43,7 +52,7 @@ export class ChapterCluster {
   readonly #usedTerminals = new Set<number>();
   /** The consumers that have started while every broker was down. */
   readonly #withoutBroker = new Set<Job>();
-  /** Where the run was when the reader began to look back. An action in the past discards it. */
+  /** Where the run was when the reader rewound it. It is obsolete once the reader has taken another action. */
   #present: { us: number; actionCount: number } | undefined;
 
   constructor(run: LiveRun, kind: ClusterKind) {
@@ -56,7 +65,7 @@ export class ChapterCluster {
     return this.#jobs.filter(({ isRunning }) => isRunning);
   }
 
-  /** The end of what the reader can look at. */
+  /** The latest time that the run has reached, even if the reader has rewound it since. */
   get presentUs(): number {
     const { actionCount, nowUs } = this.run;
     return this.#present?.actionCount === actionCount ? Math.max(this.#present.us, nowUs) : nowUs;
@@ -105,7 +114,7 @@ export class ChapterCluster {
     }
   }
 
-  /** Updates the jobs. A listing follows the run into the past, but entered commands stay in the present. */
+  /** Updates the jobs from the run. While the run is rewound, listings show the past, but commands keep their state. */
   observe(): void {
     for (const job of this.#jobs) if (job instanceof ProgramJob || !this.isRewound) job.observe();
   }
@@ -153,7 +162,8 @@ export class ChapterCluster {
     const { run } = this;
     if (!block.client) {
       await this.#prepareFor(block);
-      // Two listings that name no group are in the same one only because it is supplied.
+      // The listing needs a group to be empty if it changes that group. It also must not share a group by accident:
+      // steplog supplies the same group id to all listings that name none.
       const isSharedByChance = (other: Job): boolean =>
         check.hasSuppliedGroup && other instanceof ProgramJob && other.check.hasSuppliedGroup;
       await this.#emptyGroups(block, (_, other) => check.changesGroups || isSharedByChance(other));
@@ -185,13 +195,18 @@ export class ChapterCluster {
     if (this.run.isClosed) throw new LocalizedError((language) => proseMessages[language].startedOver);
   }
 
-  /** No time is skipped while the reader may be following a producer, a stepped listing or a playground. */
+  /**
+   * Whether the reader may be watching a producer, a listing with breakpoints or a playground. No time is skipped then.
+   */
   get isFollowed(): boolean {
     const isAtWork = this.running.some((job) => !job.consumer && !job.awaitsReader);
     return isAtWork || this.kind === "shown" || this.run.breakpoints.size > 0;
   }
 
-  /** A consumer takes seconds to join and to commit, and a quick reader must get the same results as a patient one. */
+  /**
+   * Skips a few seconds, so that running consumers can join their groups and commit.
+   * A reader who starts the next block at once then gets the same results as one who waits.
+   */
   async #letIdleBlocksCatchUp(): Promise<void> {
     if (this.isFollowed) return;
     await this.#skipUntil(() => this.running.every(({ quietS }) => quietS >= BACKGROUND_QUIET_S), BACKGROUND_QUIET_S);
@@ -207,7 +222,7 @@ export class ChapterCluster {
     return terminal;
   }
 
-  /** Prefers a terminal in which the reader has typed nothing. */
+  /** A terminal that no block or command is using. It prefers one in which the reader has typed nothing. */
   #freeTerminal(): { id: number; isEmpty: boolean } | undefined {
     const shellJobs = this.running.filter((job) => job instanceof ShellJob);
     const free = [];
@@ -230,6 +245,7 @@ export class ChapterCluster {
     return job.terminal;
   }
 
+  /** Ends the oldest listings until the cluster has room for one more. */
   async #makeRoomForProgram(): Promise<void> {
     const programs = this.running.filter((job) => job instanceof ProgramJob && !job.isScenario);
     for (const [index, oldest] of programs.entries()) {
@@ -269,7 +285,7 @@ export class ChapterCluster {
     await this.#skipUntil(() => !job.isRunning, ENDLESS_S);
   }
 
-  // ---- without a reader ----
+  // ---- running without a reader, as `steplog check` does ----
 
   /** Lets time pass as fast as it can. `isDone` gets the seconds that have passed. */
   async #skipUntil(isDone: (seconds: number) => boolean, secondsMax = Infinity): Promise<void> {
@@ -293,7 +309,7 @@ export class ChapterCluster {
     if (playing && !run.problem) run.play();
   }
 
-  /** Waits as a patient reader does before the next block: until this one has ended, is at rest, or is endless. */
+  /** Lets time pass until the next block may start: until this job has ended, is a quiet consumer, or is endless. */
   async settle(job: Job): Promise<void> {
     const isStuck = (): boolean => {
       if (job.block.client) return job.ageS >= SCENARIO_S;
@@ -305,11 +321,13 @@ export class ChapterCluster {
       return runsOn || job.ageS > SCENARIO_S;
     });
 
+    // Nobody will type the input that the job waits for.
     if (job instanceof ShellJob && job.awaitsReader) {
       await job.endInput();
       await this.#skipUntil(() => !job.isRunning || isStuck());
     }
 
+    // A node is down if its controls offer the command "start".
     const areBrokersDown = this.run.controls.nodes.every(
       ({ broker, commands }) => !broker || commands.includes("start"),
     );
@@ -327,12 +345,13 @@ export class ChapterCluster {
   /** Lets the running consumers receive what the latest block has sent. */
   #settleOthers(latest: Job): Promise<void> {
     const others = this.running.filter((job) => job !== latest && job.consumer);
-    const lacking = others.filter(({ lacksOutput }) => lacksOutput);
+    const lackingOutput = others.filter(({ lacksOutput }) => lacksOutput);
     const isAtRest = (job: Job, seconds: number): boolean => {
-      const { quietS, deliveryS, besideS } = job.waits;
-      if (seconds >= besideS) return true;
-      if (lacking.includes(job)) return Math.min(seconds, job.quietS) >= quietS;
-      return seconds >= deliveryS && job.quietS >= BACKGROUND_QUIET_S;
+      const { quietS, backgroundMinS, backgroundMaxS } = job.waits;
+      if (seconds >= backgroundMaxS) return true;
+      // A consumer that has not yet printed its marked output gets the longer wait.
+      if (lackingOutput.includes(job)) return Math.min(seconds, job.quietS) >= quietS;
+      return seconds >= backgroundMinS && job.quietS >= BACKGROUND_QUIET_S;
     };
 
     return this.#skipUntil((seconds) => others.every((job) => !job.isRunning || isAtRest(job, seconds)));
@@ -340,18 +359,18 @@ export class ChapterCluster {
 
   /** Ends a block after which no other will run. */
   async finish(job: Job): Promise<void> {
-    const { lastS } = job.waits;
+    const { finishS } = job.waits;
     // A consumer that waits for a number of records may have a timeout, and further commands may follow it.
-    await this.#skipUntil(() => !job.isRunning || job.consumer !== "finite", lastS);
+    await this.#skipUntil(() => !job.isRunning || job.consumer !== "finite", finishS);
 
     if (job.isRunning && job.consumer === "finite") {
       job.stall = "starved";
     } else if (job instanceof ShellJob && job.isRunning) {
       await this.settle(job);
     } else {
-      // A listing may sleep for longer than a consumer takes to count as at rest.
+      // A listing that has yet to fail or to print its marked output gets more time, because it may be in a long sleep.
       const hasMoreToShow = (): boolean => job.isRunning && (job.block.mustFail !== undefined || job.lacksOutput);
-      await this.#skipUntil(() => !hasMoreToShow(), lastS - job.quietS);
+      await this.#skipUntil(() => !hasMoreToShow(), finishS - job.quietS);
     }
 
     if (this.#withoutBroker.has(job) && !job.hasReceived) job.stall = "noBroker";

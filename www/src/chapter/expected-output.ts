@@ -12,7 +12,7 @@ const HEADING = /^[A-Z#(][A-Z_()-]*$/;
 /** One of the fields, separated by tabs, with which kafka-topics describes a partition. */
 const LABEL = /^[A-Z][A-Za-z ]*:/;
 
-/** The width of spaces does not count, since tools align their tables. */
+/** Removes any `^C`, and collapses white space. The width of spaces must not count, since tools align their tables. */
 export const normalized = (line: string): string => line.replace(INTERRUPT, "").trim().replace(/\s+/g, " ");
 
 /** The lines of the marked output, normalized and without blank ones. */
@@ -33,10 +33,13 @@ const range = (first: number, last: number): number[] =>
 function endsOf(pattern: string, lines: string[], starts: number[]): number[] {
   if (pattern === WILDCARD) return starts[0] === undefined ? [] : range(starts[0], lines.length);
 
+  // The pattern `a...b...c` has the prefix `a`, the middle piece `b`, and the suffix `c`. One without dots has no
+  // suffix.
   const [prefix = "", ...pieces] = pattern.split(WILDCARD);
   const suffix = pieces.pop();
   if (suffix === undefined) return starts.filter((start) => lines[start] === pattern).map((start) => start + 1);
 
+  // Find the prefix, and then each piece. `rest` is the text of line `row` that is not matched yet.
   // The earliest match of each piece leaves the most text for the pieces after it.
   let row = starts.find((start) => lines[start]?.startsWith(prefix)) ?? lines.length;
   let rest = lines[row]?.slice(prefix.length);
@@ -48,6 +51,7 @@ function endsOf(pattern: string, lines: string[], starts: number[]): number[] {
     rest = rest?.slice(rest.indexOf(piece) + piece.length);
   }
 
+  // The pattern can end at any remaining line that ends with the suffix.
   const ends = [];
   for (const end of range(row, lines.length)) {
     const text = end === row ? rest : lines[end];
@@ -80,7 +84,10 @@ export function matches(printed: PrintedLine[], expected: string): boolean {
 
 const areHeadings = (words: string[]): boolean => words.every((word) => HEADING.test(word));
 
-/** Returns the printed lines without those columns of their tables whose heading or label `expected` leaves out. */
+/**
+ * An author may quote only some columns of a tool's table. This removes the other columns from the printed lines.
+ * It knows tables with headings such as `CURRENT-OFFSET`, and lines of labelled fields such as `Leader: 1`.
+ */
 export function withQuotedColumns(printed: PrintedLine[], expected: string): PrintedLine[] {
   const quotedHeadings = patternsOf(expected)
     .map((line) => line.split(" "))
@@ -116,8 +123,8 @@ export const isExpected = (printed: PrintedLine[], expected: string): boolean =>
 export function showsError(printed: PrintedLine[], expected: string, error: string): boolean {
   const errorIndex = printed.findIndex(({ text }) => text.includes(error));
 
-  // A line that does not count as standard error cannot be left out. If no line has the error, all are required:
-  // an exception that a future keeps is printed, if at all, in the program's own words.
+  // `expected` may leave out standard error, so a line is made required by clearing its `isError`. If no line has the
+  // error, all lines are required: the program may have printed a future's exception in its own words.
   const lines = printed.map((line, index) => {
     const isRequired = errorIndex < 0 || index === errorIndex;
     return isRequired ? { ...line, isError: false } : line;

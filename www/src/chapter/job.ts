@@ -1,4 +1,5 @@
-// A block that has been started: what is common to commands and listings.
+// A job is a block that has been started. This base class tracks its progress and its output, from which the runner
+// decides how long to wait for it. `ShellJob` runs a block of commands, and `ProgramJob` a Java listing.
 
 import type { PrintedLine, ScrolledLines } from "../engine/index.js";
 import { verdictMessages } from "../messages/verdict.js";
@@ -31,13 +32,13 @@ export abstract class Job {
   readonly beginUs: number;
   /** When its program or its latest command started. */
   startUs: number;
-  /** How long it has been at work since `startUs`. A long sleep counts as a short one. */
+  /** How long it has been at work since `startUs`. Each pause counts for at most `CONSUMER_QUIET_S`. */
   workS = 0;
   /** When it last printed, sent or received something. */
   progressUs: number;
   /** The groups of its consumers, also after those have ended. */
   readonly groups = new Set<string>();
-  /** What it had done when a patient reader went on to the next block. */
+  /** Its state when the runner stopped waiting for it, and went on to the next block. */
   settled: { longestPauseS: number; isEndless: boolean; hasReceived: boolean } | undefined;
   /** The longest pause after which it has resumed or ended by itself. */
   #longestPauseS = 0;
@@ -56,15 +57,16 @@ export abstract class Job {
 
   protected abstract get hasEnded(): boolean;
 
-  /** While it waits for records: whether it does so until Ctrl-C, as far as is known, or for a number of them. */
+  /** If it is consuming: "endless" if it runs until Ctrl-C, as far as is known, and "finite" if it has a limit. */
   abstract get consumer(): "endless" | "finite" | undefined;
 
-  /** Whether nothing happens to it but by the clock, so that the page may skip its quiet time. */
+  /** Whether it only waits for time to pass, so that the page may skip the time in which nothing happens. */
   abstract get waitsForTime(): boolean;
 
   /** All that it has printed. */
   abstract get printed(): PrintedLine[];
 
+  /** The part of `outcome` that the subclass knows. */
   protected abstract get ownOutcome(): Outcome;
 
   /** Reads the engine's state, and returns values that change when it does any work. */
@@ -82,7 +84,9 @@ export abstract class Job {
     return this.stop !== undefined;
   }
 
-  /** Whether the text has the reader stop it before the next block. */
+  /**
+   * Whether the chapter stops it before the next block: by markup, or by marked output that it has printed up to `^C`.
+   */
   get stopsBeforeNext(): boolean {
     const shown = beforeInterrupt(this.block.expected?.text ?? "");
     return this.block.stops === true || (shown !== undefined && isExpected(this.printed, shown));
@@ -161,7 +165,10 @@ export abstract class Job {
     this.settled ??= { longestPauseS: this.#longestPauseS, isEndless, hasReceived: this.hasReceived };
   }
 
-  /** The text shows what a consumer has printed when the reader goes on, and later blocks may add to that. */
+  /**
+   * Saves what it has printed so far. A consumer's marked output may show this moment, although later blocks make the
+   * consumer print more.
+   */
   rememberOutput(): void {
     if (this.block.expected?.text.trim()) this.#earlierOutputs.set(this.#progress, this.printed);
   }

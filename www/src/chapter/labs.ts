@@ -1,4 +1,4 @@
-// Which of a chapter's labs a name or a block means.
+// Finds the `<step-lab>` that a name refers to, or that a block runs on.
 
 import type { ProseMessages } from "../messages/prose.js";
 import { fileName } from "../run/attributes.js";
@@ -43,7 +43,7 @@ export function blocksOn(lab: Tag | undefined, { blocks }: Chapter, labOf: (bloc
     try {
       return labOf(block) === lab;
     } catch {
-      // A block that names no lab of the chapter says so when it is run.
+      // `labOf` throws for a block whose lab does not exist. That error is reported when the block is run.
       return false;
     }
   });

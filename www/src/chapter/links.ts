@@ -1,4 +1,4 @@
-// What a <step-link> asks of its lab, and why the lab may refuse that.
+// Reads and validates a <step-link>, a link in the text that sets its lab's knobs, step, view or highlights.
 
 import type { LessonInfo, Tab } from "../engine/index.js";
 import { labMessages } from "../messages/lab.js";
@@ -15,7 +15,7 @@ export interface LinkTarget {
   names: string[];
 }
 
-/** Removing an attribute sets null. Frameworks also set undefined and numbers. */
+/** Gets an attribute's value. It is null once removed, and frameworks may also set it to undefined or a number. */
 type Attribute = (name: "knobs" | "step" | "view" | "highlight") => string | null | undefined;
 
 /** Reads the attributes of a link. Returns undefined if the link only brings a playground into view. */
@@ -42,7 +42,7 @@ export function checkKnobs({ knobs = {} }: LinkTarget, lesson: LessonInfo, langu
   }
 }
 
-/** `lesson` has the link's knobs. */
+/** Throws if the lesson lacks the link's step or view. `lesson` must have been loaded with the link's knobs. */
 export function checkStepAndView({ step, view }: LinkTarget, lesson: LessonInfo, language: Language): void {
   const tabs = tabsOf(lesson);
   if (view && !tabs.includes(view)) throw new Error(labMessages[language].errors.view(view, tabs.join(", ")));

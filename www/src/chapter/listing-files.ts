@@ -1,4 +1,4 @@
-// The files with which `steplog run` repeats what a listing does in its lab.
+// Turns a chapter's Java listings into files that a reader can save, and pass to `steplog run` as a lab's clients.
 
 import type { ClientListing, JavaCheck } from "../engine/index.js";
 

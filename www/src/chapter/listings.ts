@@ -1,4 +1,5 @@
-// A chapter's Java as the compiler takes it: each listing with its hidden set-up, and the others for their classes.
+// Compiles a chapter's Java listings. The compiler gets the listing with its hidden set-up, and also all other listings
+// of the chapter, because the listing may use their classes.
 
 import type { JavaCheck, Source } from "../engine/index.js";
 import { LocalizedError } from "../messages/error-message.js";
@@ -8,6 +9,7 @@ import { proseMessages } from "../messages/prose.js";
 import { textOf, type Block, type Chapter } from "./blocks.js";
 import { standaloneFiles, type Listing } from "./listing-files.js";
 
+/** The start of a declaration such as `public final class Billing`. It captures the name. */
 const TYPE_NAME = /^[ \t]*(?:\w+ +){0,3}(?:class|interface|enum|record)\s+([\p{L}\p{N}_$]+)/mu;
 
 /** The class that a fragment is put in. */
@@ -22,7 +24,8 @@ const className = (text: string): string | undefined => TYPE_NAME.exec(text)?.[1
 const mainClass = (text: string): string | undefined => (/\bvoid\s+main\b/.test(text) ? className(text) : undefined);
 
 /**
- * Names a listing's program after its client, or after its class if it has a `main`, or else after `word`.
+ * Names a listing's program after its client, or after its class if it has a `main`. Otherwise the name is `word`,
+ * which is "Listing" in the reader's language.
  * The listing's number makes the name unique in the chapter.
  */
 export function programName({ java }: Chapter, block: Block, word: string): string {
@@ -48,16 +51,17 @@ export function compileBlock(
   const index = java.findIndex(({ fence }) => fence === block);
   const sources = java.map(({ fence, setup = [] }): Source => {
     const text = read(fence);
-    const isOwn = fence === block;
-    const name = `${(isOwn ? mainClass(text) : className(text)) ?? FRAGMENT}.java`;
-    return { name, text, setup: setup.map(read).join("\n"), arguments: isOwn ? args : [] };
+    const isMain = fence === block;
+    const name = `${(isMain ? mainClass(text) : className(text)) ?? FRAGMENT}.java`;
+    return { name, text, setup: setup.map(read).join("\n"), arguments: isMain ? args : [] };
   });
 
-  // The listing comes first, and then the nearest earlier block, since a text may revise a class.
+  // The listing comes first, then the earlier ones from the nearest back, and then the later ones. A chapter may
+  // declare a class several times, and the nearest earlier version must win. `index` is the number of earlier ones.
   return compiler.checkJava([...sources.slice(0, index + 1).reverse(), ...sources.slice(index + 1)], index);
 }
 
-/** The programs among the blocks of one lab. Of several for one client, the first counts. */
+/** Compiles those of a lab's blocks that are programs of its clients. If a client has several, the first is used. */
 export function clientListings(compiler: Compiler, chapter: Chapter, blocks: Block[], args?: string[]): Listing[] {
   const isFirst = (block: Block, index: number): boolean =>
     block.client !== "" && blocks.findIndex(({ client }) => client === block.client) === index;

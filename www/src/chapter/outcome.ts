@@ -10,7 +10,7 @@ export interface CommandOutcome extends LineOutcome {
   text: string;
   /** It names one of Kafka's tools. */
   isForKafka: boolean;
-  /** The block's lines for it, if it is a producer. */
+  /** If the command is a producer, the lines of the block that are its input. */
   records: string[];
   /** The console's remarks on it. */
   hints: Message[];
@@ -24,8 +24,11 @@ export type Stop =
   | { reason: "reader" | "text" | "nextCommand" | "end" }
   /** It is no consumer, and was still at work at the chapter's end. */
   | { reason: "endless" }
+  /** A later block needed its terminal, or its place among the running programs. */
   | { reason: "room" }
+  /** A later block needed this consumer group to be empty. */
   | { reason: "group"; group: string }
+  /** It had sent more records than `limit`. */
   | { reason: "sends"; limit: number };
 
 export interface Outcome {
@@ -47,7 +50,7 @@ export interface Outcome {
   stop?: Stop | undefined;
   /** Why it could not go on. */
   stall?: "needsInput" | "stuck" | "starved" | "labStuck" | "noBroker" | undefined;
-  /** An error of its lab, its set-up or the simulator. It is never the failure that a block is marked with. */
+  /** An error of its lab, its set-up or the simulator. It never satisfies a block that is marked to fail. */
   obstacle?: Message | undefined;
   /** Why steplog cannot run it. That is no failure of its author. */
   unsupported?: Message | undefined;

@@ -1,10 +1,13 @@
-// Decides, without the engine, whether a Java listing is one for the interpreter.
+// Decides, without loading the engine, whether a Java listing gets a Run button. It must be about Kafka, and must not
+// use a framework that the interpreter lacks, such as Spring.
 
 import LIBRARIES from "../../../crate/src/java/compiler/symbols/foreign.json";
 
 const ABOUT_KAFKA =
   /kafka|producer|consumer|admin|partition|serializer|record|topic|subscribe|\bvoid\s+main\b|\b(props|properties)\b|\.(put|setProperty)\(\s*"(acks|retries|[a-z]+\.[a-z.]+)"/i;
-/** Matches a word of foreign.json, such as a package or a class, unless it is only the start of a longer word. */
+/**
+ * The pattern for a word of foreign.json, such as a package or a class. It does not match the start of a longer word.
+ */
 function wordPattern(word: string): RegExp {
   const source = word.replaceAll(".", "\\.").replace(/^\b/, "\\b").replace("*", "");
   return new RegExp(`${source}(?!\\B\\w)`);

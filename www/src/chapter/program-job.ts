@@ -25,11 +25,12 @@ export class ProgramJob extends Job {
   /** How many of the run's actions it has seen. */
   #actionCount: number;
 
-  /** The program has just been started, or its lab will start it. */
+  /** Create the job just after the program has been started, or before its lab starts it. */
   constructor(run: LiveRun, block: Block, name: string, check: JavaCheck) {
     super(run, block);
     this.name = name;
     this.check = check;
+    // The latest entry of the journal is the program's own start.
     this.earlierActions = run.journal.length - 1;
     this.#actionCount = run.actionCount;
   }
@@ -85,6 +86,7 @@ export class ProgramJob extends Job {
     return [program?.state.kind, program?.sends, program?.sent, program?.received, program?.printedBytes];
   }
 
+  /** Takes the lab's checks once all programs have ended, and forgets them if the reader rewinds to before that. */
   #readScenario(): void {
     const { session, nowUs } = this.run;
     if (nowUs < this.#endUs) this.checks = undefined;
@@ -95,7 +97,7 @@ export class ProgramJob extends Job {
     this.rememberOutput();
   }
 
-  /** The reader also stops and restarts programs in the picture and in the playground. */
+  /** Updates `stop` if the reader has stopped or restarted the program from the picture or the playground. */
   #followReader(): void {
     const { actionCount, journal } = this.run;
     if (actionCount === this.#actionCount) return;

@@ -1,14 +1,14 @@
 // Finds a block again after its author has changed it, so that a reader's saved edit is not lost.
 
-/** A block that has less of an earlier one's words is another block. */
+/** A block is a revision of an earlier block only if it keeps at least this share of that block's words. */
 const KEPT_SHARE_MIN = 2 / 3;
 
 /** A highlighter that runs in the browser may change the white space. */
 export const normalized = (text: string): string => text.trim().replace(/\s+/g, " ");
 
-/** The length of their longest common subsequence. */
+/** The length of the longest common subsequence of two lists of words, by dynamic programming. */
 function wordsInCommon(one: string[], other: string[]): number {
-  // For the words of `one` so far, and each prefix of `other`.
+  // `lengths[n]` is the result for the words of `one` so far, and the first `n` words of `other`.
   let lengths = new Array<number>(other.length + 1).fill(0);
 
   for (const word of one) {
@@ -22,7 +22,10 @@ function wordsInCommon(one: string[], other: string[]): number {
   return lengths[other.length] ?? 0;
 }
 
-/** The shortest of the page's texts that keep most of the words of `earlier`, in their order. All are normalized. */
+/**
+ * The text that keeps the most words of `earlier` in their order, or the shortest of several such texts.
+ * Undefined if none keeps enough. All texts must be normalized.
+ */
 export function revisionOf(earlier: string, texts: string[]): string | undefined {
   const words = earlier.split(" ");
   const candidates = texts.map((text) => ({ text, kept: wordsInCommon(words, text.split(" ")) }));

@@ -23,7 +23,7 @@ import { verdictOf } from "./verdict.js";
 /** Stands for the `<pre>` of the plan's commands, which are not in the text. */
 const NO_TAG: Tag = { localName: "pre", getAttribute: () => null };
 
-/** A lab as a block finds it. */
+/** A lab that has been opened for a block. `ClusterKind` describes the four kinds. */
 export type Opened =
   | { kind: "shown"; run: LiveRun }
   /** `us` is where a link opens it. */
@@ -48,7 +48,7 @@ export interface Choices {
   check?: JavaCheck;
   args?: string[];
   knobs?: Record<string, string> | undefined;
-  /** Time stops before the block starts. The block gets the cluster as its last Run has found it. */
+  /** The reader steps through the listing. The cluster is rewound to the start of its last Run, and is paused. */
   isStepped?: boolean;
 }
 
@@ -64,9 +64,9 @@ export interface BlockRun {
 export interface Result {
   block: Block;
   job?: Job;
-  /** What has been prepared for it, besides that for earlier blocks. */
+  /** What the plan has prepared for this block, without what it had already prepared for earlier blocks. */
   prepared?: Partial<Assumed>;
-  /** What it assumes, if markup has kept that from being prepared. */
+  /** What the block assumes, if the plan has not prepared that because the author has used markup. */
   unprepared?: Assumed | undefined;
   /** Why there is no job, if there is none. */
   outcome?: Outcome;
@@ -84,7 +84,7 @@ export class Runner<L extends Lab> {
   readonly #runs = new Map<Tag, BlockRun>();
   /** The plan's commands that have run, each with its time. */
   readonly #prepared = new WeakMap<ChapterCluster, Map<string, number>>();
-  /** The end of the queue of starts. */
+  /** Resolves when the latest call of `start` has finished. The next call waits for it. */
   #starting: Promise<unknown> = Promise.resolve();
 
   constructor(host: Host<L>) {
@@ -137,11 +137,13 @@ export class Runner<L extends Lab> {
     if (discarded.length === 0) return;
     for (const { block } of discarded.slice(1)) this.#runs.delete(block.tags[0]);
 
-    // The listing's own set-ups follow it in the history, but have run before it. So they stay.
+    // Remove the discarded blocks from the history. The listing's own set-ups are recorded after it, although they ran
+    // before it. So the entries between the listing and the next discarded block are put back.
     const [, ...since] = cluster.history.splice(cluster.history.lastIndexOf(pre));
     const firstDiscarded = since.findIndex((tag) => discarded.some(({ block }) => block.tags[0] === tag));
     cluster.history.push(...(firstDiscarded < 0 ? since : since.slice(0, firstDiscarded)));
 
+    // The plan's commands that the rewind has undone must run again.
     const done = this.#prepared.get(cluster);
     for (const [command, us] of done ?? []) if (us > job.beginUs) done?.delete(command);
   }
@@ -186,7 +188,7 @@ export class Runner<L extends Lab> {
   /** Ends the blocks that still run, as a reader who has come to the chapter's end. */
   async finish(): Promise<void> {
     for (const cluster of this.clusters) {
-      // The others of a group take over when one of its consumers ends.
+      // Save all outputs first, because once a consumer ends, the others of its group take over and may print more.
       for (const job of cluster.running) job.rememberOutput();
       for (const job of cluster.running) await cluster.finish(job);
     }
@@ -194,13 +196,14 @@ export class Runner<L extends Lab> {
 
   /** The blocks before this one on its cluster, from the last one that starts a scenario. */
   earlier(chapter: Chapter, block: Block): Block[] {
-    const all = this.#blocksBeside(chapter, block);
+    const all = this.#blocksOnSameCluster(chapter, block);
     const before = all.slice(0, all.indexOf(block));
     const scenarioStart = before.findLastIndex(({ client }) => client !== "");
     return scenarioStart < 0 ? before : before.slice(scenarioStart);
   }
 
-  #blocksBeside(chapter: Chapter, block: Block): Block[] {
+  /** All blocks that have the same cluster as this one. */
+  #blocksOnSameCluster(chapter: Chapter, block: Block): Block[] {
     return blocksOn(this.ownerOf(block), chapter, (other) => this.ownerOf(other));
   }
 
@@ -231,11 +234,11 @@ export class Runner<L extends Lab> {
     await this.#runSteps(cluster, plan);
 
     const earlier = this.earlier(chapter, block);
-    // A scenario and a copy of a lesson are new for each Run.
+    // The set-ups of earlier blocks are due too, except on a scenario or a copy of a lesson, which is new for each Run.
     const isAlone = block.client !== "" || (cluster.kind === "copy" && !earlier[0]?.client);
     const due = isAlone ? [block] : [...earlier, block];
 
-    // Another try at the block that has just failed keeps the order.
+    // A retry of the block that has just failed is not recorded again, so that it does not count as out of order.
     const { history } = cluster;
     if (!this.#hasJustFailed(cluster, block)) history.push(block.tags[0]);
     const started = history.filter((pre) => chapter.blocks.some(({ tags }) => tags[0] === pre));
@@ -277,7 +280,7 @@ export class Runner<L extends Lab> {
     if (block.client) {
       if (!lab) throw new LocalizedError((language) => proseMessages[language].clientNeedsLab(block.client));
 
-      const blocks = [block, ...this.#blocksBeside(chapter, block)];
+      const blocks = [block, ...this.#blocksOnSameCluster(chapter, block)];
       const listings = clientListings(await host.loadCompiler(), chapter, blocks, args);
       return this.#addCluster(await host.openScenario(lab, listings, knobs), owner);
     }
@@ -322,6 +325,7 @@ async function goToStart(run: LiveRun, opened: Opened): Promise<void> {
     await run.apply({ kind: "stop-scenario" }, false);
   } else if (opened.kind === "hidden") {
     const us = opened.us ?? run.session.lesson().opening?.us;
+    // Without a start time from a link or from the lab's file, the block starts after the lab's programs have ended.
     await run.seek(us ?? 0);
     if (!us && run.controls.clients.length > 0) await runPrograms(run);
   }
@@ -336,7 +340,10 @@ async function runPrograms(run: LiveRun): Promise<void> {
   }
 }
 
-/** Runs a set-up to its end, and rejects if it fails. No reader copies it, so it may rely on the console's repairs. */
+/**
+ * Runs a set-up to its end, and rejects if it fails.
+ * Commands that the console had to repair are accepted here, because no reader copies a hidden set-up into bash.
+ */
 async function runSetup(cluster: ChapterCluster, setup: Fence): Promise<void> {
   const job = await cluster.startCommands(setup);
   await cluster.settle(job);

@@ -13,8 +13,8 @@ import type { BlockPlan } from "./plan/plan.js";
 
 /** How much of its output the failure of a command quotes. */
 const QUOTED_LINES_MAX = 4;
-/** The queue knows only this job's terminal. */
-const OWN = 0;
+/** A `LineQueue` can serve several terminals. This job's queue has only one, at this index. */
+const QUEUE_INDEX = 0;
 
 /** What the commands have printed, without the echo of the reader's input and the console's own lines. */
 function printedOf(lines: TerminalLine[]): PrintedLine[] {
@@ -34,7 +34,7 @@ export class ShellJob extends Job {
   readonly #commands: CommandOutcome[] = [];
   /** The place in the block, and the text, of each command that has been entered. */
   readonly #lines: Pick<CommandOutcome, "line" | "text" | "isForKafka" | "records">[] = [];
-  /** How much of the block's text has been entered. */
+  /** How many characters of the block's text have been entered. */
   #entered = 0;
   #view: TerminalView;
   #isViewStale = false;
@@ -55,7 +55,7 @@ export class ShellJob extends Job {
     this.#view = run.session.terminal(terminal);
     this.#planned = textOf(block) === block.text ? block.plan?.commands : undefined;
     this.samples = block.plan?.samples ?? [];
-    this.#queue.add(OWN, this.#view, this.#planned?.lines ?? textOf(block), "block");
+    this.#queue.add(QUEUE_INDEX, this.#view, this.#planned?.lines ?? textOf(block), "block");
   }
 
   /** The terminal's content. The job keeps these lines when the terminal goes to another block. */
@@ -94,15 +94,16 @@ export class ShellJob extends Job {
     return consumer && (consumer.isEndless ? "endless" : "finite");
   }
 
-  /** A command is waiting behind a consumer. */
+  /** Whether the block's next command is waiting for an endless consumer to be stopped. */
   get waitsForTime(): boolean {
-    return this.consumer === "endless" && !this.#isInterrupted && this.#queue.hasCommand(OWN);
+    return this.consumer === "endless" && !this.#isInterrupted && this.#queue.hasCommand(QUEUE_INDEX);
   }
 
   /** A producer has had all of the block's lines, or an editor is open. */
   get awaitsReader(): boolean {
     if (!this.isRunning || this.#current?.isBusy) return false;
-    return this.view.editing !== undefined || (this.view.state === "producing" && this.#queue.of(OWN).length === 0);
+    if (this.view.editing !== undefined) return true;
+    return this.view.state === "producing" && this.#queue.of(QUEUE_INDEX).length === 0;
   }
 
   override get isStopping(): boolean {
@@ -110,11 +111,12 @@ export class ShellJob extends Job {
   }
 
   /**
-   * A transcript ends with Ctrl-C too if its records come from a later block, so the consumer first waits for those.
+   * A block's transcript can also show that its consumer is stopped: by a Ctrl-C, or by the consumer's closing line in
+   * the marked output. A Ctrl-C counts only once the consumer has received records, which may come from a later block.
    */
   override get stopsBeforeNext(): boolean {
     const consumer = this.#current?.consumer;
-    const showsCtrlC = this.hasReceived && this.#queue.of(OWN).some(endsInput) && !this.lacksOutput;
+    const showsCtrlC = this.hasReceived && this.#queue.of(QUEUE_INDEX).some(endsInput) && !this.lacksOutput;
     const showsClosingLine = patternsOf(this.block.expected?.text ?? "").includes(consumer?.closingLine ?? "");
     return super.stopsBeforeNext || (this.consumer === "endless" && (showsCtrlC || showsClosingLine));
   }
@@ -205,7 +207,7 @@ export class ShellJob extends Job {
         line: lineNumber,
         text: line,
         isForKafka: callsKafka(line),
-        records: this.#queue.records(OWN),
+        records: this.#queue.records(QUEUE_INDEX),
       });
 
     this.startUs = this.run.nowUs;
@@ -222,7 +224,7 @@ export class ShellJob extends Job {
   /** Queues the reader's line for a producer, or the line that closes the editor. */
   type(line: string): void {
     this.samples = [];
-    this.#queue.add(OWN, this.view, line, "urgent");
+    this.#queue.add(QUEUE_INDEX, this.view, line, "urgent");
   }
 
   async sendSamples(): Promise<void> {
@@ -244,10 +246,10 @@ export class ShellJob extends Job {
   }
 
   async interrupt(stop: Stop): Promise<void> {
-    if (stop.reason === "nextCommand") this.#queue.skipToCommand(OWN);
-    else this.#queue.take(OWN);
+    if (stop.reason === "nextCommand") this.#queue.skipToCommand(QUEUE_INDEX);
+    else this.#queue.take(QUEUE_INDEX);
 
-    // Unlike a consumer that runs until Ctrl-C, this one has not done what its command says.
+    // A consumer with a limit has failed if a later block stops it before it has reached that limit.
     if (this.consumer === "finite" && (stop.reason === "room" || stop.reason === "group")) this.stall = "starved";
     this.stop = stop;
     this.#isInterrupted = true;

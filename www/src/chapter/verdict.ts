@@ -24,19 +24,23 @@ export interface Problem {
   line?: number | undefined;
 }
 
-/** A command has run here, and would not in bash. */
+/** A command that ran only because the console repaired it, and that would not run in bash. */
 export interface RepairProblem extends Problem {
   /** The command as bash needs it. */
   repaired: string | undefined;
 }
 
-/** What a pass does not show. */
+/**
+ * Why a pass proves less than it seems to: a consumer got no records, the work was cut short, some commands were left
+ * out, or the listing was only compiled.
+ */
 export type Caveat = "noData" | "reduced" | "partial" | "onlyCompiled";
 
 export interface Verdict {
   status: "passed" | "failed" | "skipped";
   problems: Problem[];
   repairs: RepairProblem[];
+  /** Whether the block's output differs from its marked output. */
   hasOtherOutput: boolean;
   caveats: Caveat[];
   notes: string[];
@@ -77,9 +81,10 @@ export function labProblems({ facts, failures }: Checks, language: Language): st
 }
 
 /**
- * The line of a location in the listing itself. Undefined in its set-up, which follows its lines, and in other files.
+ * The line of a location, if it is in the listing itself, which is source 0. Undefined in other files, and in the
+ * listing's hidden set-up, whose lines are numbered after the listing's.
  */
-function ownLine(at: Location | undefined, sources: Source[] = []): number | undefined {
+function lineInListing(at: Location | undefined, sources: Source[] = []): number | undefined {
   if (at?.source !== 0) return undefined;
 
   const lineCount = sources[0]?.text.split("\n").length ?? 0;
@@ -89,7 +94,7 @@ function ownLine(at: Location | undefined, sources: Source[] = []): number | und
 function compileProblems({ errors, sources }: JavaCheck, language: Language): Problem[] {
   return errors.map((error) => ({
     text: `${positionText(error, sources, javaMessages[language])}: ${error.message[language]}`,
-    line: ownLine(error, sources),
+    line: lineInListing(error, sources),
   }));
 }
 
@@ -118,7 +123,8 @@ function commandProblems(command: CommandOutcome, isShown: IsShown, language: La
 /** Whether the console's repair of a command points to no mistake of the author. */
 function isHarmless(repair: CommandOutcome["repairs"][number], block: Marked): boolean {
   if (repair === "windowsContinuation" || repair === "braces") return !POSIX_SHELLS.includes(block.language ?? "");
-  // The plan has left out each command that needs its placeholder's value. This one is a container's name or the like.
+  // The plan has already left out each command that needs its placeholder's value.
+  // So a remaining placeholder stands for something unimportant, such as a container's name.
   return repair === "placeholder" && block.isOptional === true;
 }
 
@@ -135,7 +141,10 @@ function repairProblems(
   return [{ line, repaired, text: repaired ? `${sentence} ${text.write}` : sentence }];
 }
 
-/** If its lab has facts, they decide whether a listing's failed sends and exceptions are its failure. */
+/**
+ * The problems of a Java listing. If it runs in a lab with facts, the facts decide: when they hold, its failed sends
+ * and exceptions are not problems.
+ */
 function programProblems({ check, program, checks, stop }: Outcome, isShown: IsShown, language: Language): Problem[] {
   const ofLab = checks ? labProblems(checks, language) : [];
   if (ofLab.length > 0) return ofLab.map((text) => ({ text }));
@@ -143,8 +152,9 @@ function programProblems({ check, program, checks, stop }: Outcome, isShown: IsS
 
   const { state } = program;
   const problems: Problem[] = [];
-  if (state.kind === "stopped") problems.push({ text: state.why[language], line: ownLine(state.at, check?.sources) });
-  // A lab reports the exits that its file does not ask for.
+  if (state.kind === "stopped")
+    problems.push({ text: state.why[language], line: lineInListing(state.at, check?.sources) });
+  // In a lab, an unexpected exit is already among the lab's failures.
   if (state.kind === "exited" && !checks) {
     const isNormal = state.code === 0 || (stop !== undefined && state.code === CTRL_C_STATUS);
     if (!isNormal)
@@ -239,7 +249,10 @@ function skipped(...notes: string[]): Verdict {
   return { status: "skipped", problems: [], repairs: [], hasOtherOutput: false, caveats: [], notes };
 }
 
-/** Some limits show only when a block runs. A command that has met one counts as left out. */
+/**
+ * Some things that steplog does not support show only when a block runs. This turns such failures into commands that
+ * were left out. If nothing of interest remains, the whole block is unsupported.
+ */
 function withoutLimits(outcome: Outcome): Outcome {
   const { commands = [], leftOut = [], program } = outcome;
   if (program?.isUnsupported && program.state.kind === "stopped") return { unsupported: program.state.why };
@@ -279,7 +292,10 @@ function failuresOf(block: Marked, outcome: Outcome, language: Language): Failur
 
   const text = verdictMessages[language];
   if (problems.length === 0) return { problems: [{ text: text.didNotFail }] };
-  if (block.mustFail === (compiles ? "run" : "compile")) return { problems: [], marked: problems[0] };
+  const failure = compiles ? "run" : "compile";
+  if (block.mustFail === failure) return { problems: [], marked: problems[0] };
+
+  // The block has failed, but not in the way that it is marked with.
   return { problems: compiles ? problems : [...errors, { text: text.failsToCompile }] };
 }
 
@@ -300,7 +316,8 @@ export function verdictOf(block: Marked, whole: Outcome, language: Language): Ve
     expected !== undefined && !obstacle && !outputs.some((printed) => isExpected(printed, expected.text));
   const status = problems.length > 0 || repairs.length > 0 || hasOtherOutput ? "failed" : "passed";
 
-  // The page leaves out the marks, `isOptional` among them, while a block runs and its commands are still to come.
+  // A block in which no command has run is skipped. That must not happen while its commands are still to come.
+  // The page passes no `isOptional` for a running block, so that field tells the two cases apart.
   const hasRunNothing = block.isOptional !== undefined && whole.commands?.every(({ hasRun }) => !hasRun);
   if (status === "passed" && hasRunNothing) return skipped(text.ranNothing, ...notes);
 

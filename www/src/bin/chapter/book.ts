@@ -1,4 +1,5 @@
-// A chapter, or the chapters of a folder: their order, their pages, and the list of them.
+// A book is what `steplog html` and `steplog lab` publish: one Markdown chapter, or a folder of them.
+// This file orders the chapters, and makes their pages and the navigation between them.
 
 import { basename, dirname, resolve } from "node:path";
 
@@ -19,8 +20,9 @@ import { titleOf } from "./title.js";
 
 export const INDEX = "index.html";
 
-/** Sorts with 2 before 10, and with a folder's own page first. */
+/** Sorts by path, with 2 before 10. A folder's index.md or README.md comes before the other files in it. */
 function sortedByName(files: MarkdownFile[]): MarkdownFile[] {
+  // The path without its extension, and without a file name of "index" or "readme".
   const name = ({ path }: MarkdownFile): string => path.replace(/((?<![^/\\])(index|readme))?\.\w+$/i, "");
   return files.toSorted((a, b) => name(a).localeCompare(name(b), "en", { numeric: true }));
 }
@@ -39,7 +41,7 @@ function publishedChapters(folder: string, language: Language): MarkdownFile[] {
 export class Book {
   /** The chapters of a folder, in order. Empty for a single chapter, which has no list. */
   readonly chapters: { path: string; title: string }[] = [];
-  /** The chapter that opens first. Without one, that is the list. */
+  /** The chapter that opens first. If it is undefined, the list of chapters opens first. */
   readonly home: string | undefined;
   readonly folder: string;
   /** The language that the user has chosen. Without one, the text decides. */
@@ -86,7 +88,7 @@ export class Book {
     return { title, language: this.#language ?? this.#listLanguage, main };
   }
 
-  /** Makes a chapter's page, and prints what it embeds and its warnings. `used` gets the files that it names. */
+  /** Makes a chapter's page, and prints its embedded files and warnings. It adds each file that it names to `used`. */
   async chapterPage(path: string, addressOf: AddressOf, used = new Set<string>()): Promise<Page> {
     used.add(path);
     const file = new MarkdownFile(path, this.#language ?? "en", [this.folder], colourful);

@@ -57,7 +57,7 @@ async function runBlocks(
   judgeBlock = (result: Result): JudgedBlock => judge(result, language),
 ): Promise<Ran> {
   const runner = new Runner(host);
-  // A listing's name is in the page's language, and its random numbers depend on its name.
+  // Use the page's language, and not that of `--lang`: it decides a listing's name, and so its random numbers.
   const results = await runner.runAll(chapter, chapter.blocks, file.textLanguage);
   await runner.finish();
 
@@ -70,7 +70,7 @@ async function runBlocks(
   return { judged, blocks };
 }
 
-/** Runs the blocks on real processes. The simulated run decides only how long this one waits. */
+/** Runs the blocks on real processes. The results of the simulated run only decide how long to wait for each. */
 async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Ran> {
   const { file, language } = labs;
   const say = realMessages[language];
@@ -91,7 +91,10 @@ async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Ran
   return { ...ran, real: { processes: host.processes, skipped } };
 }
 
-/** After an update, the chapter is checked as it then stands. `files` are all chapters that are being checked. */
+/**
+ * Runs and judges one chapter. If `--update` changes its file, the new text is checked instead.
+ * `files` are all chapters that are being checked.
+ */
 async function checkChapter(
   labs: FileLabs,
   files: MarkdownFile[],
@@ -111,7 +114,9 @@ async function checkChapter(
   return { ...ran, blocks: blocks.sort((a, b) => a.line - b.line), elements: new Elements(labs, failed).check() };
 }
 
-/** Resolves to whether the file has changed. */
+/**
+ * Writes what the blocks have printed into their marked output, for `--update`. Resolves to whether the file changed.
+ */
 async function updateOutputs(file: MarkdownFile, judged: JudgedBlock[], files: MarkdownFile[]): Promise<boolean> {
   const { path } = file;
   const { say } = file.source;
@@ -120,10 +125,12 @@ async function updateOutputs(file: MarkdownFile, judged: JudgedBlock[], files: M
     if (!update) return [];
 
     let refusal: keyof typeof say.notUpdated | undefined;
-    // What a block prints after a failure is not what the text means.
-    if (judged.slice(0, index + 1).some(({ verdict }) => verdict.problems.length > 0)) refusal = "failed";
-    else if (verdict.caveats.includes("noData") || update.revised.join("").trim() === "") refusal = "empty";
-    // It may be true in the chapter that includes it.
+    const followsFailure = judged.slice(0, index + 1).some(({ verdict }) => verdict.problems.length > 0);
+    const isEmpty = verdict.caveats.includes("noData") || update.revised.join("").trim() === "";
+    // What a block prints after its own or an earlier failure is not what the text means to show.
+    if (followsFailure) refusal = "failed";
+    else if (isEmpty) refusal = "empty";
+    // Another chapter includes this output, and it may be right there.
     else if (isBlockIncluded(file, update.line, files)) refusal = "shared";
     return { update, refusal };
   });
@@ -131,12 +138,16 @@ async function updateOutputs(file: MarkdownFile, judged: JudgedBlock[], files: M
   const updates = outputs.filter(({ refusal }) => !refusal).map(({ update }) => update);
   const refusals = await updateFile(path, updates);
 
-  // The lines are those of the updated file, as in the report that follows.
+  // Print one line for each output. Its line number is that in the updated file, as in the report that follows.
   let addedLines = 0;
-  for (const { update, refusal = refusals[updates.indexOf(update)] } of outputs) {
+  for (const output of outputs) {
+    const { update } = output;
+    const refusal = output.refusal ?? refusals[updates.indexOf(update)];
     console.error(printable(`${path}:${update.line + addedLines}: ${refusal ? say.notUpdated[refusal] : say.updated}`));
     if (!refusal) addedLines += update.revised.length - update.written.length;
   }
+
+  // An update without a refusal has been written.
   return refusals.includes(undefined);
 }
 
@@ -197,6 +208,7 @@ export async function checkChapters(paths: string[], options: Options): Promise<
   if (json) console.log(JSON.stringify({ ...totals, ...(options.real && { real }), blocks, elements }, undefined, 2));
   else console.log([...advice, summary(blocks, elements, language)].join("\n"));
 
+  // Exit code 3 means that nothing failed, but some blocks could not run on real processes.
   if (totals.failed === 0 && real.skipped > 0) return 3;
   if (totals.passed + totals.failed + countOf(elements, "passed") === 0) throw new UsageError(say.noBlocks);
   return totals.failed > 0 ? 1 : 0;

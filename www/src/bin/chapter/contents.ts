@@ -14,7 +14,7 @@ import { chapterMessages } from "./messages.js";
 import { chaptersWithAllOf } from "./parts.js";
 
 export interface Contents {
-  /** The chapters, sorted by path, without the parts that they include. */
+  /** The chapters, sorted by path. A file that is only included by other chapters is not among them. */
   chapters: MarkdownFile[];
   /** The chapters that the SUMMARY.md files list, in their order. Undefined if there is no such file. */
   listed: MarkdownFile[] | undefined;
@@ -32,7 +32,7 @@ export function readContents(given: string[], language: Language): Contents {
 
   const files = paths.map((path) => new MarkdownFile(path, language, given));
 
-  // A SUMMARY.md that is named on the command line may come without its chapters.
+  // A SUMMARY.md counts only if it was found in a folder. One that is named by itself may come without its chapters.
   const summaries = files.filter((file) => isSummary(file) && !given.includes(file.path));
   const listed = new Set(summaries.flatMap((summary) => entriesOf(summary, files)));
 

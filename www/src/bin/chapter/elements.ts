@@ -1,4 +1,4 @@
-// Checks a chapter's labs, links and figures: what a reader meets besides the code blocks.
+// The part of `steplog check` that checks the elements `<step-lab>`, `<step-link>` and `<step-fact>`.
 
 import * as engine from "../../../pkg/steplog.js";
 import type { Block } from "../../chapter/blocks.js";
@@ -17,10 +17,11 @@ import type { ElementReport } from "./report.js";
 /** How much a picture shows in a wide window. */
 const SCENE = { columns: 24, chips: 24 };
 
-/** An element cannot be checked, and is not to blame. */
+/** Thrown if an element cannot be checked for a reason that is not its own mistake. */
 class Skipped extends Error {}
 
-function using<Result>(session: engine.Session, use: (session: engine.Session) => Result): Result {
+/** Calls `use`, and then frees the session's wasm memory. */
+function withSession<Result>(session: engine.Session, use: (session: engine.Session) => Result): Result {
   try {
     return use(session);
   } finally {
@@ -29,7 +30,7 @@ function using<Result>(session: engine.Session, use: (session: engine.Session) =
 }
 
 /** Whether a lab's experiment is the author's. Our own tests check the built-in ones. */
-const isAuthors = (lab: MarkdownTag): boolean => !lab.experiment;
+const isCustomExperiment = (lab: MarkdownTag): boolean => !lab.experiment;
 
 export class Elements {
   readonly #labs: FileLabs;
@@ -61,11 +62,11 @@ export class Elements {
     return reports;
   }
 
-  /** Returns undefined if the element is none of ours. */
+  /** Returns undefined for an element that is not one of steplog's. */
   #problemsOf(tag: MarkdownTag): string[] | undefined {
-    if (tag.localName === "step-lab") return this.#lab(tag);
-    if (tag.localName === "step-link") return this.#link(tag);
-    return tag.localName === "step-fact" ? this.#fact(tag) : undefined;
+    if (tag.localName === "step-lab") return this.#labProblems(tag);
+    if (tag.localName === "step-link") return this.#linkProblems(tag);
+    return tag.localName === "step-fact" ? this.#factProblems(tag) : undefined;
   }
 
   /** Returns the lab, or throws `Skipped` if it cannot be checked. */
@@ -74,9 +75,10 @@ export class Elements {
     const say = chapterMessages[language];
     if (lab.src && !file.project.find(lab.src)) throw new Skipped(say.notLocal(lab.src));
 
+    // A failed listing counts for this lab unless it clearly belongs to another one. Its `for` may be misspelt.
     const ofOtherLabs = file.labs.filter((other) => other !== lab).flatMap((other) => this.#labs.listingsOf(other));
     const hasFailedListing = this.#failed.some((block) => block.client && !ofOtherLabs.includes(block));
-    if (isAuthors(lab) && hasFailedListing) throw new Skipped(say.listingFailed);
+    if (isCustomExperiment(lab) && hasFailedListing) throw new Skipped(say.listingFailed);
     return lab;
   }
 
@@ -84,9 +86,9 @@ export class Elements {
     return this.#checkable(this.#labs.nearest(tag.getAttribute("for") ?? "", tag.line));
   }
 
-  #lab(lab: MarkdownTag): string[] {
-    return using(this.#labs.openLesson(this.#checkable(lab)), (session) => {
-      if (!isAuthors(lab)) return [];
+  #labProblems(lab: MarkdownTag): string[] {
+    return withSession(this.#labs.openLesson(this.#checkable(lab)), (session) => {
+      if (!isCustomExperiment(lab)) return [];
       return session.exercise() ? this.#solutionProblems(session) : this.#runProblems(lab, session);
     });
   }
@@ -108,7 +110,8 @@ export class Elements {
   }
 
   /**
-   * The problems of a lab's run with the session's knob values. A listing that is marked to fail decides for its lab.
+   * Runs a lab with the session's knob values, once for each choice of values, and returns its problems.
+   * A lab whose listing is marked to fail is not run, because the verdict on that listing covers it.
    */
   #runProblems(lab: MarkdownTag, session: engine.Session): string[] {
     const { language, file } = this.#labs;
@@ -126,7 +129,7 @@ export class Elements {
     return problems;
   }
 
-  #link(link: MarkdownTag): string[] {
+  #linkProblems(link: MarkdownTag): string[] {
     const { language } = this.#labs;
     const lab = this.#labOf(link);
     const target = linkTarget((name) => link.getAttribute(name), lab, language);
@@ -134,20 +137,21 @@ export class Elements {
     if (!target) return [];
 
     // The knobs are checked first, because the lesson cannot open with an unknown one.
-    using(this.#labs.openLesson(lab), (session) => checkKnobs(target, session.lesson(), language));
-    return using(this.#labs.openLesson(lab, target.knobs), (session) => {
+    withSession(this.#labs.openLesson(lab), (session) => checkKnobs(target, session.lesson(), language));
+    return withSession(this.#labs.openLesson(lab, target.knobs), (session) => {
       checkStepAndView(target, session.lesson(), language);
       const missing = missingNames(target, session);
       if (missing.length > 0) return [proseMessages[language].notInPicture(missing)];
 
-      if (!target.knobs || !isAuthors(lab) || session.exercise()) return [];
+      if (!target.knobs || !isCustomExperiment(lab) || session.exercise()) return [];
       const problems = this.#runProblems(lab, session);
       return problems.map((problem) => chapterMessages[language].withKnobs(link.getAttribute("knobs") ?? "", problem));
     });
   }
 
-  #fact(fact: MarkdownTag): string[] {
+  #factProblems(fact: MarkdownTag): string[] {
     const labs = this.#labs;
+    // A fact either names its own experiment, and is then its own source, or it belongs to a lab.
     const source = fact.experiment || fact.src ? this.#checkable(fact) : this.#labOf(fact);
     const compile = (): Uint8Array => {
       if (source !== fact) return labs.compiled(source);
@@ -155,18 +159,19 @@ export class Elements {
     };
 
     const run = (session: engine.Session): engine.Checks => {
-      if (isAuthors(source)) session.work(Infinity);
+      // A built-in experiment is not run, because only the names of its facts are needed.
+      if (isCustomExperiment(source)) session.work(Infinity);
       return startChecks(session);
     };
     const key = fact.experiment || fact.src || source;
-    const checks = this.#checks.get(key) ?? using(new engine.Session(compile(), undefined, {}), run);
+    const checks = this.#checks.get(key) ?? withSession(new engine.Session(compile(), undefined, {}), run);
     this.#checks.set(key, checks);
 
     const name = fact.getAttribute("name") ?? "";
     const names = checks.facts.map((known) => known.name);
     if (!names.includes(name))
       return [siteMessages[labs.language].noSuchFact(source.experiment || source.src || source.id, name, names)];
-    // A lab reports its own false facts.
+    // False facts of a lab are reported for the lab, and so are left out here.
     return labProblems(source === fact ? checks : { ...checks, facts: [] }, labs.language);
   }
 }

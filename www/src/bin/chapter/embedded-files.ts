@@ -9,10 +9,13 @@ import { experimentName } from "../experiment-file.js";
 import { printable } from "../output.js";
 import type { MarkdownFile, MarkdownTag } from "./markdown.js";
 
-/** A comment, or a reference to a file. */
+/** A CSS comment, a `url(…)` or an `@import`. Comments are matched so that the references in them are skipped. */
 const CSS_URL = /\/\*[^]*?\*\/|url\(\s*(?:"([^"]*)"|'([^']*)'|([^\s)]*))\s*\)|@import\s*["']([^"']*)["']/g;
 
-/** The page works without an image or a style sheet, so only a refused lab is an error. */
+/**
+ * A lab that cannot be embedded is an error. An image or a style sheet only gets a warning, since the page works
+ * without.
+ */
 export function embedFiles(file: MarkdownFile): void {
   const { project, source } = file;
   for (const tag of file.tags) {

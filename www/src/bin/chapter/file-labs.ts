@@ -24,6 +24,7 @@ import { chapterMessages } from "./messages.js";
 
 const BYTES_PER_CHARACTER_MAX = 3;
 
+/** The share link in a lab's `state` attribute, which says where the lab opens. */
 function stateOf(lab: MarkdownTag | undefined): Link | undefined {
   const state = lab?.getAttribute("state");
   return state ? parseLink(state) : undefined;
@@ -74,6 +75,7 @@ export class FileLabs implements Host<MarkdownTag> {
     if (link?.actions.length) session.openLink(link.actions);
     if (!isLesson) return { kind: "hidden", session, us: linkedUs(link) };
 
+    // Blocks run on a copy of a lesson, at the point where the page would open it.
     session.work(Infinity);
     const us = linkedUs(link);
     const step = this.#openingStep(lab, link);
@@ -94,11 +96,12 @@ export class FileLabs implements Host<MarkdownTag> {
     return { kind: "scenario", session: this.#session(lab, this.#compile(lab, listings)) };
   }
 
-  /** Reports the chapter's labs that cannot open. Of a lab with a listing, only the file is checked until that runs. */
+  /** Reports the labs that cannot open. If a lab's program is a listing, only the lab's file is checked here. */
   reportInvalid(): void {
     const { labs, project, listedClients } = this.file;
     const text = labMessages[this.language];
-    // A listing whose `for` is misspelt says so, and its lab is not to blame for lacking a program.
+    // If a listing's `for` is misspelt, that listing reports it. Its lab must not also be reported for lacking a
+    // program.
     const hasStrayListing = labs.flatMap((lab) => this.listingsOf(lab)).length < listedClients.length;
 
     for (const lab of labs)
@@ -106,8 +109,9 @@ export class FileLabs implements Host<MarkdownTag> {
         parseStep(lab.getAttribute("step") ?? "", text);
         parseView(lab.getAttribute("view") ?? "", text);
         const path = project.find(lab.src);
-        const lacksListing = !lab.experiment && (hasStrayListing || this.listingsOf(lab).length > 0);
-        if (!lacksListing && (path || !lab.src)) this.openLesson(lab).free();
+        const dependsOnListing = !lab.experiment && (hasStrayListing || this.listingsOf(lab).length > 0);
+        const isRemote = Boolean(lab.src) && !path;
+        if (!dependsOnListing && !isRemote) this.openLesson(lab).free();
         else if (path) project.readLab(path, listedClients);
       } catch (error) {
         this.file.report(lab.line, messageOf(error, this.language));
@@ -135,7 +139,7 @@ export class FileLabs implements Host<MarkdownTag> {
   #session(lab: MarkdownTag, compiled: Uint8Array, link?: Link, knobs?: Record<string, string>): engine.Session {
     const text = labMessages[this.language];
     const linked = link && this.#linkedExperiment(link);
-    // The lab's attributes do not apply to another experiment.
+    // A link's seed and knobs win over the lab's attributes. If it has its own experiment, the attributes are ignored.
     const setting = (name: "seed" | "knobs"): string => link?.[name] || (linked ? "" : (lab.getAttribute(name) ?? ""));
 
     const seed = parseSeed(setting("seed"), text);
@@ -159,7 +163,8 @@ export class FileLabs implements Host<MarkdownTag> {
 
   #compile(lab: MarkdownTag, listings: Listing[]): Uint8Array {
     const { language } = this;
-    // Beside another source, a code block is only what the lab shows while it loads.
+    // The lab's TOML can be in a <script> or a code block inside it. But if an attribute names the experiment, a code
+    // block is only what the lab shows while it loads.
     const holders = lab.experiment || lab.src ? ["script"] : ["script", "pre"];
     const holder = lab.element.childNodes.find(({ nodeName }) => holders.includes(nodeName));
     const inline = holder ? dedent(textContent(holder)) : "";

@@ -9,7 +9,7 @@ import { type ChapterMessages, chapterMessages } from "./messages.js";
 import { Project } from "./project.js";
 
 const DOCUMENT = /\.(te?xt|rst|adoc|asciidoc|org|tex|docx?|odt|rtf|pdf|html?)$/i;
-/** Comments, and then a key or a table. */
+/** How a TOML file begins: any comments, and then a key or a table. */
 const TOML_START = /^(\s|#.*\n)*([\w."-]+[ \t]*=|\[\[?[a-z_. ]+\]\]?\s)/;
 
 export const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();

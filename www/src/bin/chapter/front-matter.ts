@@ -1,4 +1,4 @@
-// The YAML or TOML at the top of a Markdown file.
+// Reads the front matter of a Markdown file, which is the YAML or TOML at its top.
 
 import { parse as parseToml } from "smol-toml";
 import { parseDocument } from "yaml";
@@ -35,14 +35,17 @@ function readToml(text: string): Data {
   }
 }
 
-/** Front matter that lacks its end would reach to the next horizontal rule, and hide the code blocks above that. */
+/**
+ * Returns "unclosed" if the front matter seems to lack its end marker. It would then reach to the next horizontal rule,
+ * and hide the code blocks above that. So a code block inside it is taken as the sign of a missing end.
+ */
 export function readFrontMatter(markdown: string): FrontMatter | "unclosed" | undefined {
   const [whole, marker, text = ""] = FRONT_MATTER.exec(markdown) ?? [];
   if (whole === undefined) return undefined;
 
   const data = marker === "+++" ? readToml(text) : readYaml(text);
 
-  // A valid value, such as a description, may quote an indented block.
+  // If the data is valid, an indented block may be part of a value, such as a description.
   const block = data.isValid ? BLOCK_AT_MARGIN : BLOCK_IN_ANY_COLUMN;
   if (block.test(text)) return "unclosed";
 

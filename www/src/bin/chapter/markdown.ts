@@ -20,10 +20,11 @@ import type { CodePlaces, Highlight } from "../markdown/code.js";
 import { OPAQUE } from "../markdown/prose.js";
 import { render } from "../markdown/render.js";
 
-const AROUND_CODE = ["data-step-setup", "data-step-output", "data-step-fails", "data-step-stops"];
-const ATTRIBUTES = [...AROUND_CODE, ALL_BLOCKS, NEW_CLUSTER, PREFETCH, DOWNLOAD];
+/** The attributes of an element that wraps a code block. */
+const WRAPPER_ATTRIBUTES = ["data-step-setup", "data-step-output", "data-step-fails", "data-step-stops"];
+const ATTRIBUTES = [...WRAPPER_ATTRIBUTES, ALL_BLOCKS, NEW_CLUSTER, PREFETCH, DOWNLOAD];
 const GLOBAL_ATTRIBUTES = ["id", "class", "style", "lang", "title", "hidden", "slot", "dir", "role"];
-const OWN_ATTRIBUTES: Partial<Record<string, string[]>> = {
+const ATTRIBUTES_BY_ELEMENT: Partial<Record<string, string[]>> = {
   "step-command": ["for", "as"],
   "step-link": ["for", "knobs", "step", "view", "highlight"],
   "step-fact": ["for", "experiment", "src", "name"],
@@ -31,6 +32,7 @@ const OWN_ATTRIBUTES: Partial<Record<string, string[]>> = {
 };
 const ELEMENTS = ["step-command", "step-lab", "step-link", "step-fact", "step-index"];
 
+/** Whether a name is unknown, but has steplog's prefix or is within two edits of a known name. */
 const isMistyped = (name: string, known: string[]): boolean =>
   !known.includes(name) && (/^(data-)?step-/.test(name) || known.some((other) => distance(name, other) <= 2));
 
@@ -39,7 +41,7 @@ export class MarkdownTag implements Lab {
   /** The index of its line among the lines of the source. */
   readonly index: number;
   readonly place: Place;
-  /** A `<pre>` has one for each line of the text that runs. */
+  /** Where each line of the runnable text is written, if the element is a `<pre>`. */
   codePlaces: Place[] = [];
 
   constructor(element: Html.Element, outer: MarkdownTag | undefined, source: Source) {
@@ -92,7 +94,10 @@ export class MarkdownTag implements Lab {
 
 export const lineOf = ({ tags }: Fence): number => (tags[0] as MarkdownTag).line;
 
-/** The place of a line of a block's text, counted from 1. Includes and removed lines keep it from being a sum. */
+/**
+ * Where a line of a block's text is written, with `line` counted from 1. It must be looked up, because the block can
+ * have included lines, and lines that are marked as removed.
+ */
 export function placeIn({ tags }: Fence, line: number): Place {
   const { codePlaces, place } = tags[0] as MarkdownTag;
   return codePlaces[Math.min(line, codePlaces.length) - 1] ?? place;
@@ -106,7 +111,7 @@ export function textContent(node: Html.Node): string {
   return "childNodes" in node ? node.childNodes.map(textContent).join("") : "";
 }
 
-/** No parsed HTML has this character. */
+/** Stands for removed text. Parsed HTML never has this character. */
 const REMOVED = "\0";
 
 /** A node's text, in which each line of an element that is marked as removed becomes `REMOVED`. */
@@ -118,7 +123,10 @@ function markedText(node: Html.ChildNode): string {
   return isRemoved ? textContent(node).replace(/^$|[^\n]+/g, REMOVED) : node.childNodes.map(markedText).join("");
 }
 
-/** The text that runs, as `CodeBlock` reads it in a page, and the indexes of the shown lines that it has. */
+/**
+ * Reads the text of a `<pre>` that runs, as `CodeBlock` does in a page. A diff or markup can remove lines from it, so
+ * `kept` has the index of each remaining line among the shown ones.
+ */
 function readCode(pre: Html.Element, label: string | undefined): { text: string; kept: number[] } {
   // `dedent` drops a first empty line, which would move the others.
   const shown = dedent(`\n${textContent(pre)}`);
@@ -145,7 +153,7 @@ function isUnknownAttribute(name: string, element: string): boolean {
   if (isMistyped(name, ATTRIBUTES)) return true;
   if (!/^\w+$/.test(name) || GLOBAL_ATTRIBUTES.includes(name)) return false;
 
-  const known = OWN_ATTRIBUTES[element] ?? [];
+  const known = ATTRIBUTES_BY_ELEMENT[element] ?? [];
   return element === "step-command" ? !known.includes(name) : isMistyped(name, known);
 }
 
@@ -171,6 +179,7 @@ export class MarkdownFile {
     this.root = parseFragment(html, { sourceCodeLocationInfo: true });
     this.#visit(this.root, []);
 
+    // Markdown has made a code block that the HTML parser has not found, because an unclosed tag or comment hides it.
     const found = new Set(this.tags.filter(({ localName }) => localName === "pre").map(({ index }) => index));
     const lost = [...places.keys()].find((index) => !found.has(index));
     if (lost !== undefined) source.report(source.placeOf(lost), source.say.lostFence);
@@ -211,7 +220,7 @@ export class MarkdownFile {
   #visit(parent: Html.ParentNode, ancestors: MarkdownTag[]): void {
     for (const element of parent.childNodes.filter((node) => "tagName" in node)) {
       const tag = new MarkdownTag(element, ancestors[0], this.source);
-      // Vue shows a slot's content.
+      // HTML hides the content of a <template>, but Vue shows that of `<template #slot>` or `<template v-if>`.
       if ("content" in element && element.attrs.some(({ name }) => /^(#|v-)/.test(name))) {
         tag.rename("div");
         for (const child of element.content.childNodes) defaultTreeAdapter.appendChild(element, child);
@@ -256,7 +265,7 @@ export class MarkdownFile {
 
     if (isMistyped(localName, ELEMENTS)) report(say.unknownElement(localName, hint(localName, ELEMENTS)));
 
-    const known = [...ATTRIBUTES, ...(OWN_ATTRIBUTES[localName] ?? [])];
+    const known = [...ATTRIBUTES, ...(ATTRIBUTES_BY_ELEMENT[localName] ?? [])];
     for (const { name } of element.attrs) {
       if (isUnknownAttribute(name, localName)) report(say.unknownAttribute(name, hint(name, known)));
     }
@@ -274,8 +283,8 @@ export class MarkdownFile {
     const wrapper =
       localName === "step-command"
         ? "<step-command>"
-        : element.attrs.find(({ name }) => AROUND_CODE.includes(name))?.name;
-    const isOurs = wrapper !== undefined || Boolean(OWN_ATTRIBUTES[localName]?.length);
+        : element.attrs.find(({ name }) => WRAPPER_ATTRIBUTES.includes(name))?.name;
+    const isOurs = wrapper !== undefined || Boolean(ATTRIBUTES_BY_ELEMENT[localName]?.length);
     const isUnclosed = !element.sourceCodeLocation?.endTag;
 
     if (isOurs && isUnclosed) {

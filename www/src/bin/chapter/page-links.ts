@@ -21,7 +21,7 @@ export function hrefFrom(from: string, to: string): string {
   return root + to.split("/").map(encodeURIComponent).join("/");
 }
 
-/** Generators differ in the case and the punctuation of a heading's anchor. */
+/** Finds an anchor by its exact name, or else ignoring case and punctuation, in which site generators differ. */
 function findAnchor(wanted: string, tags: MarkdownTag[]): string | undefined {
   if (wanted === "top" || tags.some((tag) => tag.id === wanted || tag.getAttribute("name") === wanted)) return wanted;
   const letters = (id: string): string => id.replace(/[^\p{L}\p{N}]/gu, "").toLowerCase();
@@ -34,7 +34,7 @@ export function linkChapters({ path, tags, project, source }: MarkdownFile, addr
     const chapter = project.findChapter(href);
     if (chapter) return hrefFrom(addressOf(path), addressOf(chapter)) + href.replace(/^[^?#]*/, "");
 
-    // A share link has its parameters in the fragment.
+    // Only a plain `#anchor` is checked. A fragment with `=` is a share link's parameters.
     if (!/^#[^=]+$/.test(href)) return href;
     const anchor = findAnchor(unescape(href.slice(1)), tags);
     if (!anchor) throw new Error(source.say.noAnchor);

@@ -1,3 +1,5 @@
+// The style sheet of the pages that `steplog html` and `steplog lab` make from Markdown.
+
 export const PAGE_STYLES = `
 :root { color-scheme: light dark; }
 body { margin: 0; font: 16px/1.65 system-ui, sans-serif; overflow-wrap: break-word; }

@@ -21,7 +21,7 @@ export interface Page {
   main: string;
 }
 
-/** `head` has the elements of its icon and its script. */
+/** `head` is the HTML that loads the page's icon and steplog's script. */
 export function pageHtml({ title, language, main }: Page, head: string): string {
   return `<!doctype html>
 <html lang="${language}">
@@ -44,9 +44,10 @@ ${head}
  * A heading ends a section, unless a later block names its lab.
  */
 export function sections({ root, labs, tags }: MarkdownFile): string {
+  // The top-level node of the chapter that contains this node.
   const topOf = (node: Html.ChildNode): Html.ChildNode =>
     node.parentNode === root ? node : topOf(node.parentNode as Html.Element);
-  // Markdown puts an element that has a line to itself into a paragraph.
+  // Markdown wraps an element on a line of its own in a paragraph, so a lab stands alone if that has no other text.
   const standsAlone = ({ element }: MarkdownTag): boolean =>
     textContent(topOf(element)).trim() === textContent(element).trim();
   const lessons = labs.filter(
@@ -59,7 +60,9 @@ export function sections({ root, labs, tags }: MarkdownFile): string {
   for (const [index, node] of root.childNodes.entries()) {
     const lab = lessons.find(({ element }) => topOf(element) === node);
     const isHeading = /^h[12]$/.test(node.nodeName);
-    const beginsSection = lab ? lastUse !== undefined : isHeading && (lastUse === undefined || index > lastUse);
+    // A second lesson always begins a section. A heading does so once the section's lesson is no longer used.
+    const isLessonNeeded = lastUse !== undefined && index <= lastUse;
+    const beginsSection = lab ? lastUse !== undefined : isHeading && !isLessonNeeded;
     if (beginsSection) {
       html += "</section><section>";
       lastUse = undefined;

@@ -5,7 +5,7 @@ import { realpathSync } from "node:fs";
 import type { MarkdownFile } from "./markdown.js";
 import type { Place } from "./source.js";
 
-/** A heading or a comment names a section or a region, and is not included with it. */
+/** A blank line, a subheading or a comment. These delimit the sections that are included, and need not be included. */
 const BETWEEN_SECTIONS = /^\s*(#{2,6}\s.*|<!--.*-->\s*)?$/;
 
 /** Where a line is written. It is the same in every chapter that has that line. */

@@ -65,9 +65,9 @@ function hiddenLinePrefixesIn(book: string | undefined): Table {
 }
 
 export class Project {
-  /** Every file that the chapter has asked for, also in vain. */
+  /** Every file that the chapter has named, even if it is missing or was refused. */
   readonly named = new Set<string>();
-  /** The files whose content the chapter has got. */
+  /** The files that have been read for the chapter. */
   readonly read = new Set<string>();
   /** The chapter's folder, as the user has written it. */
   readonly #folder: string;
@@ -99,7 +99,10 @@ export class Project {
     return ancestors(realpathSync(path)).includes(this.root);
   }
 
-  /** The file that a `src` names, beside the chapter or among its site's static files. Undefined for a URL. */
+  /**
+   * The file that a `src` names. Undefined for a URL. It looks beside the chapter first, and then treats each folder
+   * above it as a site's root: `/img/a.png` may be `public/img/a.png` or `static/img/a.png` in any of them.
+   */
   find(src: string, base = this.#folder): string | undefined {
     const path = localPath(src);
     if (path === undefined) return undefined;
@@ -114,8 +117,9 @@ export class Project {
   }
 
   /**
-   * The files that an include can mean, the likeliest first. If none exists, it is the path that is missing.
-   * `from` is the included file that has this include. VitePress' `@` is the site's root, which its settings can move.
+   * The files that an include can mean, the likeliest first. If none exists, it returns the path to report as missing.
+   * `from` is the file that has the include, if that is not the chapter itself. In VitePress, `@` stands for the site's
+   * root, which depends on its settings, so each possible root is tried.
    */
   findIncluded({ path, syntax }: Pick<Include, "path" | "syntax">, from?: string): [string, ...string[]] {
     if (path.startsWith("@")) {
@@ -136,6 +140,7 @@ export class Project {
     const path = localPath(href);
     if (path === undefined) return undefined;
 
+    // `guide/index.html` becomes `guide/.`, and `b.html` and `b/` become `b`.
     const stem = path.replace(/(?<![^/])index\.html$/, "./").replace(/\.html$|\/$/, "");
     const names = isChapter(path) ? [path] : CHAPTER_ENDINGS.map((ending) => stem + ending);
     const folders = path.startsWith("/") ? this.#siteRoots() : [this.#folder];
@@ -161,7 +166,7 @@ export class Project {
     return css;
   }
 
-  /** The text of a valid lab. The `listed` clients need no program. */
+  /** Reads a lab's file, and throws unless it is valid. The `listed` clients get their programs from the chapter. */
   readLab(path: string, listed: string[]): string {
     this.#checkLocation(path);
 
@@ -190,7 +195,10 @@ export class Project {
     throw refusal((say) => say.notImage(path));
   }
 
-  /** Any text can be included or be a chapter, so it must not come from a hidden folder such as .git either. */
+  /**
+   * Throws unless a file may be published as text. Any file can pass for text, so hidden folders such as .git are
+   * refused.
+   */
   checkText(path: string): void {
     this.#checkLocation(path);
     const names = relative(realpathSync(this.#folder), realpathSync(path)).split(sep);
@@ -205,6 +213,7 @@ export class Project {
     return [...folders.filter((folder) => existsSync(join(folder, ".vitepress"))), ...folders];
   }
 
+  /** Records that the chapter names this file. Throws if it is missing, outside the project, or hidden. */
   #checkLocation(path: string): void {
     this.named.add(path);
     if (!existsSync(path)) throw new UsageError((say) => say.unreadable(path, say.noSuchFile));

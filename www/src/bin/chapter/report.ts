@@ -145,7 +145,7 @@ function blockDetails(
   const quoted = (heading: string, lines: string[]): string[] => [heading, ...lines.map((line) => `  ${line}`)];
 
   const details = [...reasons];
-  // The failure of a command quotes that command's own output.
+  // A failed listing shows its output, but failed commands do not, because their reasons already quote it.
   const quotesOutput = status === "failed" ? kind === "java" : showsOutput;
   if (expected?.differs) {
     const diff = [...expected.diff.slice(0, LINES_SHOWN), ...omitted(expected.diff)];
@@ -175,7 +175,9 @@ export function describe(report: BlockReport | ElementReport, language: Language
 export const countOf = (reports: { status: Status }[], wanted: Status): number =>
   reports.filter(({ status }) => status === wanted).length;
 
-/** `failed` includes the elements, so that it is 0 only if all is well. The last four are among the passed blocks. */
+/**
+ * `failed` includes the elements, so that it is 0 only if all is well. The caveats count only blocks that have passed.
+ */
 export function totalsOf(blocks: BlockReport[], elements: ElementReport[]): Record<Status | Caveat, number> {
   const withCaveat = (caveat: Caveat): number =>
     blocks.filter(({ status, caveats }) => status === "passed" && caveats.includes(caveat)).length;

@@ -1,4 +1,9 @@
-// The smallest change that makes a marked output true. `check` shows it as a diff, and `--update` writes it.
+// Revises a block's marked output so that it matches what the block has printed, with as few changes as possible.
+// `check` shows the result as a diff, and `--update` writes it.
+//
+// The written lines that still match are kept as anchors, and only the gaps between them are replaced. Within a gap,
+// the author's `...` wildcards, blank lines and column widths are kept. A line with `...` in it, such as
+// `offset ... done`, is revised word by word in the same way.
 
 import { diffArrays } from "diff";
 import { closest, distance } from "fastest-levenshtein";
@@ -30,6 +35,7 @@ interface Anchor {
   printedIndex: number;
 }
 
+/** Finds the longest sequence of written items that match printed items, in order. */
 function findAnchors(written: string[], printed: PrintedLine[]): Anchor[] {
   const candidates = [...written.entries()]
     .filter(([, item]) => !isWildcard(item) && !isBlank(item))
@@ -38,11 +44,12 @@ function findAnchors(written: string[], printed: PrintedLine[]): Anchor[] {
     fits(written[writtenIndex] ?? "", printed[printedIndex]?.text ?? "");
 
   const anchors: Anchor[] = [];
+  // The diff is between two lists of indexes. `next` is the position in `candidates` that it has reached.
   let next = 0;
   for (const { added, removed, value } of diffArrays(candidates, [...printed.keys()], { comparator })) {
     if (added) continue;
 
-    // The values of a common part are those of the second list.
+    // For a part that both lists have, `value` holds the items of the second list, which are printed indexes.
     if (!removed) {
       for (const [offset, printedIndex] of value.entries())
         anchors.push({ writtenIndex: candidates[next + offset] ?? 0, printedIndex });
@@ -70,8 +77,9 @@ function revise(written: string[], printed: PrintedLine[], reviseGap: Revise): s
 }
 
 /**
- * Replaces the written items with printed ones, and keeps each `...`. As many items stand before the first `...` and
- * after the last as before. An item between them becomes the printed one that is most like it.
+ * Replaces the written items with printed ones, and keeps each `...`. The number of items before the first `...` and
+ * after the last stays the same: `a ... z` with the printed items `1 2 3 4` becomes `1 ... 4`.
+ * An item between two wildcards becomes the printed item that is most like it.
  */
 function aroundWildcards(written: string[], printed: string[]): string[] {
   const start = written.findIndex(isWildcard);
@@ -109,8 +117,8 @@ function reviseWords(pattern: string, line: string): string {
 
 /** Gives a printed line the author's `^C`, or the widths of the columns in the author's table. */
 function inLayoutOf(written: string, line: string): string {
-  const key = INTERRUPT.exec(written)?.[0];
-  if (key) return key + line;
+  const ctrlC = INTERRUPT.exec(written)?.[0];
+  if (ctrlC) return ctrlC + line;
 
   const cells = written.match(/\S+ */g) ?? [];
   const words = line.trim().split(/\s+/);
@@ -134,9 +142,10 @@ function withBlankLinesOf(gap: string[], lines: string[]): string[] {
   });
 }
 
+/** Revises a gap between two anchor lines. */
 const reviseLines: Revise = (gap, printed) => {
   const written = gap.filter((line) => !isBlank(line));
-  // Of standard error, only what the text has quoted stays quoted.
+  // A line of standard error is kept only if the author had written a similar line.
   const quoted = printed.filter(({ text, isError }) => !isError || written.some((line) => isSimilar(line, text)));
   const lines = aroundWildcards(
     written,
@@ -145,6 +154,7 @@ const reviseLines: Revise = (gap, printed) => {
 
   const abridged = written.filter((line) => line.includes(WILDCARD) && !isWildcard(line));
   const styled = lines.map((line, index) => {
+    // The written line whose style this one gets: that in the same position, or else a similar line with `...`.
     const pattern = lines.length === written.length ? written[index] : abridged.find((other) => isSimilar(line, other));
     if (pattern === undefined) return line;
     return abridged.includes(pattern) ? reviseWords(pattern, line) : inLayoutOf(pattern, line);
@@ -163,7 +173,8 @@ function revisedFor(expected: string, output: PrintedLine[]): string[] {
 }
 
 /**
- * `outputs` are what the block had printed at several times. The latest of those that need the fewest changes is taken.
+ * `outputs` are what the block had printed at several times. This revises the marked output to match the one that needs
+ * the fewest changes, and prefers the latest of equals.
  */
 export function revisedOutput(expected: string, outputs: PrintedLine[][]): string[] {
   const written = linesOf(expected);

@@ -109,7 +109,10 @@ class Pages {
     return address;
   };
 
-  /** A hash of the times of these files, and of all of a folder's chapters, since every page lists their titles. */
+  /**
+   * A hash of the modification times of these files. It includes all chapters of a folder, because every page lists
+   * their titles.
+   */
   #versionOf(used: Iterable<string>): string {
     const chapters = existsSync(this.#path) ? findMarkdown([this.#path]).files : [];
     const times = [...chapters, ...used].map((file) => [file, existsSync(file) && statSync(file).mtimeMs]);

@@ -1,4 +1,5 @@
-// `steplog run lab.toml chapter.md`: the same command with the files that the chapter's page offers for that lab.
+// `steplog run lab.toml chapter.md`: runs an experiment with the chapter's listings as its clients. It writes the
+// listings to temporary Java files, and repeats the command with those in place of the chapter.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

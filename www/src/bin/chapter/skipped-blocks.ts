@@ -8,7 +8,7 @@ import type { Language } from "../../messages/language.js";
 import { FileLabs } from "./file-labs.js";
 import { type MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
 
-/** Resolves to whether the chapter has anything that can run. */
+/** Sets `data-step-skipped` on each block that cannot run. Resolves to whether the chapter has anything that can. */
 export async function markSkippedBlocks(file: MarkdownFile, language: Language): Promise<boolean> {
   const chapter = readChapter(file.parts, "");
   const labs = new FileLabs(file, chapter, language);

@@ -1,5 +1,5 @@
-// A chapter's lines, with the files that it includes in the syntax of VitePress, mdBook or Docusaurus. Each line
-// keeps its place.
+// Reads a chapter's Markdown as a list of lines, and expands its includes in the syntax of VitePress, mdBook or
+// Docusaurus. Each line remembers where it is written, so that errors can name the file and the line.
 
 import { realpathSync } from "node:fs";
 import { dirname } from "node:path";
@@ -63,7 +63,7 @@ export class Source {
     return [...this.#warnings].sort(([, lineA], [, lineB]) => lineA - lineB).map(([text]) => text);
   }
 
-  /** `index` counts `lines`, as the parser does. */
+  /** The place of `lines[index]`. The Markdown parser identifies a line by this index. */
   placeOf(index: number): Place {
     return this.lines[index] ?? { line: 1 };
   }
@@ -80,7 +80,7 @@ export class Source {
     return `${this.path}:${line}: ${origin ? `${origin.file}:${origin.line}: ` : ""}${text}`;
   }
 
-  /** The lines of a `<<<`, whose own includes stay as they are. Undefined after a mistake. */
+  /** Reads the file of a VitePress snippet, `<<< path`, without expanding includes in it. Undefined after an error. */
   snippet(include: Include, place: Place): Line[] | undefined {
     try {
       return this.#read(this.#find(include, place), include, place);
@@ -125,7 +125,7 @@ export class Source {
     return selection.lines;
   }
 
-  /** `open` are the parts that are being included. */
+  /** `open` identifies the includes that are being expanded, which is how a cycle is detected. */
   #expandAll(lines: Line[], open: string[]): Line[] {
     const readPartial = (path: string, line: Line): Line[] => {
       try {
@@ -153,10 +153,11 @@ export class Source {
   /** Replaces the includes in a line. VitePress and mdBook do that wherever one is, also in code. */
   #expand(line: Line, open: string[]): Line[] {
     const [start = "", ...pieces] = line.text.split(INCLUDE);
-    // In a list or a quotation, each line begins as the first does.
+    // If the include is in a list or a quotation, each included line gets the same indentation or `>`.
     const indent = /^[\s>]*$/.test(start) ? start : "";
 
     const lines: Line[] = [];
+    // `last` is the line that is being assembled. An include's first line continues it, and each further line ends it.
     let last = { ...line, text: start };
     for (const [index, piece] of pieces.entries()) {
       // `split` returns each include, and then the text after it.
@@ -171,6 +172,7 @@ export class Source {
     return [...lines, last];
   }
 
+  /** The lines that replace one include. An include after a backslash is escaped, and stays as text. */
   #replace(directive: string, line: Line, open: string[]): Line[] {
     if (directive.startsWith("\\")) return [{ ...line, text: directive.slice(1) }];
 
@@ -178,7 +180,7 @@ export class Source {
       return this.#include(parseInclude(directive), line, open);
     } catch (error) {
       const why = this.say.notIncluded(messageOf(error, this.language));
-      // A sentence may only mention the syntax.
+      // On a line of its own, a failed include is a mistake. Within a sentence, it may only mention the syntax.
       if (/^[\s>]*$/.test(line.text.replace(directive, ""))) this.report(line, why);
       else this.warn(line, why);
       return [{ ...line, text: directive }];

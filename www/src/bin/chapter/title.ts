@@ -4,7 +4,10 @@ import { parse } from "node:path";
 
 import { type MarkdownFile, textContent } from "./markdown.js";
 
-/** A chapter `needsHeading` if only its front matter has the title. Several `<h1>` are the headings of sections. */
+/**
+ * `needsHeading` says that the page must add the title as an `<h1>`, because only the front matter has it.
+ * A single `<h1>` in the text already serves as the title. Several are taken as the headings of sections.
+ */
 export function titleOf({ path, source, tags }: MarkdownFile): { title: string; needsHeading: boolean } {
   const headings = tags
     .filter(({ localName }) => localName === "h1")

@@ -28,11 +28,12 @@ function rewrite(lines: string[], { line, written, revised }: Update): string[] 
   const isClosing = (text: string): boolean =>
     fence !== undefined && FENCE.exec(text)?.groups?.["fence"]?.startsWith(fence) === true;
 
+  // `line` counts from 1, so `lines[line]` is the first line inside the fence.
   const end = fence ? lines.findIndex((text, index) => index >= line && isClosing(text)) : line;
   const isSnippet = /^[\s>]*<<</.test(opening);
   if (isSnippet || lines.slice(line - 1, end).some((text) => INCLUDE.test(text))) return "included";
 
-  // The file must have just the lines that were read, and then the closing fence.
+  // The file may have changed since it was read. It must still have the same lines, followed by the closing fence.
   const old = lines.slice(line, line + written.length);
   const after = lines.slice(line + old.length);
   const isAsRead = old.every((text, index) => compact(text) === compact(written[index]));
@@ -40,7 +41,7 @@ function rewrite(lines: string[], { line, written, revised }: Update): string[] 
   if (!isAsRead || !isClosing(nextLine)) return "notFence";
   if (revised.some((text) => isClosing(text) || printable(text) !== text)) return "unwritable";
 
-  // In a list or a quotation, each line begins as the fence does.
+  // In a list or a quotation, each new line needs the fence's indentation and `>` marks, but not its list marker.
   const prefix = indent.replace(/[^\s>]/g, " ");
   const lineBreak = /[\r\n]*$/.exec(opening)?.[0];
   const body = diffArrays(written, revised).flatMap(({ added, removed, value }) => {
@@ -51,11 +52,12 @@ function rewrite(lines: string[], { line, written, revised }: Update): string[] 
   return [...lines.slice(0, line), ...body, ...after];
 }
 
-/** `updates` are in the order of the file. Returns why each was not made. */
+/** `updates` must be in the order of the file. For each, it returns why it was refused, or undefined if it was made. */
 export async function updateFile(path: string, updates: Update[]): Promise<(Refusal | undefined)[]> {
   const bytes = readFileSync(path);
   if (!isUtf8(bytes)) return updates.map(() => "encoding");
 
+  // Split after each line break, so that every line keeps its own.
   let lines = bytes.toString().split(/(?<=\n|\r(?!\n))/);
   const refusals: (Refusal | undefined)[] = [];
   // From the last to the first, so that no update moves the line of another.

@@ -1,4 +1,4 @@
-// `steplog html` with a chapter or a folder.
+// `steplog html` with a chapter or a folder: writes the pages as files that need no server.
 
 import { existsSync, lstatSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
@@ -30,7 +30,10 @@ function checkReplaceable(path: string): void {
   if (!isOurs) throw new UsageError((_, language) => printable(chapterMessages[language].notOurs(path)));
 }
 
-/** Writes one chapter's page. A link to another chapter leads to where this command would write that one's page. */
+/**
+ * Writes one chapter's page, to `given` (the value of `--output`) or else beside the chapter.
+ * A link to another chapter points to where the same command would write that chapter's page.
+ */
 export async function writeChapter(
   path: string,
   given: string | undefined,

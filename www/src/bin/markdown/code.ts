@@ -1,4 +1,5 @@
-// Renders code blocks: fences, VitePress' `<<<`, and their titles and tabs.
+// A markdown-it plugin that renders code blocks, with their titles and tabs. Besides fences, it reads VitePress'
+// snippets: a line such as `<<< src/Main.java` shows that file as a code block.
 
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
@@ -48,6 +49,7 @@ function codeHtml(lines: MarkedLine[], language: string, highlight: Highlight): 
   return `<code${attributes}>${marked.join("") || "\n"}</code>`;
 }
 
+/** Warns of other generators' syntax in a code block, which steplog shows as it is written. */
 function warnOfUnread(lines: Line[], info: string, place: Place, source: Source): void {
   const { say } = source;
   const language = languageOf(info);
@@ -121,6 +123,7 @@ export function code(markdown: MarkdownIt, source: Source, highlight: Highlight,
       const language = languageOf(info);
       const pre = `<pre data-line="${start}">${codeHtml(lines, language, highlight)}</pre>\n`;
       const title = titleIn(info);
+      // A block directly inside a code group becomes one of its tabs.
       if (group?.level === token.level - 1)
         asHtml(token, addTab(group, title || snippet?.name || language || "text", pre));
       else asHtml(token, title ? `<div class="code-title">${escape(title)}</div>${pre}` : pre);

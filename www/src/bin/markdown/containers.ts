@@ -30,6 +30,7 @@ function admonition(state: StateBlock, start: number, end: number): boolean {
 /** Turns each quotation that begins with a mark such as `[!TIP]` into a box. */
 function alerts({ tokens }: StateCore): void {
   for (const [index, quote] of tokens.entries()) {
+    // A quotation's tokens are blockquote_open, paragraph_open, and then the text.
     const text = tokens[index + 2];
     if (quote.type !== "blockquote_open" || text?.type !== "inline") continue;
 

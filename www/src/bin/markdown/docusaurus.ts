@@ -1,4 +1,8 @@
-// Rewrites the three ways in which Docusaurus shows code without a plain fence, so that `check` runs that code too.
+// Rewrites the three ways in which Docusaurus shows code without a plain fence, so that `check` runs that code too:
+//
+// - A fence with the language `mdx-code-block` is removed, and its content stays.
+// - `<Part />`, after `import Part from "./_part.md"`, is replaced by that file. Docusaurus calls it a partial.
+// - A `<CodeBlock>` component becomes a fence.
 
 import type { Line } from "../chapter/source.js";
 import { FENCE } from "./fences.js";
@@ -16,8 +20,10 @@ const LONG_FENCE = "~".repeat(8);
 export function withPlainFences(lines: Line[], readPartial: (path: string, line: Line) => Line[]): Line[] {
   const result: Line[] = [];
   const partials = new Map<string, string>();
+  /** The markers of the ordinary fence and of the `mdx-code-block` that are open at the current line. */
   let codeFence: string | undefined;
   let mdxFence: string | undefined;
+  /** The lines before this index belong to a `<CodeBlock>` that has been converted. */
   let nextIndex = 0;
 
   for (const [index, line] of lines.entries()) {

@@ -1,4 +1,5 @@
-// Finds the slips in Markdown after which a code block is shown wrongly, or not at all.
+// A markdown-it plugin that reports mistakes with code fences, after which a block is shown wrongly or not at all.
+// Examples are a missing closing fence, and a missing blank line between an HTML tag and a fence.
 
 import type { MarkdownIt, Token } from "markdown-it";
 
@@ -9,8 +10,8 @@ import { CODE_INDENT, indentOf, lineBreaks, readIndented, textAt } from "./token
 export const FENCE = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)(?<fence>`{3,}|~{3,})(?<info>[^`]*)$/;
 
 /**
- * What a paste from a web page or an input method adds, and an editor does not show.
- * Markdown does not take it for a space.
+ * Invisible characters, such as a zero-width or a non-breaking space, which pasting or an input method can add.
+ * Markdown does not treat them as spaces, so one of them can break a fence.
  */
 const INVISIBLE = /(?! )[\p{Cf}\p{Zs}]/gu;
 
@@ -27,17 +28,21 @@ function checkFences({ type, content, markup, map }: Token, source: Source): voi
   const [start, end] = map;
   const lines = content.split("\n");
   if (type === "fence") {
+    // A closed block has two more lines than its content. An opening fence in the content means that the block has
+    // swallowed the next one.
     const lacksClosingLine = end - start < lineBreaks(content) + 2;
     if (lines.some((line) => opens(line, markup))) source.report(source.placeOf(start), say.unclosedFence);
     else if (lacksClosingLine) source.warn(source.placeOf(start), say.unclosedFence);
   } else if (type === "inline") {
+    // A fence has been read as part of a paragraph.
     const index = lines.findIndex((line) => opens(line));
     if (index > 0) source.warn(source.placeOf(start + index), say.fenceInParagraph);
   } else if (type === "html_block" && markup !== "jsx" && !/^\s*<(!--|script|style|pre)/.test(content)) {
+    // A fence directly below an HTML tag has been read as part of that HTML.
     const index = lines.findIndex((line) => /^\s*(```|~~~)/.test(line));
     if (index < 0) return;
 
-    // Some generators need no blank line there. Our own markup is documented with one.
+    // Some generators need no blank line there, so it is only a warning. Steplog's own markup requires one.
     const isOurs = /(<\/?|data-)step-/.test(content);
     if (isOurs) source.report(source.placeOf(start + index), say.unrenderedFence);
     else source.warn(source.placeOf(start + index), say.unrenderedFence);
@@ -63,7 +68,8 @@ function warnOfInvisible(source: Source): void {
 export function fences(markdown: MarkdownIt, source: Source): void {
   warnOfInvisible(source);
 
-  // Hexo and MkDocs read a fence at any indentation.
+  // Hexo and MkDocs accept a fence at any indentation, where Markdown would see indented code. So if the indented lines
+  // have a fence, they are read as Markdown, with a warning.
   markdown.block.ruler.before("code", "indented_fence", (state, start, end) => {
     for (let line = start; line < end && (state.isEmpty(line) || indentOf(state, line) >= CODE_INDENT); line++)
       if (opens(textAt(state, line))) {

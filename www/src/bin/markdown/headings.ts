@@ -7,7 +7,7 @@ import { escape, escapeAttribute } from "../../basics/escape-html.js";
 import { asHtml, htmlToken } from "./tokens.js";
 
 /** The author's id at the end of a heading, such as `{#send}`. */
-const OWN_ID = /(?<!\s)\s*\{:?\s*#([^\s}]+)[^}]*\}$/;
+const EXPLICIT_ID = /(?<!\s)\s*\{:?\s*#([^\s}]+)[^}]*\}$/;
 /** A placeholder for the table of contents, such as `[[toc]]`. */
 const CONTENTS = /^(\[\[_?toc_?\]\]|@?\[toc\])$/i;
 
@@ -19,6 +19,7 @@ interface Heading {
   ids: string[];
 }
 
+/** The id that VitePress gives a heading: "2. Send a record" becomes `_2-send-a-record`. */
 const vitePressSlug = (text: string): string =>
   text
     .normalize("NFKD")
@@ -30,11 +31,11 @@ const vitePressSlug = (text: string): string =>
     .toLowerCase();
 
 /** Removes an `{#id}` from the end of a heading, and returns the id. */
-function takeOwnId(children: Token[]): string | undefined {
+function takeExplicitId(children: Token[]): string | undefined {
   const last = children.at(-1);
   if (last?.type !== "text") return undefined;
 
-  const match = OWN_ID.exec(last.content);
+  const match = EXPLICIT_ID.exec(last.content);
   if (!match) return undefined;
 
   last.content = last.content.slice(0, match.index);
@@ -58,10 +59,10 @@ function readHeadings(tokens: Token[]): Heading[] {
     if (open.type !== "heading_open") continue;
 
     const children = tokens[index + 1]?.children ?? [];
-    const ownId = takeOwnId(children);
+    const explicitId = takeExplicitId(children);
     const text = plainText(children);
-    if (ownId !== undefined) {
-      headings.push({ open, children, text, id: ownId, alias: "" });
+    if (explicitId !== undefined) {
+      headings.push({ open, children, text, id: explicitId, alias: "" });
       continue;
     }
 
@@ -85,6 +86,7 @@ export function sectionAt<Line extends { text: string }>(lines: Line[], id: stri
   const start = all[index]?.open;
   if (!start) return undefined;
 
+  // The tags "h1" to "h6" compare as their levels do.
   const next = all.slice(index + 1).find(({ open }) => open.tag <= start.tag)?.open;
   return lines.slice(start.map?.[1], next?.map?.[0]);
 }

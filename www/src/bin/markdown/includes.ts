@@ -1,11 +1,11 @@
-// The syntax of includes, and the lines of a file that one selects.
+// Parses the directives with which VitePress and mdBook include a file, and selects the lines that a directive names.
 
 import { extname } from "node:path";
 
 import { sectionAt } from "./headings.js";
 import { type TextLine, anchorNamed, regionMarker, regionsNamed } from "./regions.js";
 
-/** VitePress' comment, or mdBook's helper, which a backslash escapes. */
+/** Either `<!-- @include: path -->` of VitePress, or `{{#include path}}` of mdBook, which a backslash can escape. */
 export const INCLUDE = /(<!--\s*@include:.*?-->|\\?\{\{\s*#include\s[^}]*\}\})/;
 /** VitePress' `<<< path#region{highlighted lines and language} [title]`. */
 const SNIPPET = /^<<<\s*([^<\s].*?)(?<!\s)(?:#([^\s{[/]+))?(?:\s*\{([\d,-]*)\s*([\w#+-]*)[^}]*\})?(?:\s*(\[.*\]))?\s*$/;
@@ -38,7 +38,9 @@ export function parseInclude(directive: string): Include {
   return { syntax: "mdBook", path, region, ...rangeOf(first, last) };
 }
 
-/** `info` is what would follow a fence around the same code. */
+/**
+ * Parses a `<<<` line. The returned `info` is what would follow the opening fence if the code were written in place.
+ */
 export function parseSnippet(
   line: string,
   isFile: (path: string) => boolean,
@@ -71,6 +73,7 @@ function selectRegion<Line extends TextLine>(
 
   const regions = regionsNamed(all, name);
   if (regions === "unclosedRegion" || regions.length === 0) {
+    // In `<!-- @include: a.md#name -->`, the name can also be that of a heading.
     const lines = syntax === "comment" ? sectionAt(all, name) : undefined;
     if (lines) return { lines };
     return regions === "unclosedRegion" ? regions : "noRegion";

@@ -1,25 +1,28 @@
-// The notations with which site generators mark or hide a code block's lines.
-// A reader does not see them, so they do not run.
+// Reads the notations with which site generators highlight, remove or hide lines of a code block, such as
+// `// [!code --]`. The notations themselves are removed, so that they are neither shown nor run.
 
 import { isUnifiedDiff } from "../../dom/code-block.js";
 import type { Line, Source } from "../chapter/source.js";
 
 /** Shiki's marks, such as `[!code --]`, or `[!code focus:3]` for three lines. */
 const NOTATION = / ?\[!code (--|\+\+|highlight|hl|focus|error|warning|word:[^\]:]+)(?::(\d+))?\]/g;
+/** The comment sign that is left at the end of a line once its notation has been removed. */
 const EMPTY_COMMENT = /(?<!\s)\s*(\/\/|#|(?<!\S)(--|;|REM)|\/\*\s*\*\/|<!--\s*-->)\s*$/;
 /** Docusaurus' comments, each on a line of its own. */
 const MAGIC_COMMENT = /^[ \t]*(?:\/\/|#|--|\/\*|<!--)[ \t]*highlight-(next-line|start|end)\s*(?:(?:\*\/|-->)\s*)?$/;
-/** Docusaurus leaves those comments in a block that numbers its highlighted lines. */
+/** Line numbers after the fence, such as `{1,3-5}`. In such a block, Docusaurus does not read its comments. */
 const LINE_NUMBERS = /\{[\d,-]+\}/;
 
 export interface MarkedLine extends Line {
-  /** The name of the element that goes around it. */
+  /** The HTML element that wraps the line: "del", "ins" or "mark". */
   element?: string | undefined;
   /** It runs, but is not shown. */
   isHidden?: boolean;
 }
 
-/** `info` is the text after the opening fence. */
+/**
+ * The language in the text after an opening fence. `java {1}` gives "java", and `diff lang="java"` gives "diff-java".
+ */
 export function languageOf(info: string): string {
   const language = /^(?:\{\s*\.)?([\w+#-]+)/.exec(info)?.[1]?.toLowerCase().replace(/-vue$/, "") ?? "";
   const changed = language === "diff" && /\blang="(\w+)"/.exec(info)?.[1];

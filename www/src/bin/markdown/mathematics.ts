@@ -1,4 +1,4 @@
-// Keeps a formula as its source, in which Markdown would take `_`, `*` and `\` for its own.
+// A markdown-it plugin that shows a formula as its source. Otherwise Markdown would interpret its `_`, `*` and `\`.
 
 import type { MarkdownIt, StateBlock, StateInline } from "markdown-it";
 

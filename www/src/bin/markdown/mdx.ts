@@ -1,5 +1,6 @@
 // Reads MDX without running its JavaScript.
-// Imports, comments and components' tags are left out, and the Markdown between them stays.
+// MDX is Markdown with JSX. Imports, comments and components' tags are left out, and the Markdown between them stays.
+// Most functions here are markdown-it rules, which return whether they have matched. With `silent`, they only test.
 
 import type { MarkdownIt, StateBlock, StateInline } from "markdown-it";
 
@@ -28,7 +29,7 @@ function matchAt(pattern: RegExp, text: string, offset: number): string | undefi
   return pattern.exec(text)?.[0];
 }
 
-/** Gets each part that needs JavaScript, with its line, counted from 0. */
+/** Is called for each part that needs JavaScript, with the line of that part, counted from 0. */
 type OnUnknown = (kind: "component" | "unknownOption", text: string, line: number) => void;
 
 const onlyLineBreaks = (text: string): string => "\n".repeat(lineBreaks(text));
@@ -60,14 +61,16 @@ export function jsxAsHtml(jsx: string, onUnknown: OnUnknown): string {
   });
 }
 
-function block(state: StateBlock, start: number, end: number, silent: boolean): boolean {
+/** Reads lines that have only JSX tags and comments. */
+function jsxBlock(state: StateBlock, start: number, end: number, silent: boolean): boolean {
   const jsx = matchAt(WHOLE_LINES, state.src, startOf(state, start));
   if (!jsx || start + lineBreaks(jsx) >= end) return false;
   if (!silent) pushBlock(state, "html_block", start, start + lineBreaks(jsx) + 1, `${jsx}\n`).markup = "jsx";
   return true;
 }
 
-function inline(state: StateInline, silent: boolean): boolean {
+/** Reads a JSX tag or comment within a paragraph. */
+function jsxInline(state: StateInline, silent: boolean): boolean {
   const jsx = matchAt(INLINE, state.src, state.pos);
   if (!jsx || state.pos + jsx.length > state.posMax) return false;
   if (!silent) state.push("html_inline", "", 0).content = jsx;
@@ -107,7 +110,7 @@ export function mdx(markdown: MarkdownIt): void {
   const { ruler } = markdown.block;
   ruler.at("indented_fence", indented);
   ruler.before("table", "module_code", moduleCode);
-  ruler.before("html_block", "jsx", block, INTERRUPTS);
+  ruler.before("html_block", "jsx", jsxBlock, INTERRUPTS);
   ruler.before("html_block", "summary", summary);
-  markdown.inline.ruler.after("html_inline", "jsx", inline);
+  markdown.inline.ruler.after("html_inline", "jsx", jsxInline);
 }

@@ -1,4 +1,5 @@
-// Gives links, images and the author's HTML a `data-line`, and warns of the syntax in prose that is not understood.
+// A markdown-it plugin for everything outside code blocks. It gives links, images and the author's HTML a `data-line`,
+// so that later errors can name their line. It also warns of other generators' syntax, which is shown as plain text.
 
 import type { MarkdownIt, Token } from "markdown-it";
 import { html } from "parse5";
@@ -8,7 +9,7 @@ import type { Source } from "../chapter/source.js";
 import { jsxAsHtml } from "./mdx.js";
 import { lineBreaks } from "./tokens.js";
 
-/** What is inside these is not shown as markup. A placeholder such as `<title>` opens one. */
+/** The elements whose content is not shown as markup. A placeholder such as `<title>` opens one by accident. */
 export const OPAQUE = "title textarea template script style xmp plaintext iframe noembed noframes noscript".split(" ");
 /** The start of a tag that gets a `data-line`. */
 const NUMBERED = new RegExp(
@@ -34,6 +35,7 @@ const FOREIGN = new RegExp(
 );
 const QUOTED_CHARACTERS_MAX = 60;
 
+/** Whether a tag looks like a Vue or React component, such as `<Tabs>`, and is not an HTML element. */
 const isComponent = (name: string): boolean =>
   /^[A-Z].*[a-z]/.test(name) && html.getTagID(name.toLowerCase()) === html.TAG_ID.UNKNOWN;
 
@@ -47,25 +49,27 @@ function warnOfForeign(text: string, line: number, source: Source, isMdx: boolea
 /** Returns the author's HTML as the page needs it, with a `data-line` on its tags. */
 function readHtml({ content, block }: Token, line: number, source: Source, isMdx: boolean): string {
   const { say } = source;
+  // Vue's `<script setup>` needs a build step, and is left out.
   if (/^\s*<script[^>]* setup\b[^]*<\/script>\s*$/.test(content)) {
     source.warn(source.placeOf(line), say.unknownOption("<script setup>"));
     return "";
   }
 
+  // A comment, a script or a style stays as it is. One without its end would hide the rest of the chapter.
   if (/^\s*<(!--|script|style)/.test(content)) {
     if (block && !/-->|<\/(script|style)>/.test(content))
       source.report(source.placeOf(line), say.hidesRest(content.trim().split(/\s/, 1).join()));
     return content.replace(/^\s*<script(?=[^>]* src=)/, `$& data-line="${line}"`);
   }
 
-  // What nothing closes is a type or a placeholder, as in List<String>.
+  // A tag without an end tag anywhere is a type or a placeholder, as in List<String>, and is shown as text.
   const [, bare = ""] = /^<(\w+)>$/.exec(content) ?? [];
   if (isComponent(bare) && !source.lines.some(({ text }) => text.includes(`</${bare}`))) return escape(content);
 
   const markup = isMdx
     ? jsxAsHtml(content, (kind, text, at) => source.warn(source.placeOf(line + at), say[kind](text)))
     : content;
-  // HTML ignores the slash, and would put the rest of the chapter into the element.
+  // Write `<Tag />` as `<Tag></Tag>`. HTML ignores the slash, and would put the rest of the chapter into the element.
   const closed = markup.replace(SELF_CLOSING, (tag, name: string, attributes: string) =>
     isMdx || isComponent(name) || name === "iframe" ? `<${name}${attributes}></${name}>` : tag,
   );
@@ -112,6 +116,7 @@ export function prose(markdown: MarkdownIt, source: Source, isMdx: boolean): voi
 
     if (type !== "inline") return;
 
+    // Find each child's line, by counting the line breaks between the previous child and this one.
     let line = start;
     let counted = 0;
     for (const child of token.children ?? []) {
@@ -122,7 +127,8 @@ export function prose(markdown: MarkdownIt, source: Source, isMdx: boolean): voi
     }
   };
 
-  // Before `text_join`, an escaped character is still a token of its own.
+  // This runs before `text_join`, while an escaped character is still a token of its own, and so causes no warning.
+  // In inline mode, markdown-it renders only the title of a box, whose line the caller passes in `env`.
   markdown.core.ruler.before("text_join", "prose", ({ tokens, inlineMode, env }) => {
     let line = inlineMode ? Number(env["line"]) : 0;
     for (const token of tokens) {

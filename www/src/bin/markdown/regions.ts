@@ -1,4 +1,5 @@
-// The named parts of an included file: VitePress' regions and mdBook's anchors.
+// An include can name a part of its file. This finds such parts: VitePress' regions, which lie between `#region name`
+// and `#endregion`, and mdBook's anchors, which lie between `ANCHOR: name` and `ANCHOR_END: name`.
 
 /** An editor's fold, such as `// #region send`. `style` is how its comment begins. */
 const REGION = /^[ \t]*(?<style>\/\/|\/\*|<!--|--|::|#pragma|#|REM)[ \t]*#?(?<end>end ?)?region\b(?<rest>.*)/i;
@@ -11,7 +12,7 @@ export interface TextLine {
 
 interface Marker {
   style: string;
-  /** An end may have none. */
+  /** Empty for an end marker without a name. */
   name: string;
   isEnd: boolean;
 }
@@ -28,7 +29,9 @@ export function regionMarker(text: string): Marker | undefined {
   return { style, name: rest.replace(COMMENT_END, "").trim(), isEnd: end !== undefined };
 }
 
-/** An end closes the innermost region of its name, or without a name the innermost one in its style of comment. */
+/**
+ * Whether an end marker can close a region. One with a name needs the same name, and any other the same comment style.
+ */
 const closes = (end: Marker, start: Marker): boolean =>
   end.name ? end.name === start.name : end.style === start.style;
 
@@ -49,6 +52,7 @@ export function regionsNamed<Line extends TextLine>(lines: Line[], name: string)
     const depth = open.findLastIndex((start) => closes(marker, start));
     if (depth < 0) continue;
 
+    // This also closes any regions inside it. A region within another of the same name is not listed separately.
     const [start] = open.splice(depth);
     if (start?.name === name && !isOpen())
       regions.push({ lines: lines.slice(start.index + 1, index), style: start.style });
@@ -57,7 +61,7 @@ export function regionsNamed<Line extends TextLine>(lines: Line[], name: string)
   return isOpen() ? "unclosedRegion" : regions;
 }
 
-/** The lines from an anchor's first start to its next end, without those of other anchors, as in mdBook. */
+/** The lines between an anchor's first start and its next end, without other anchors' marker lines, as in mdBook. */
 export function anchorNamed<Line extends TextLine>(lines: Line[], name: string): Line[] | undefined {
   const anchors = lines.map(({ text }) => ANCHOR.exec(text)?.groups);
   const start = anchors.findIndex((anchor) => anchor?.["name"] === name && !anchor["end"]);

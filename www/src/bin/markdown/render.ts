@@ -1,5 +1,5 @@
-// Markdown as HTML, by markdown-it, which VitePress uses too.
-// A `data-line` in the result is an index of the source's lines.
+// Renders a chapter's Markdown as HTML. It uses markdown-it, as VitePress does, with the plugins in this folder.
+// The `data-line` attributes in the result are indexes into `source.lines`.
 
 import createMarkdown, { type StateCore } from "markdown-it";
 import cjkFriendly from "markdown-it-cjk-friendly";
@@ -14,6 +14,7 @@ import { mathematics } from "./mathematics.js";
 import { isMdx, mdx } from "./mdx.js";
 import { prose } from "./prose.js";
 
+/** Turns `[ ]` or `[x]` at the start of a list item into a checkbox. The item's text is its third token. */
 function taskLists({ tokens }: StateCore): void {
   const checkbox = (_: string, mark: string): string =>
     `<input type="checkbox" disabled${mark === " " ? "" : " checked"}> `;
@@ -37,9 +38,9 @@ export function render(source: Source, highlight: Highlight): { html: string; pl
 
   if (hasJsx) markdown.use(mdx);
   markdown.core.ruler.after("block", "task_lists", taskLists);
-  // `kafka-topics.sh` and `group.id` are no addresses.
+  // Names such as `kafka-topics.sh` and `group.id` must not become links.
   markdown.linkify.set({ fuzzyLink: false });
-  // The author's HTML can have any address too. The default refuses an SVG image in a `data:` URL.
+  // Accept every address, since the author's HTML can have any too. The default refuses an SVG in a `data:` URL.
   markdown.validateLink = () => true;
 
   return { html: markdown.render(source.lines.map(({ text }) => `${text}\n`).join("")), places };

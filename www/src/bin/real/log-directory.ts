@@ -17,7 +17,7 @@ function unlessDeleted<T>(read: () => T): T | undefined {
   }
 }
 
-/** Reads an index up to its first page of zeros. That of an active segment has megabytes of zeros after its entries. */
+/** Reads an index file up to its first page of zeros. An active segment's index has megabytes of zeros at its end. */
 function readIndex(path: string): Buffer {
   const file = openSync(path, "r");
   try {

@@ -1,3 +1,5 @@
+// The text of `steplog check --real`.
+
 import type { Language } from "../../messages/language.js";
 
 const en = {

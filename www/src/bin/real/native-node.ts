@@ -1,4 +1,5 @@
-// One node as a process of the native binary, with the sockets to it. It executes the effects of the node's relay.
+// One Kafka node of `steplog check --real`, as a process of the native binary. In the simulated network, a relay takes
+// the node's place. This class executes the relay's effects: it starts and signals the process, and forwards bytes.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { type Socket, connect } from "node:net";
@@ -104,12 +105,13 @@ export class NativeNode {
 
     let log = "";
     child.stderr.setEncoding("utf8").on("data", (text: string) => (log = (log + text).slice(-LOG_CHARACTERS_MAX)));
-    // Its only line says that it is ready.
+    // The process prints one line on stdout, when it is ready.
     child.stdout.once("data", () => {
       if (!this.#stoppedBy) this.#report("ready");
     });
     child.on("spawn", () => this.#owner.onStart());
     child.on("error", ({ message }) => (log = message));
+    // As in a shell, the exit status after a signal is 128 plus the signal's number.
     child.on("close", (code, signal) => this.#onExit(signal ? 128 + constants.signals[signal] : (code ?? 0), log));
   }
 

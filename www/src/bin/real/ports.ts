@@ -9,7 +9,10 @@ export class Ports {
   readonly #ports = new Map<string, number>();
   readonly #holders: Socket[] = [];
 
-  /** An accepted connection keeps the system from assigning a port elsewhere, and still lets a node listen on it. */
+  /**
+   * Picks a free port for `address`, and keeps a connection to that port open after closing the listener.
+   * The connection keeps the system from giving the port to anyone else, and still lets a node listen on it.
+   */
   async reserve(address: string): Promise<void> {
     const server = createServer((socket) => this.#hold(socket)).listen(0, LOOPBACK);
     await once(server, "listening");

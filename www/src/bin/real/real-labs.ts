@@ -1,4 +1,5 @@
-// The host of `steplog check --real`: a chapter's labs on native processes. It refuses a lab that they cannot run.
+// Runs a chapter's labs on native processes, for `steplog check --real`. It wraps the host that opens simulated labs,
+// and refuses a lab that native processes cannot run. The blocks of such a lab are skipped.
 
 import { constants, tmpdir } from "node:os";
 
@@ -50,6 +51,7 @@ export class RealLabs<L extends Lab> implements Host<L>, RunOwner {
     this.#simulated = simulated;
   }
 
+  /** Returns the lab if it can run for real. Otherwise it frees the lab's session, and throws the reason. */
   #accept(opened: Opened): Opened {
     const { session } = opened.kind === "shown" ? opened.run : opened;
     const obstacle = session.realObstacle();

@@ -1,5 +1,8 @@
 // A run whose nodes are native processes.
-// Its time follows the clock, so a move ahead is a wait, and there is none back.
+// Its time follows the real clock, so seeking ahead means waiting, and seeking back is impossible.
+//
+// A loop of steps drives it. Each step gives the session the elapsed time and what the processes have sent, and then
+// passes the session's effects to the processes.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,8 +18,12 @@ import { NativeNode, type NodeOwner } from "./native-node.js";
 import { Ports } from "./ports.js";
 import { RealWaits } from "./waits.js";
 
-/** The clients' time does not jump after this process was busy, or their requests would time out unsent. */
+/**
+ * The most time that one step gives the session. If this process was busy for longer, the clients' clock must not
+ * jump, or their requests would time out before they are sent.
+ */
 const STEP_MS_MAX = 100;
+/** The longest pause between two steps. */
 const IDLE_MS_MAX = 20;
 
 export interface RunOwner extends Pick<NodeOwner, "binary" | "onStart"> {
@@ -32,7 +39,7 @@ export class RealRun extends LiveRun implements ChapterRun {
   readonly #ports = new Ports();
   readonly #nodes = new Map<number, NativeNode>();
   readonly #waits = new RealWaits();
-  /** The callbacks of those who wait for the next step. */
+  /** The callbacks that resolve the promises of `#until` at the next step. */
   readonly #waiting: (() => void)[] = [];
   #timer: NodeJS.Timeout | undefined;
   #isStepDue = false;
@@ -115,7 +122,7 @@ export class RealRun extends LiveRun implements ChapterRun {
     }
   }
 
-  /** Gives the session the time and the nodes' inputs, and the nodes its effects. Returns how long it is idle. */
+  /** Exchanges inputs and effects with the session. Returns the milliseconds until the session has more to do. */
   #exchange(): number {
     const nowMs = performance.now();
     const spanMs = Math.min(nowMs - this.#steppedAtMs, STEP_MS_MAX);

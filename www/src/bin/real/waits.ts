@@ -1,9 +1,10 @@
-// How long the runner waits in real time. The simulator's waits cost nothing, so its run shows which ones are needed.
+// How long the runner waits for a block of `steplog check --real`. Long waits cost nothing in the simulator, but here
+// they take real time. So the chapter is simulated first, and a wait is shortened where that run shows it to be safe.
 
 import type { Job } from "../../chapter/job.js";
 import { BACKGROUND_QUIET_S, CONSUMER_QUIET_S, WAITS, type Waits } from "../../chapter/limits.js";
 
-/** How long a block may work that was endless in the simulator. */
+/** How long a block may keep working, if it never ended in the simulator. */
 const ENDLESS_S = 10;
 /** How long a consumer of a stable group needs to get a record that has been written. */
 const DELIVERY_S = 2;
@@ -27,19 +28,22 @@ export class RealWaits {
 
     const isRebalancing = nowUs < (this.#rebalancedUs.get(job) ?? -Infinity) + DELIVERY_S * 1e6;
     const { longestPauseS = 0, isEndless = false, hasReceived = false } = simulated?.settled ?? {};
-    // It may be waiting for something that the simulator's longer waits had left behind, such as a session's end.
+    // The consumer got records in the simulator, but has none yet here. It may be waiting for something that had
+    // already happened during the simulator's longer waits, such as the expiry of an earlier member's session.
     const isBehind = hasReceived && !job.hasReceived && !job.settled;
-    const mayResume = isRebalancing || isBehind || nowUs < this.#nodeChangedUs + FAILOVER_S * 1e6;
+    const mayBeFailingOver = nowUs < this.#nodeChangedUs + FAILOVER_S * 1e6;
+    // In these cases a quiet consumer may still get records, so it needs the full waits.
+    const mayResume = isRebalancing || isBehind || mayBeFailingOver;
     const { lacksOutput } = job;
 
     const isSurelyEndless = isEndless && simulated?.stop && !isBehind && !lacksOutput;
     const hasEndedInSimulator = simulated && !simulated.stop;
     return {
       quietS: mayResume ? WAITS.quietS : Math.min(longestPauseS + BACKGROUND_QUIET_S, WAITS.quietS),
-      deliveryS: mayResume ? WAITS.deliveryS : DELIVERY_S,
+      backgroundMinS: mayResume ? WAITS.backgroundMinS : DELIVERY_S,
       endlessS: isSurelyEndless ? ENDLESS_S : WAITS.endlessS,
-      besideS: lacksOutput ? WAITS.besideS : ENDLESS_S,
-      lastS: hasEndedInSimulator ? WAITS.lastS : CONSUMER_QUIET_S,
+      backgroundMaxS: lacksOutput ? WAITS.backgroundMaxS : ENDLESS_S,
+      finishS: hasEndedInSimulator ? WAITS.finishS : CONSUMER_QUIET_S,
     };
   }
 }

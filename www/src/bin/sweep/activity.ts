@@ -3,11 +3,11 @@
 import type { WasmCluster } from "../../cluster/cluster.js";
 import { FETCHES, JOINS } from "./fault.js";
 
-/** A service without a group, or whose groups have lag, gets this many times as long. */
+/** A service that has lag, or has no group, must be idle for this many times `--idle` before it counts as finished. */
 export const UNFINISHED_FACTOR = 5;
 /** The requests that show progress without changing a group. */
 const WRITES = ["Produce", "ShareAcknowledge"];
-/** A framework may create topics or read metadata long before it sends any of these. */
+/** The requests that show that a service has started. A framework may create topics or read metadata long before. */
 const WORK = [...WRITES, ...JOINS, ...FETCHES];
 
 type Group = ReturnType<WasmCluster["loop"]["engine"]["groups"]>[number];
@@ -35,7 +35,7 @@ export class Activity {
     this.#fetchesAtStart = this.#count(FETCHES);
   }
 
-  /** The idle time begins again. */
+  /** Restarts the idle time. */
   touch(): void {
     this.#state = "";
   }
@@ -45,7 +45,10 @@ export class Activity {
     return this.#count(WORK) === this.#workAtStart;
   }
 
-  /** Whether no record was sent, and no group has changed its members or offsets. Call it often. */
+  /**
+   * Whether no record was sent, and no group has changed its members or offsets, for `ms`.
+   * It notices changes by comparing the state with that of the previous call, so it must be called often.
+   */
   isIdleFor(ms: number): boolean {
     if (this.isStarting) return false;
 
@@ -63,7 +66,8 @@ export class Activity {
     if (idleMs < ms) return false;
 
     const consumers = engine.consumerProgress();
-    // A rebalance can wait a whole session for a member that its client has abandoned after a fault.
+    // A service is not idle while a group with lag is rebalancing. That can take a whole session timeout, if a client
+    // has abandoned its membership after a fault.
     const rebalancing = groups.filter(({ state, members }) => state !== "Stable" && members.length > 0);
     if (rebalancing.some(({ id }) => consumers.find(({ group }) => group === id)?.lag !== 0)) return false;
 

@@ -13,7 +13,7 @@ import type { Sweep } from "./settings.js";
 /** How long the brokers get to handle what a process sent just before its end. */
 export const SETTLE_MS = 50;
 const POLL_MS = 10;
-/** How often one run restarts a command that has exited. The restart after a crash does not count. */
+/** How many times one run may restart a command that has exited. The restart after a crash does not count. */
 const RESTARTS_MAX = 3;
 /** How long a service gets for an orderly shutdown. */
 const SHUTDOWN_MS = 10_000;
@@ -21,10 +21,11 @@ const SHUTDOWN_MS = 10_000;
 const SESSION_MAX_MS = 1_800_000;
 const ADVANCE_MS = 1_000;
 
-/** The fault of a run. */
+/** The fault of a run, as `Injection` implements it. */
 interface Intervention {
+  /** Whether the fault has happened. */
   readonly isHit: boolean;
-  /** This is called often, and nothing else happens until it resolves. */
+  /** Injects the fault if its moment has come. The supervising loop calls this often, and waits for it. */
   causeIfDue(application: Application, sweep: Sweep): Promise<void>;
 }
 
@@ -39,11 +40,11 @@ export class Application {
   ignoredSigterm = false;
   /** The fault, and what followed it. */
   readonly steps: Step[] = [];
-  /** How many groups had members when the sweep ended it. */
+  /** How many groups had members when the sweep ended the application. */
   activeGroups = 0;
-  /** Its consumers that still polled then. Only a strict sweep of a service waits to see that. */
+  /** The consumers that still polled at the end. They are counted only in a strict sweep of a service. */
   polling: Consumers | undefined;
-  /** How many fewer those are than without a fault. */
+  /** How many fewer consumers polled at the end than in the run without a fault. */
   stoppedConsumers = 0;
   readonly #sweep: Sweep;
   readonly #cluster: WasmCluster;
@@ -53,16 +54,21 @@ export class Application {
   readonly #started: Child[] = [];
   /** The running processes, each with its instance number, which a restart keeps. */
   readonly #running = new Map<Child, number>();
-  /** The consumers of one instance at the end of the first run. */
-  readonly #usual: Consumers | undefined;
-  /** This count stands in for `#usual` if there is no first run. */
+  /** The consumers of one instance at the end of the run without a fault. */
+  readonly #baselineConsumers: Consumers | undefined;
+  /** The number of group members before the fault. It replaces `#baselineConsumers` if `--only` runs no baseline. */
   #membersBeforeFault = 0;
   #restartsAfterExit = 0;
   #deadline = 0;
   #endsWhenIdle: boolean;
 
-  constructor(sweep: Sweep, cluster: WasmCluster, env: Record<string, string>, usual: Consumers | undefined) {
-    this.#usual = usual;
+  constructor(
+    sweep: Sweep,
+    cluster: WasmCluster,
+    env: Record<string, string>,
+    baselineConsumers: Consumers | undefined,
+  ) {
+    this.#baselineConsumers = baselineConsumers;
     this.#sweep = sweep;
     this.#cluster = cluster;
     this.#env = env;
@@ -70,14 +76,23 @@ export class Application {
     this.#endsWhenIdle = sweep.isService;
   }
 
-  /** Runs the command. With `mustRun`, exit code 0 needs a restart too. Rejects if the sweep is interrupted. */
-  async run(fault: Intervention | undefined, mustRun: boolean): Promise<Outcome> {
+  /**
+   * Runs the command until it has ended or is idle. Rejects if the sweep is interrupted.
+   * With `restartsOnSuccess`, an instance is restarted even if it exits with 0.
+   */
+  async run(fault: Intervention | undefined, restartsOnSuccess: boolean): Promise<Outcome> {
     let failure: string | undefined;
     try {
       await this.#start(0);
-      failure = await this.#supervise(fault, mustRun);
-      if (this.#running.size > 0) this.activeGroups = this.#countActiveGroups();
-      else this.stoppedConsumers = this.#usual ? this.#usual.members + this.#usual.standalone : 0;
+      failure = await this.#supervise(fault, restartsOnSuccess);
+      if (this.#running.size > 0) {
+        this.activeGroups = this.#countActiveGroups();
+      } else {
+        // Every instance has exited, so all of the usual consumers have stopped.
+        this.stoppedConsumers = this.#baselineConsumers
+          ? this.#baselineConsumers.members + this.#baselineConsumers.standalone
+          : 0;
+      }
     } finally {
       const isOrderly = failure === undefined && !this.#sweep.signal.aborted;
       const graceMs = isOrderly ? SHUTDOWN_MS : undefined;
@@ -91,27 +106,29 @@ export class Application {
   }
 
   /** Causes the fault and restarts the instances, until they have ended or are idle. Resolves to any failure. */
-  async #supervise(fault: Intervention | undefined, mustRun: boolean): Promise<string | undefined> {
+  async #supervise(fault: Intervention | undefined, restartsOnSuccess: boolean): Promise<string | undefined> {
     const { timeoutMs, idleMs, signal, isService, isStrict } = this.#sweep;
     for (let tick = 0; this.#running.size > 0; tick++) {
-      // A crash must follow its request closely.
+      // A crash must follow its request closely, so the fault is checked every millisecond, and the rest less often.
       await sleep(1, undefined, { signal });
       const isPollDue = tick % POLL_MS === 0;
 
       const wasHit = fault?.isHit;
-      if (!wasHit && !this.#usual && isPollDue) this.#membersBeforeFault = countMembers(this.#cluster);
+      if (!wasHit && !this.#baselineConsumers && isPollDue) this.#membersBeforeFault = countMembers(this.#cluster);
       await fault?.causeIfDue(this, this.#sweep);
       if (fault?.isHit !== wasHit) {
+        // The fault has just happened, so the timeout and the idle time begin again.
         this.#deadline = performance.now() + timeoutMs;
         this.#activity.touch();
       }
 
-      const failure = await this.#handleExits(fault?.isHit ?? false, mustRun);
+      const failure = await this.#handleExits(fault?.isHit ?? false, restartsOnSuccess);
       if (failure) return failure;
 
       const isIdle = this.#endsWhenIdle && isPollDue && this.#activity.isIdleFor(idleMs);
       if (!isIdle && performance.now() < this.#deadline) continue;
 
+      // The service is idle, or the time is up.
       if (isService && isStrict) await this.#countConsumers();
       // An instance may have stopped polling in order to exit, and then needs its restart.
       if ([...this.#running.keys()].some(({ hasExited }) => hasExited)) continue;
@@ -124,15 +141,15 @@ export class Application {
   }
 
   /** Restarts the instances that have exited, where that is allowed. Resolves to a failure that ends the run. */
-  async #handleExits(isAfterFault: boolean, mustRun: boolean): Promise<string | undefined> {
+  async #handleExits(isAfterFault: boolean, restartsOnSuccess: boolean): Promise<string | undefined> {
     const { isService, check } = this.#sweep;
-    // Otherwise the exit code is the verdict, and a second attempt without the fault would hide it.
+    // Without --service or --check, the exit code is the verdict. A second attempt has no fault, and would hide it.
     const mayRestart = isAfterFault && (isService || check !== undefined);
 
     const exited = [...this.#running].filter(([child]) => child.hasExited);
     for (const [child, instance] of exited) {
       await this.#end(child);
-      if (!child.failure && !mustRun) continue;
+      if (!child.failure && !restartsOnSuccess) continue;
 
       if (child.failure) this.hadError = true;
       if (isAfterFault) this.addStep(`The command ${child.failure ?? "exited with 0"}.`);
@@ -147,15 +164,16 @@ export class Application {
     return undefined;
   }
 
-  /** Guesses the consumers of one instance from what this run has shown, for a sweep without a first run. */
+  /** Guesses the consumers of one instance from this run, because `--only` has no run without a fault. */
   #guessConsumers(): Consumers {
+    // If no member had joined before the fault, one is expected if there is any now.
     const members = this.#membersBeforeFault || Math.min(1, countMembers(this.#cluster));
     return { members, standalone: members === 0 && this.#activity.hasFetched ? 1 : 0 };
   }
 
   async #countConsumers(): Promise<void> {
     const { idleMs, signal } = this.#sweep;
-    const { members, standalone } = this.#usual ?? this.#guessConsumers();
+    const { members, standalone } = this.#baselineConsumers ?? this.#guessConsumers();
 
     const expected = { members: members * this.#running.size, standalone };
     this.polling = await pollingConsumers(this.#cluster, expected, UNFINISHED_FACTOR * idleMs, signal);
@@ -188,7 +206,7 @@ export class Application {
 
   /**
    * Starts a second instance, and pauses the others until `wait` resolves.
-   * Neither may get all records, so the run then ends when they are idle.
+   * The two instances share the records, so neither may reach its usual end. The run then ends when they are idle.
    */
   async addInstance(wait: (instance: Child) => Promise<void>): Promise<void> {
     const others = [...this.#running.keys()];

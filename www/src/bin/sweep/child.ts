@@ -1,4 +1,4 @@
-// One process of the user's, together with every process that it has started.
+// A process that the sweep starts (the command, `--setup` or `--check`), together with all of its descendants.
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -90,8 +90,9 @@ export class Child {
   }
 
   /**
-   * Sends SIGTERM to the process, and to each descendant whose parent has exited. So an application gets it once,
-   * whether its wrapper forwards it or exits. Resolves to whether all have exited in time.
+   * Sends SIGTERM to the process, and later to each descendant once its parent has exited. So an application behind a
+   * wrapper script gets the signal once, whether the wrapper forwards it or just exits.
+   * Resolves to whether all processes have exited within `ms`.
    */
   async terminate(ms: number, signal: AbortSignal): Promise<boolean> {
     const signalled = new Set<number>();
@@ -110,7 +111,8 @@ export class Child {
   }
 
   /**
-   * Sends SIGTERM, and SIGKILL after `graceMs`; with 0, only SIGKILL. Resolves to whether its output had ended by then.
+   * Sends SIGTERM, and SIGKILL after `graceMs`. If `graceMs` is 0, it sends SIGKILL at once.
+   * Resolves to whether stdout and stderr were closed in time. If not, some process has survived with the pipes open.
    */
   async end(graceMs = GRACE_MS): Promise<boolean> {
     this.#signalAll(graceMs > 0 ? "SIGTERM" : "SIGKILL");
@@ -128,9 +130,18 @@ export class Child {
   #signalAll(signal: NodeJS.Signals | 0): void {
     const { pid, exitCode } = this.#process;
     if (pid === undefined) return;
-    if (!isWindows) for (const group of processGroupsOf(pid)) this.#groups.add(group);
-    else if (exitCode === null) spawnSync("taskkill", ["/pid", String(pid), "/t", "/f"]);
-    for (const group of this.#groups) if (!sendSignal(-group, signal)) this.#groups.delete(group);
+
+    if (isWindows) {
+      if (exitCode === null) spawnSync("taskkill", ["/pid", String(pid), "/t", "/f"]);
+    } else {
+      for (const group of processGroupsOf(pid)) this.#groups.add(group);
+    }
+
+    for (const group of this.#groups) {
+      // A negative id addresses the whole group.
+      const hasProcesses = sendSignal(-group, signal);
+      if (!hasProcesses) this.#groups.delete(group);
+    }
   }
 }
 

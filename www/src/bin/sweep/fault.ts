@@ -1,4 +1,7 @@
-// A sweep's faults, and their text form.
+// A sweep's faults, and their text form, such as `crash-after api=OffsetCommit skip=2`.
+//
+// The first word is the action. Each action belongs to a kind, which is what `--faults` selects. The sweep finds the
+// moment for most faults with a request fault of the cluster, which cuts, holds or fails one matching request.
 
 import { UsageError, oneOf } from "../command.js";
 
@@ -14,14 +17,18 @@ export interface Fault {
    * It names no group or client, and only a topic of `--topic`, because tests often choose random names.
    */
   text: string;
-  /** The request fault that selects its request, given `--delay`, or else a response. */
+  /**
+   * When the fault happens. A function takes `--delay`, and returns the text of the request fault that selects the
+   * request. A `Delivery` is a time after a fetch.
+   */
   trigger: ((delayMs: number) => string) | Delivery;
 }
 
 /** A time after a response with records. */
 export interface Delivery {
-  /** How many such responses come before it. */
+  /** How many responses with records are skipped first. */
   skip: number;
+  /** The delay after the response. */
   ms: number;
 }
 
@@ -36,16 +43,16 @@ export const REJECTIONS = new Map([
 
 /** How long a failover holds its request: longer than a follower's Fetch waits, and shorter than a broker's session. */
 export const FAILOVER_HOLD_MS = 700;
-/** A signal handler starts while the write is still in flight. */
+/** How long a shutdown holds its request, so that the signal handler starts while the write is still in flight. */
 export const SHUTDOWN_HOLD_MS = 200;
-/** Most clients have passed the first record of a response to the application by then. */
+/** The default delay after a fetch. By then, most clients have passed the first record to the application. */
 const AFTER_DELIVERY_MS = 50;
 /** The connection stays silent until the process is killed. */
 const SILENCE = "ms=60000";
 
 interface Definition {
   kind: Kind;
-  /** The start of the request fault that selects its request. */
+  /** The request fault that triggers this action, without the keys that select the request. */
   atRequest?: (api: string, delayMs: number) => string;
   /** Whether, on a fetch, it happens some time after a response with records. */
   followsDelivery?: true;
@@ -71,7 +78,7 @@ const ACTIONS = {
 /** The first word of a fault's text. */
 export type Action = keyof typeof ACTIONS;
 
-/** `keys` are further keys of a request fault. */
+/** `keys` are what follows the API in the fault's text, such as `skip=2`. */
 export function createFault(action: Action, api: string, keys: string[]): Fault {
   const { kind, atRequest, followsDelivery }: Definition = ACTIONS[action];
   if (kind === "reject" && !REJECTIONS.has(api))

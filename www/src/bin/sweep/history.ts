@@ -1,11 +1,15 @@
-// The history of the records around a fault: what the frames show, between the sweep's own steps.
+// Writes the short history that a sweep prints for a failed run, such as "A producer sent 1 record to orders-0."
+//
+// It has two sources. Steps are what happened to the command, such as the fault and a restart. Events are what the
+// frames show about records, such as sends, fetches and commits. A run has far too many events to print, so the
+// history has only those just before and just after each step, in the few partitions that were active at the fault.
 
 import type { Finding, RecordEvent } from "../../../pkg/steplog.js";
 import { counted } from "../../messages/plural.js";
 import type { HistoryEntry } from "../../report/summary.js";
 import { shortener } from "../../views/records/shortener.js";
 
-/** How many partitions a history has. They are those with events closest to the fault. */
+/** How many partitions a history covers. It takes those whose events are closest to the fault. */
 const PARTITIONS_MAX = 3;
 /** How many writes are shown after a step without a restart: the affected write and its repetition. */
 const WRITES_MAX = 2;
@@ -13,10 +17,11 @@ const VALUE_CHARACTERS_MAX = 40;
 
 /** Something that happened to the command's processes or requests. */
 export interface Step extends HistoryEntry {
-  /** An instance starts, so a later fetch shows where it resumes. */
+  /** Whether an instance starts at this step. If so, the history shows where its consumers resume. */
   isStart: boolean;
 }
 
+/** The fetch with which a consumer resumes a partition after an instance has started. */
 interface Resumption {
   fetch: RecordEvent;
   /** The earlier fetch that it repeats or follows. */
@@ -31,11 +36,12 @@ const isSend = ({ kind }: RecordEvent): boolean => kind === "sent" || kind === "
 /** Whether two events are about the same partition and group. A fetch's group can be unknown. */
 const hasSubjectOf = (a: RecordEvent, b: RecordEvent): boolean =>
   nameOf(a) === nameOf(b) && (!a.group || !b.group || a.group === b.group);
+/** Whether two events have the same kind, partition and group. */
 const isLike = (a: RecordEvent, b: RecordEvent): boolean => a.kind === b.kind && hasSubjectOf(a, b);
 const overlaps = (a: RecordEvent, b: RecordEvent): boolean =>
   Math.max(a.offset, b.offset) < Math.min(endOf(a), endOf(b));
 
-/** The first step is the fault. A commit that moved back is told however far from the fault it is. */
+/** The first of `steps` must be the fault. A commit that moved back is included even if it is far from the fault. */
 export function historyOf(all: RecordEvent[], steps: Step[], findings: Finding[] = []): HistoryEntry[] {
   if (!steps[0]) return [];
 
@@ -56,6 +62,7 @@ function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
     const fromUs = step?.us ?? -Infinity;
     const toUs = nextStep?.us ?? Infinity;
     const period = events.filter(({ us }) => us > fromUs && us <= toUs);
+    // An empty fetch is of interest only after a start, where it shows the offset at which a consumer begins.
     const merged = merge(step?.isStart ? period : period.filter((event) => !isEmptyFetch(event)));
 
     const resumptions = step?.isStart ? resumptionsIn(merged, fetches) : [];
@@ -66,9 +73,9 @@ function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
     if (step) history.push({ us: step.us, text: step.text });
     for (const event of merged) {
       const resumption = resumptions.find(({ fetch }) => isLike(fetch, event));
+      const repeatsResumption = resumption !== undefined && isEmptyFetch(event);
       if (resumption?.fetch === event) history.push({ us: event.us, text: describeResumption(resumption, events) });
-      else if (shown.has(event) && !(resumption && isEmptyFetch(event)))
-        history.push({ us: event.us, text: sentence(event, labelOf) });
+      else if (shown.has(event) && !repeatsResumption) history.push({ us: event.us, text: sentence(event, labelOf) });
     }
 
     for (const event of merged) if (event.kind === "fetched" && event.count > 0) fetches.push(event);
@@ -77,8 +84,9 @@ function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
 }
 
 /**
- * For each group and partition, the first fetch that repeats records, or else the first of all. In a rebalance, the
- * previous owner can continue to fetch before the new one starts.
+ * Finds where each group resumes each partition in `period`, given the `earlier` fetches.
+ * That is the first fetch that repeats records. If none does, it is simply the first fetch.
+ * A repeating fetch is preferred because, in a rebalance, the previous owner can still fetch before the new one starts.
  */
 function resumptionsIn(period: RecordEvent[], earlier: RecordEvent[]): Resumption[] {
   const fetches = period.filter(({ kind }) => kind === "fetched");
@@ -115,7 +123,8 @@ function inNearestPartitions(events: RecordEvent[], us: number): RecordEvent[] {
 }
 
 /**
- * Joins fetches of consecutive offsets at the time of the first, and replaces the request of a commit with its result.
+ * Shortens a list of events. Fetches of consecutive offsets become one fetch, at the time of the first.
+ * A commit's request is left out if its result follows.
  */
 function merge(events: RecordEvent[]): RecordEvent[] {
   const merged = new Set<RecordEvent>();
@@ -135,6 +144,7 @@ function merge(events: RecordEvent[]): RecordEvent[] {
   return [...merged];
 }
 
+/** The first event of each kind, for each partition and group. Of the appends, it keeps the first `writesMax`. */
 function firstOfEachKind(events: RecordEvent[], writesMax: number): RecordEvent[] {
   const first: RecordEvent[] = [];
   for (const event of events) {
@@ -145,7 +155,7 @@ function firstOfEachKind(events: RecordEvent[], writesMax: number): RecordEvent[
   return first;
 }
 
-/** The last event of each kind, without the results of sends before the last send. */
+/** The last event of each kind. An append or an acknowledgement is left out if a later send follows it. */
 function lastOfEachKind(events: RecordEvent[]): RecordEvent[] {
   const last = firstOfEachKind(events.toReversed(), 1);
   const isOutdatedResult = (event: RecordEvent): boolean =>
@@ -159,8 +169,10 @@ const offsets = (from: number, end: number): string =>
 const readerOf = ({ group }: RecordEvent): string => (group ? `Group ${group}` : "A consumer");
 
 function describeResumption({ fetch, before }: Resumption, events: RecordEvent[]): string {
+  // The offsets that both fetches have. The range is empty if nothing is fetched again.
   const from = Math.max(fetch.offset, before.offset);
   const to = Math.min(endOf(fetch), endOf(before));
+  // The lowest offset of the earlier fetch that is ever fetched again.
   const firstRepeated = events
     .filter((later) => later.us >= fetch.us && isLike(later, fetch) && overlaps(later, before))
     .reduce((lowest, { offset }) => Math.min(lowest, offset), from);

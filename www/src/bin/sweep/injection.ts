@@ -1,4 +1,5 @@
-// Causes a fault once its trigger has matched a request.
+// Injects the fault of one run. A trigger selects the moment, and is usually a request fault in the cluster.
+// Once the trigger has matched, this file does the rest: it kills the command, fails a broker over, and so on.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -14,12 +15,13 @@ import type { Sweep } from "./settings.js";
 const FOLLOWERS_LAG_MS = 300;
 /** The default heartbeat interval. After it, a member learns of a rebalance as soon as it resumes. */
 const PAUSE_MIN_MS = 3_000;
-/** The system closes the sockets of a killed process at once. */
+/** How often to check for closed sockets. The system closes those of a killed process at once, so this is brief. */
 const DISCONNECT_POLLS_MAX = 200;
 const POLL_MS = 10;
 
 type Trigger = Pick<InjectedFault, "hits" | "cancel">;
 
+/** A trigger that matches `ms` after the first response with records, not counting the first `skip` such responses. */
 function afterDelivery({ loop }: WasmCluster, api: string, { skip, ms }: Delivery): Trigger {
   let due: number | undefined;
   return {
@@ -41,6 +43,7 @@ async function soon(holds: () => boolean | Promise<boolean>): Promise<boolean> {
   return false;
 }
 
+/** The sentence that describes the fault in the run's history. */
 function stepOf({ kind, action, api, text, trigger }: Fault, { delayMs }: Sweep): string {
   const when = typeof trigger === "function" ? `during the ${api} request` : `${trigger.ms} ms after a fetch`;
   const silence = `and closed its connection after ${delayMs / 1000} s of silence`;
@@ -64,7 +67,7 @@ export class Injection {
   readonly #fault: Fault;
   readonly #cluster: WasmCluster;
   readonly #trigger: Trigger;
-  /** How many sockets were open before the command started. A daemon of the set-up keeps those open. */
+  /** How many sockets were open before the command started. They can belong to a daemon that `--setup` has started. */
   readonly #otherSockets: number;
   #isArmed = true;
 
@@ -85,6 +88,7 @@ export class Injection {
     this.#otherSockets = cluster.loop.engine.socketCount();
   }
 
+  /** Injects the fault if its trigger has matched. The fault happens at most once. */
   async causeIfDue(application: Application, sweep: Sweep): Promise<void> {
     if (!this.#isArmed || this.#trigger.hits === 0) return;
     const { kind, action } = this.#fault;
@@ -94,6 +98,7 @@ export class Injection {
     this.isHit = true;
     const step = stepOf(this.#fault, sweep);
 
+    // The action "crash" follows a fetch. "crash-before" and "crash-after", which have the same kind, are at a request.
     if (action === "crash") return application.crash(step, () => this.#allDisconnect());
     if (kind === "crash") return application.crash(step, () => soon(() => this.#hasSenderDisconnected()));
 
@@ -104,7 +109,7 @@ export class Injection {
     else if (kind === "rebalance") await this.#rebalance(application, sweep);
   }
 
-  /** A request fault may have matched a request that was read after the command's exit. */
+  /** Cancels the trigger. It first records a fault whose request the cluster only read after the command's exit. */
   async disarm(application: Application, sweep: Sweep): Promise<void> {
     if (["request", "reject", "slow"].includes(this.#fault.kind)) await this.causeIfDue(application, sweep);
     await this.#trigger.cancel();
@@ -117,7 +122,7 @@ export class Injection {
     return last?.fault === "error" ? last.errors[0] : undefined;
   }
 
-  /** A crash's request gets no response, so it is pending for as long as its sender runs. */
+  /** The request that triggers a crash gets no response, so it is pending for as long as its sender is connected. */
   async #hasSenderDisconnected(): Promise<boolean> {
     const requests = await this.#cluster.requests({ api: this.#fault.api });
     return !requests.some(({ fault, outcome }) => fault !== null && outcome === "pending");
@@ -130,7 +135,10 @@ export class Injection {
     return soon(() => loop.engine.socketCount() <= this.#otherSockets);
   }
 
-  /** The followers' pending fetches expire while the request is held, so its records reach only the leader. */
+  /**
+   * Pauses the followers, kills the broker that has the held request, and restarts it after the election.
+   * The followers' pending fetches expire while the request is held, so its records reach only the leader.
+   */
   async #failOver(): Promise<void> {
     const cluster = this.#cluster;
     const held = (await cluster.requests({ api: this.#fault.api })).findLast(({ fault }) => fault === "hold");
@@ -145,7 +153,7 @@ export class Injection {
     await cluster.advance(FAILOVER_HOLD_MS);
     await cluster.loop.sleep(FOLLOWERS_LAG_MS);
 
-    // A test may have stopped one of them itself.
+    // The command may be a test that has stopped one of these brokers itself, so errors are ignored.
     await Promise.allSettled([cluster.kill(held.broker)]);
     await Promise.allSettled(followers.map((id) => cluster.resume(id)));
     await cluster.advance(cluster.loop.engine.sessionTimeout());

@@ -43,6 +43,7 @@ function testCase(name: string, kind: string, seconds: number, content: string):
   return `    <testcase ${attributes}>${content}</testcase>\n`;
 }
 
+/** Whether the run's fault matched no request, and so tested nothing. */
 const isSkipped = ({ fault, hit, passed }: RunResult): boolean => passed && fault !== null && !hit;
 
 function contentOf(run: RunResult): string {

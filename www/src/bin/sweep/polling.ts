@@ -39,7 +39,10 @@ export async function pollingConsumers(
   }
 }
 
-/** A fetch names no member, so `fetching` has client ids. A member without partitions has nothing to fetch. */
+/**
+ * Counts the consumers that poll, given the client ids that are `fetching`. A Fetch request names no group member.
+ * A member without partitions counts too, and during a rebalance the members with a pending JoinGroup request count.
+ */
 async function count(cluster: WasmCluster, fetching: Set<string>): Promise<Consumers> {
   const joins = (await cluster.requests({ api: "JoinGroup" })).filter(({ outcome }) => outcome === "pending");
   const standalone = new Set(fetching);

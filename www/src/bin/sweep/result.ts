@@ -12,7 +12,7 @@ import { saveReport } from "../../report/save.js";
 import type { HistoryEntry, RunNote } from "../../report/summary.js";
 import { UsageError } from "../command.js";
 import type { Kind } from "./fault.js";
-import { SELECTION, noteOf } from "./note.js";
+import { HISTORY_REMARK, noteOf } from "./note.js";
 import { type Run, tailOf } from "./run.js";
 import type { Sweep } from "./settings.js";
 import type { Verdict } from "./verdict.js";
@@ -25,6 +25,7 @@ export interface RunResult {
   /** The fault's text. It is `null` in the first run, as is `kind`. */
   fault: string | null;
   kind: Kind | null;
+  /** Whether the fault has happened. It has not if it matched no request. */
   hit: boolean;
   passed: boolean;
   /** It has not failed, but lacks the evidence to pass. */
@@ -89,7 +90,7 @@ export async function resultOf(
 
   const heading = { fault: fault?.text ?? null, hit: run.isHit };
   const isReported = fault ? !passed : problems.length > 0;
-  // A long history pushes the findings out of view.
+  // The note lists the titles of the findings, because a long history pushes the findings themselves out of view.
   const titles = fault ? findings.map(({ title }) => `${title}.`) : [];
   const note = isReported ? noteOf(run, headingOf(heading), [...failures, ...titles, ...caveats, ...gaps]) : undefined;
   const path = note && (await save(sweep, note, run));
@@ -133,7 +134,7 @@ export function describe({ problems, checkOutput, history, repeat, report, log }
   const lines = [...problems.slice(0, 1), ...output, ...problems.slice(1)];
 
   lines.push(...history.map(({ text }, index) => `${index + 1}. ${text}`));
-  if (history.length > 0) lines.push(SELECTION);
+  if (history.length > 0) lines.push(HISTORY_REMARK);
   if (report) lines.push(`Report: ${report}`);
   if (log) lines.push(`Output: ${log}`);
   if (repeat) lines.push(`Repeat: ${repeat}`);

@@ -28,7 +28,7 @@ export interface Run extends Evidence, Workload {
   polling: Consumers | undefined;
   /** The fault, and what followed it. Empty unless the fault has happened. */
   steps: Step[];
-  /** The findings, as a report needs them. */
+  /** The findings, with their times in the recording that a report replays. */
   recordedFindings: Finding[];
   /** When the command had ended, on a report's timeline. */
   endUs: number;
@@ -72,16 +72,19 @@ async function execute(
     if (failure) throw new UsageError(`--setup ${failure}\n${tailOf(output)}`.trimEnd());
     await application.expireMembers();
   }
-  const ofSetup = countRequests();
+  const setupRequests = countRequests();
   engine.resetTraffic();
 
   const injection = fault && (await Injection.arm(fault, cluster, sweep));
-  // Node exits with 0 once a consumer has stopped, and a supervisor would start the service again.
-  const command = await application.run(injection, isService && baseline?.activeGroups !== 0);
+  // A Node service exits with 0 once its consumer has stopped, and a supervisor would start it again.
+  // So the sweep does that too, unless the service had no active group at the end of the run without a fault either.
+  const restartsOnSuccess = isService && baseline?.activeGroups !== 0;
+  const command = await application.run(injection, restartsOnSuccess);
   await cluster.loop.sleep(SETTLE_MS);
   await injection?.disarm(application, sweep);
 
-  const counts = [...countRequests()].map(([api, count]) => [api, count - (ofSetup.get(api) ?? 0)] as const);
+  // Collect the evidence now, so that it has none of the check's requests. Those of the set-up are subtracted.
+  const counts = [...countRequests()].map(([api, count]) => [api, count - (setupRequests.get(api) ?? 0)] as const);
   const requests = new Map(counts.filter(([, count]) => count > 0));
   const examination = examine(engine);
   const traffic = engine.traffic();
@@ -90,7 +93,7 @@ async function execute(
     deliveries: engine.deliveries(),
     recordedFindings: engine.findings(),
     endUs: engine.timelineUs(),
-    // Only the first run is planned from.
+    // The topics are needed only to plan the faults, which is done from the run without a fault.
     topics: fault ? [] : await topicsOf(sweep, cluster, requests),
     unrepeatedError: await injection?.unrepeatedError(),
   };

@@ -1,4 +1,5 @@
-// The runs of a sweep, and what it prints about them.
+// The main loop of a sweep. It runs the command without a fault (the first run, or baseline), plans faults from the
+// requests of that run, runs the command once for each fault, and prints a summary.
 
 import { noFindings } from "../../messages/findings.js";
 import { counted } from "../../messages/plural.js";
@@ -25,7 +26,7 @@ const OWN_CHECK = "To catch lost or repeated work, pass --check with a command t
 /** The output of `--json`. */
 export interface Summary {
   passed: boolean;
-  /** What the runs did not test, if they would pass for that reason. */
+  /** Why the sweep lacks the evidence to pass, such as a kind of fault that never happened. */
   incomplete: string | null;
   /** How many faults were beyond `--runs`. */
   leftOut: number;
@@ -35,7 +36,7 @@ export interface Summary {
 }
 
 interface Coverage {
-  /** How many have happened. One that matched no request does not count. */
+  /** How many faults have happened. A fault that matched no request does not count. */
   tried: number;
   possible: number;
 }

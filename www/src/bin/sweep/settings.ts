@@ -6,12 +6,15 @@ import type { Fault, Kind } from "./fault.js";
 
 export interface Sweep {
   command: string[];
-  /** `setup` and `check` are lines for the shell. */
+  /** `--setup` and `--check` are command lines for the shell. */
   setup: string | undefined;
   check: string | undefined;
   /** The command never exits by itself. */
   isService: boolean;
-  /** Harm fails the first run too, and a stopped consumer or a commit that moved back fails a run despite its check. */
+  /**
+   * With `--strict`, harm fails the run without a fault too. A run with a fault also fails if a consumer has stopped or
+   * a committed offset has moved back, even if the check passes.
+   */
   isStrict: boolean;
   idleMs: number;
   timeoutMs: number;
@@ -27,6 +30,7 @@ export interface Sweep {
   runsMax: number;
   /** The one fault to try, which replaces the first run and the plan. */
   only: Fault | undefined;
+  /** Where reports and logs are saved. */
   directory: string;
   /** The command line that repeats one run. */
   repeat(fault: Fault): string;

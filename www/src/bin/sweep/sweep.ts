@@ -37,7 +37,7 @@ It prints each run that fails, and then exits with 1. So does an incomplete swee
 Without --check, a run fails if the command does, or if the fault causes a finding of harm or leaves work unfinished.`,
 
   async execute(args) {
-    // An earlier result is removed first, because another option may be invalid.
+    // The JUnit file of an earlier sweep is removed before the options are validated, so that an error leaves none.
     const earlier = parseArgs({ args, options: { junit: { type: "string" } }, strict: false }).values.junit;
     if (typeof earlier === "string") discardJunit(earlier);
     const { json, junit, ...options } = optionsOf(args);
@@ -60,7 +60,10 @@ Without --check, a run fails if the command does, or if the fault causes a findi
   },
 };
 
-/** The start of the command, and a hash of all arguments. The XML's directory often differs between builds. */
+/**
+ * The sweep's name in JUnit XML: the start of the command, and a hash of all arguments.
+ * The hash leaves out the directory of the XML file, which often differs between builds.
+ */
 function nameOf(command: string[], args: string[], junit: string): string {
   const hash = createHash("sha256").update(JSON.stringify(args.map((arg) => arg.replace(junit, basename(junit)))));
   const start = command

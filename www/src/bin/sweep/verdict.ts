@@ -1,4 +1,10 @@
-// The verdict on a run, as a pure function of its evidence. docs/reference/sweep.md states the rules.
+// Decides whether a run has passed, failed or is incomplete, as a pure function of its evidence.
+// docs/reference/sweep.md states the rules. The terms are:
+//
+// - The baseline is the sweep's first run, which has no fault. Later runs are compared with it.
+// - The check is the user's `--check` command, which runs after the command under test.
+// - Harm is a sign that records were lost, repeated or left unprocessed. It can fail a run.
+// - A gap is missing evidence. It makes a run incomplete, unless the run has failed.
 
 import type { Traffic } from "../../../pkg/steplog.js";
 import type { Examination } from "../../cluster/recording.js";
@@ -6,7 +12,10 @@ import type { Finding } from "../../cluster/types.js";
 import { counted } from "../../messages/plural.js";
 import { FETCHES, type Fault, JOINS, type Kind } from "./fault.js";
 
-/** What a fault causes in a correct application too. The clock's jumps make sessions and transactions look long. */
+/**
+ * The findings that each kind of fault causes even in a correct application.
+ * Some appear because the sweep moves the clock ahead, which makes sessions and transactions look long.
+ */
 const EXPECTED: Record<Kind, Finding["kind"][]> = {
   request: [],
   crash: ["open-transaction"],
@@ -23,13 +32,17 @@ const NO_SHUTDOWN =
 
 /** What is known about a run. Its findings, requests and traffic end before the check. */
 export interface Evidence extends Examination {
-  /** The run's fault. Undefined in the first run. */
+  /** The run's fault. Undefined in the baseline. */
   fault: Pick<Fault, "kind" | "action" | "api"> | undefined;
+  /** Whether the fault has happened. It has not if it matched no request. */
   isHit: boolean;
+  /** `--service`: the command never exits by itself, so the sweep ends it once it is idle. */
   isService: boolean;
+  /** `--strict`: harm also fails the baseline, and some harm fails a run whose check has passed. */
   isStrict: boolean;
-  /** A failure is such as "exited with 1". An exit that a restart has followed is none. */
+  /** How the command failed in the end, such as "exited with 1". An exit does not count if the sweep restarted it. */
   command: { failure: string | undefined };
+  /** How the check failed. `check` itself is undefined if there was no check. */
   check: { failure: string | undefined } | undefined;
   /** Whether the command has exited with an error, even if it then succeeded. */
   hadError: boolean;
@@ -38,12 +51,12 @@ export interface Evidence extends Examination {
   hasSurvivor: boolean;
   /** Whether a shutdown needed SIGKILL. */
   ignoredSigterm: boolean;
-  /** How many of each API the command has sent. */
+  /** How many requests of each API the command has sent. */
   requests: Map<string, number>;
   traffic: Traffic;
   /** How many groups had members when the sweep ended the command. 0 if it exited by itself. */
   activeGroups: number;
-  /** How many of its consumers no longer polled then. Known only in a strict sweep of a service. */
+  /** How many consumers had stopped polling at the end. Known only in a strict sweep of a service. */
   stoppedConsumers: number;
   /** The error that the fault injected, if the command sent no later request of that API. */
   unrepeatedError: string | undefined;
@@ -53,7 +66,7 @@ export interface Verdict {
   status: "passed" | "failed" | "incomplete";
   /** What went wrong apart from the findings, in sentences. */
   failures: string[];
-  /** The findings of the first run, or else the harm that the fault has added. */
+  /** All findings of the baseline, or the harmful findings that a fault has added to its run. */
   findings: Finding[];
   /** The kinds of the harmful findings, and `unfinished-work`. */
   harm: string[];
@@ -63,90 +76,23 @@ export interface Verdict {
   hasStoppedConsumer: boolean;
 }
 
-/** The harm that a run shows. Each string is a sentence that describes one kind of it. */
+/** The harm that a run shows. Each message is undefined if the run does not have that kind of harm. */
 interface Harm {
   findings: Finding[];
   kinds: Set<string>;
-  lagging: string | undefined;
-  /** A lagging consumer, or else missing records. */
-  unfinished: string | undefined;
-  stopped: string | undefined;
-  /** Copies of records that no finding reports, from a command that otherwise writes none. */
-  copies: string | undefined;
-  /** Such copies from a command that also repeats values without a fault. They prove nothing. */
-  doubtfulCopies: string | undefined;
+  /** Describes the consumers that ended with lag. */
+  lagMessage: string | undefined;
+  /** Describes unfinished work: the lag if there is any, or else records that were never written. */
+  unfinishedMessage: string | undefined;
+  /** Describes a consumer of a service that has stopped. */
+  stoppedMessage: string | undefined;
+  /** Describes duplicate records that no finding reports, if the baseline has no duplicates. */
+  copiesMessage: string | undefined;
+  /** Describes such duplicates if the baseline has some too. They then prove nothing, and are only a gap. */
+  doubtfulCopiesMessage: string | undefined;
 }
 
-function harmOf(run: Evidence, baseline: Evidence | undefined): Harm {
-  const findings = run.fault ? addedHarm(run, run.fault.kind, baseline?.findings ?? []) : run.findings;
-  const kinds = new Set<string>(findings.filter(({ severity }) => severity === "harm").map(({ kind }) => kind));
-
-  // Past a limit, the traffic may be out of date too.
-  const canCountWork = !run.command.failure && !run.incomplete;
-  const lagging = canCountWork ? laggingConsumer(run, baseline) : undefined;
-  const unfinished = lagging ?? (canCountWork ? missingRecords(run, baseline, findings) : undefined);
-  const stopped = stoppedConsumer(run, baseline);
-  if (unfinished || stopped) kinds.add("unfinished-work");
-
-  const added = kinds.has("duplicate") ? undefined : addedCopies(run, baseline);
-  // A heartbeat has more copies just because the run is longer.
-  const repeatsValues = Boolean(baseline?.traffic.copies);
-  const copies = repeatsValues ? undefined : added;
-  const doubtfulCopies = repeatsValues ? added : undefined;
-  if (copies) kinds.add("duplicate");
-
-  return { findings, kinds, lagging, unfinished, stopped, copies, doubtfulCopies };
-}
-
-/** Whether any harm fails the run. With a fault, a check decides instead. Without one, only a strict sweep fails. */
-const failsOnHarm = ({ fault, check, isStrict }: Evidence): boolean => (fault ? !check : isStrict);
-
-function hasFailed(run: Evidence, harm: Harm): boolean {
-  const { fault, command, check } = run;
-  if (check?.failure) return true;
-
-  const checkDecides = fault !== undefined && check !== undefined;
-  if (command.failure && !checkDecides) return true;
-  if (failsOnHarm(run) && harm.kinds.size > 0) return true;
-
-  // A command that the sweep killed at its timeout may have been about to fetch the records again.
-  const hasMovedBack = harm.kinds.has("commit-moved-back") && !command.failure;
-  // These harm only the next record or the next start, which a check does not see.
-  return run.isStrict && (harm.stopped !== undefined || hasMovedBack);
-}
-
-function failuresOf(run: Evidence, { lagging, unfinished, stopped, copies }: Harm): string[] {
-  const { command, check } = run;
-  const failures = [];
-  if (check?.failure) failures.push(`The check ${check.failure}.`);
-  if (command.failure) failures.push(`The command ${command.failure}.`);
-  if (unfinished) failures.push(unfinished);
-  if (stopped) failures.push(stopped);
-
-  const isStalled = lagging !== undefined || (stopped !== undefined && run.stoppedConsumers > 0);
-  const advice = isStalled && !command.failure ? stallAdvice(run) : undefined;
-  if (advice) failures.push(advice);
-
-  if (copies) failures.push(`${copies} A send that timed out can still succeed, so leave retries to the producer.`);
-  return failures;
-}
-
-function gapsOf(run: Evidence, baseline: Evidence | undefined, { copies, doubtfulCopies }: Harm): string[] {
-  const gaps = [missingWork(run)];
-  if (run.ignoredSigterm) gaps.push(NO_SHUTDOWN);
-  if (run.incomplete && (!run.check || failsOnHarm(run))) gaps.push(run.incomplete);
-
-  // Only a check can tell whether the output is right.
-  if (!run.check) {
-    gaps.push(doubtfulOutput(run, baseline));
-    if (doubtfulCopies)
-      gaps.push(`${doubtfulCopies} It also repeats values without a fault, so pass --check to judge that.`);
-    else if (!copies) gaps.push(addedOutput(run, baseline));
-  }
-  return gaps.filter((gap) => gap !== undefined);
-}
-
-/** `baseline` is the run without a fault. That run itself has none, nor has the run of `--only`. */
+/** Judges a run. `baseline` is omitted when `run` is the baseline itself, and with `--only`, which runs no baseline. */
 export function judge(run: Evidence, baseline?: Evidence): Verdict {
   if (run.hasSurvivor) {
     const gap = `A process survived its ${run.fault?.kind}, and may still be running. The command must not leave its work to a daemon or a container.`;
@@ -166,34 +112,119 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
     harm: [...harm.kinds],
     // If a fault has made the run fail, that explains the missing work.
     gaps: status === "failed" && run.fault ? [] : gaps,
-    hasStoppedConsumer: harm.stopped !== undefined,
+    hasStoppedConsumer: harm.stoppedMessage !== undefined,
   };
+}
+
+function harmOf(run: Evidence, baseline: Evidence | undefined): Harm {
+  const findings = run.fault ? addedHarm(run, run.fault.kind, baseline?.findings ?? []) : run.findings;
+  const kinds = new Set<string>(findings.filter(({ severity }) => severity === "harm").map(({ kind }) => kind));
+
+  // A run is `incomplete` if it has exceeded a limit of the findings. Its counts of records may then be out of date.
+  const canCountWork = !run.command.failure && !run.incomplete;
+  const lagMessage = canCountWork ? describeLag(run, baseline) : undefined;
+  const unfinishedMessage = lagMessage ?? (canCountWork ? describeMissingRecords(run, baseline, findings) : undefined);
+  const stoppedMessage = describeStoppedConsumer(run, baseline);
+  if (unfinishedMessage || stoppedMessage) kinds.add("unfinished-work");
+
+  // A command may write the same record periodically, such as "I am alive". It then writes more copies just because
+  // the fault makes the run longer. So added copies count as harm only if the baseline has none.
+  const message = kinds.has("duplicate") ? undefined : describeAddedCopies(run, baseline);
+  const baselineHasCopies = Boolean(baseline?.traffic.copies);
+  const copiesMessage = baselineHasCopies ? undefined : message;
+  const doubtfulCopiesMessage = baselineHasCopies ? message : undefined;
+  if (copiesMessage) kinds.add("duplicate");
+
+  return { findings, kinds, lagMessage, unfinishedMessage, stoppedMessage, copiesMessage, doubtfulCopiesMessage };
+}
+
+/** Whether harm of any kind fails the run. */
+function failsOnHarm({ fault, check, isStrict }: Evidence): boolean {
+  // Harm in the baseline is only reported, unless the sweep is strict.
+  if (!fault) return isStrict;
+  // In a run with a fault, the check decides if there is one.
+  return !check;
+}
+
+function hasFailed(run: Evidence, harm: Harm): boolean {
+  const { fault, command, check } = run;
+  if (check?.failure) return true;
+
+  const checkDecides = fault !== undefined && check !== undefined;
+  if (command.failure && !checkDecides) return true;
+  if (failsOnHarm(run) && harm.kinds.size > 0) return true;
+
+  // A commit that moved back does not count if the command has failed: the sweep may have killed it at its timeout,
+  // just before it would have fetched those records again.
+  const hasMovedBack = harm.kinds.has("commit-moved-back") && !command.failure;
+  // A stopped consumer or such a commit harms only the next record or the next start, which a check does not see.
+  return run.isStrict && (harm.stoppedMessage !== undefined || hasMovedBack);
+}
+
+function failuresOf(run: Evidence, { lagMessage, unfinishedMessage, stoppedMessage, copiesMessage }: Harm): string[] {
+  const { command, check } = run;
+  const failures = [];
+  if (check?.failure) failures.push(`The check ${check.failure}.`);
+  if (command.failure) failures.push(`The command ${command.failure}.`);
+  if (unfinishedMessage) failures.push(unfinishedMessage);
+  if (stoppedMessage) failures.push(stoppedMessage);
+
+  const hasStoppedPolling = stoppedMessage !== undefined && run.stoppedConsumers > 0;
+  const isStalled = lagMessage !== undefined || hasStoppedPolling;
+  const advice = isStalled && !command.failure ? stallAdvice(run) : undefined;
+  if (advice) failures.push(advice);
+
+  if (copiesMessage)
+    failures.push(`${copiesMessage} A send that timed out can still succeed, so leave retries to the producer.`);
+  return failures;
+}
+
+function gapsOf(run: Evidence, baseline: Evidence | undefined, harm: Harm): string[] {
+  const gaps = [describeMissingWork(run)];
+  if (run.ignoredSigterm) gaps.push(NO_SHUTDOWN);
+
+  // `run.incomplete` says which limit of the findings was exceeded. That matters only if the verdict needs them.
+  const needsFindings = !run.check || failsOnHarm(run);
+  if (run.incomplete && needsFindings) gaps.push(run.incomplete);
+
+  // If the output differs from the baseline's, only a check can tell whether it is right.
+  if (!run.check) {
+    gaps.push(describeShortOutput(run, baseline));
+    if (harm.doubtfulCopiesMessage)
+      gaps.push(`${harm.doubtfulCopiesMessage} It also repeats values without a fault, so pass --check to judge that.`);
+    else if (!harm.copiesMessage) gaps.push(describeAddedOutput(run, baseline));
+  }
+  return gaps.filter((gap) => gap !== undefined);
 }
 
 /**
  * Whether a fault causes this finding in a correct application too.
- * One that exits with an error has noticed its rejected record.
+ * A rejected record is expected if the application exited with an error, because it has then noticed the rejection.
  */
 export const isExpected = (finding: Finding["kind"], fault: Kind, hadError: boolean): boolean =>
   EXPECTED[fault].includes(finding) || (finding === "rejected" && hadError);
 
 /**
- * The harmful findings beyond the `known` ones. It compares by kind, because names and offsets can differ between runs.
+ * The harmful findings of the kinds that occur more often in this run than in the baseline.
+ * Only the counts of each kind are compared, because names and offsets can differ between runs.
  */
-function addedHarm({ findings, hadError }: Evidence, fault: Kind, known: Finding[]): Finding[] {
+function addedHarm({ findings, hadError }: Evidence, fault: Kind, baselineFindings: Finding[]): Finding[] {
   const harmful = (all: Finding[]): Finding[] => all.filter(({ severity }) => severity === "harm");
   const countOf = (all: Finding[], kind: string): number =>
     harmful(all).reduce((sum, finding) => sum + (finding.kind === kind ? finding.count : 0), 0);
 
   return harmful(findings).filter(
-    ({ kind }) => !isExpected(kind, fault, hadError) && countOf(findings, kind) > countOf(known, kind),
+    ({ kind }) => !isExpected(kind, fault, hadError) && countOf(findings, kind) > countOf(baselineFindings, kind),
   );
 }
 
-function missingWork({ requests, traffic: { written, uncommitted, fetched }, check }: Evidence): string | undefined {
+/** Describes a run that did too little with Kafka to show anything. */
+function describeMissingWork({ requests, traffic, check }: Evidence): string | undefined {
+  const { written, uncommitted, fetched } = traffic;
   if (requests.size === 0) return "The command sent no request.";
   if (fetched === 0 && [...JOINS, ...FETCHES].some((api) => requests.has(api)))
     return "The consumer never got a record. Write its input in --setup, and let it start at the earliest offset.";
+
   // A check can judge other work, such as the creation of topics.
   if (check) return undefined;
   if (written > 0 && written <= uncommitted) return "The command committed none of its transactions.";
@@ -202,18 +233,21 @@ function missingWork({ requests, traffic: { written, uncommitted, fetched }, che
 
 /**
  * Describes the consumers that have not caught up.
- * It compares the numbers of groups, because tests often choose random names.
+ * It compares how many groups have caught up, and not which ones, because tests often choose random group names.
  */
-function laggingConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
-  // A test may read only part of a topic.
+function describeLag(run: Evidence, baseline: Evidence | undefined): string | undefined {
+  // A test may read only part of a topic on purpose. So lag counts only after a fault, or in a service.
   if (!run.isHit && !run.isService) return undefined;
 
-  const caughtUp = ({ traffic }: Evidence): number => traffic.consumers.filter(({ lag }) => lag === 0).length;
+  const countCaughtUp = ({ traffic }: Evidence): number => traffic.consumers.filter(({ lag }) => lag === 0).length;
+  const expectedCaughtUp = baseline ? countCaughtUp(baseline) : run.traffic.consumers.length;
+  if (countCaughtUp(run) >= expectedCaughtUp) return undefined;
+
+  // A restarted test writes its records twice, and reads only as many as it expects. The remaining lag is harmless.
   const consumed = ({ traffic }: Evidence): number =>
     traffic.consumers.reduce((sum, consumer) => sum + consumer.consumed, 0);
-  if (caughtUp(run) >= (baseline ? caughtUp(baseline) : run.traffic.consumers.length)) return undefined;
-  // A restarted test writes its records twice, and reads only as many as it expects.
-  if (!run.isService && baseline && consumed(run) >= consumed(baseline)) return undefined;
+  const hasReadEnough = baseline !== undefined && consumed(run) >= consumed(baseline);
+  if (!run.isService && hasReadEnough) return undefined;
 
   const sentences = run.traffic.consumers
     .filter(({ lag }) => lag > 0)
@@ -234,7 +268,7 @@ function stallAdvice({ fault, unrepeatedError, isService }: Evidence): string | 
 }
 
 /** Describes a service that would miss the next record. A check cannot see that if all input came before the fault. */
-function stoppedConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
+function describeStoppedConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
   if (!run.isService || !run.isHit) return undefined;
 
   const hasJoined = JOINS.some((api) => run.requests.has(api));
@@ -245,57 +279,79 @@ function stoppedConsumer(run: Evidence, baseline: Evidence | undefined): string 
     : undefined;
 }
 
-/** After a cut commit, a correct consumer may process its input again, and so repeat its output. */
-const mustNotRepeat = ({ fault }: Evidence): boolean =>
-  fault?.kind === "slow" && (fault.action === "slow" || fault.api !== "OffsetCommit");
+/** Whether a correct application would write no record twice under this run's fault. */
+function mustNotRepeat({ fault }: Evidence): boolean {
+  if (fault?.kind !== "slow") return false;
 
-/**
- * Describes added copies.
- * A client may queue the application's second send until the first has succeeded, so no frame shows a retry.
- */
-function addedCopies(run: Evidence, baseline: Evidence | undefined): string | undefined {
-  const added = mustNotRepeat(run) && run.isHit ? run.traffic.copies - (baseline?.traffic.copies ?? 0) : 0;
-  return added > 0
-    ? `The command wrote ${counted(added, "extra record")} with the key and value of an earlier one.`
-    : undefined;
+  // An outage and a late response both close the connection. If that happens to an OffsetCommit, a correct consumer
+  // may process its input again, and so repeat its output.
+  const closesConnection = fault.action !== "slow";
+  return !(closesConnection && fault.api === "OffsetCommit");
 }
 
+/**
+ * Describes the records with the key and value of an earlier one, beyond those in the baseline.
+ * The findings can miss them: if an application sends a record again after its own timeout, the client may queue the
+ * second send until the first has succeeded, so that no frame looks like a retry.
+ */
+function describeAddedCopies(run: Evidence, baseline: Evidence | undefined): string | undefined {
+  if (!run.isHit || !mustNotRepeat(run)) return undefined;
+
+  const added = run.traffic.copies - (baseline?.traffic.copies ?? 0);
+  if (added <= 0) return undefined;
+  return `The command wrote ${counted(added, "extra record")} with the key and value of an earlier one.`;
+}
+
+/** How many records the run has written, without those of aborted and open transactions. */
 const delivered = ({ traffic }: Evidence): number => traffic.written - traffic.uncommitted;
 
 /**
- * Describes added records, since a second send can have a new timestamp in its value.
- * But a producer may also send more because the run is longer.
+ * Describes a run that wrote more records than the baseline. They may be duplicates whose values differ, for example in
+ * a timestamp. But a producer may also send more just because the run is longer, so this is a gap and not harm.
  */
-function addedOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
-  const added = baseline && mustNotRepeat(run) ? delivered(run) - delivered(baseline) : 0;
-  return added > 0
-    ? `The command wrote ${counted(added, "record")} more than without a fault. Pass --check to tell whether it sent one again.`
-    : undefined;
+function describeAddedOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
+  if (!baseline || !mustNotRepeat(run)) return undefined;
+
+  const added = delivered(run) - delivered(baseline);
+  if (added <= 0) return undefined;
+  return `The command wrote ${counted(added, "record")} more than without a fault. Pass --check to tell whether it sent one again.`;
 }
 
-/** Describes lost records. A lower count alone proves nothing, because a producer may send for a fixed time. */
-function missingRecords(run: Evidence, baseline: Evidence | undefined, findings: Finding[]): string | undefined {
+/**
+ * Describes records that the fault has kept from being written, unless a finding already reports them.
+ * A lower count than the baseline's proves nothing by itself, because a producer may send for a fixed time.
+ */
+function describeMissingRecords(
+  run: Evidence,
+  baseline: Evidence | undefined,
+  findings: Finding[],
+): string | undefined {
   const isLossFound = findings.some(({ kind }) => kind === "lost" || kind === "rejected");
   if (!run.isHit || isLossFound) return undefined;
-  // A restarted process may send its last records again with other values. Only a first run's count tells.
-  if (baseline ? delivered(run) >= delivered(baseline) : run.restarts > 0) return undefined;
+
+  // A restarted process may send its last records again with other values, so that the originals look dropped.
+  // Nothing is missing if it has written as many as the baseline. Without a baseline, there is no way to tell.
+  if (baseline && delivered(run) >= delivered(baseline)) return undefined;
+  if (!baseline && run.restarts > 0) return undefined;
 
   const dropped = run.traffic.dropped - (baseline?.traffic.dropped ?? 0);
   if (dropped > 0)
     return `${counted(dropped, "record")} reached no log or no committed transaction, and the command did not make up for that.`;
-  return baseline && delivered(run) === 0
-    ? `The command wrote no record, but ${delivered(baseline)} without a fault.`
-    : undefined;
+  if (baseline && delivered(run) === 0)
+    return `The command wrote no record, but ${delivered(baseline)} without a fault.`;
+  return undefined;
 }
 
 /**
- * Describes output that is short after a restart.
- * A loss looks like that, but so does an application that aggregates its input.
+ * Describes a run that has written less than expected after a restart. Records may be lost, but an application that
+ * aggregates its input can look the same, so this is a gap and not harm.
  */
-function doubtfulOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
+function describeShortOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
   if (run.restarts === 0) return undefined;
-  const isShort = baseline ? run.traffic.fetched > 0 && delivered(run) < delivered(baseline) : run.traffic.dropped > 0;
-  return isShort
-    ? "Some of the command's output is missing after its restart. Pass --check to tell whether it is lost."
-    : undefined;
+
+  const message = "Some of the command's output is missing after its restart. Pass --check to tell whether it is lost.";
+  if (!baseline) return run.traffic.dropped > 0 ? message : undefined;
+
+  const consumes = run.traffic.fetched > 0;
+  return consumes && delivered(run) < delivered(baseline) ? message : undefined;
 }

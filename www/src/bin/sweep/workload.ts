@@ -1,13 +1,16 @@
 // What the command did in the run without a fault, as the points at which a fault can happen.
 
-/** A report's file name contains its fault, and may have only 255 bytes. */
+/** A longer topic name is not put into a fault's text, which is part of a report's file name of at most 255 bytes. */
 const NAMED_TOPIC_CHARACTERS_MAX = 100;
 
-/** Requests in the order of their arrival. Each is the keys of a request fault that select it, such as `skip=3`. */
-export type Target = string[][];
+/** The keys of a request fault that select one request, such as `["topic=orders", "skip=3"]`. */
+type Selector = string[];
+
+/** Some requests that can get a fault, in the order of their arrival. */
+export type Target = Selector[];
 
 export interface Workload {
-  /** How many of each API the command has sent. */
+  /** How many requests of each API the command has sent. */
   requests: Map<string, number>;
   /** How many responses had records. */
   deliveries: number;
@@ -15,13 +18,13 @@ export interface Workload {
   topics: Target[];
 }
 
-const skipping = (count: number): string[] => (count === 0 ? [] : [`skip=${count}`]);
+const skipping = (count: number): Selector => (count === 0 ? [] : [`skip=${count}`]);
 
 export const firstRequests = (count: number): Target => Array.from({ length: count }, (_, index) => skipping(index));
 
 /**
- * Divides the command's `count` Produce requests by topic. `logged` has the topics of each Produce request in the request
- * log, which may start with those of the set-up, or lack the command's oldest.
+ * Divides the command's `count` Produce requests by topic. `logged` has the topics of each Produce request in the
+ * cluster's request log. That log may begin with requests of the set-up, or may have discarded the command's oldest.
  *
  * A name selects a topic even if the client batches differently in the next run. But a test often chooses random names,
  * so a topic that is not `declared` on the command line is selected by its positions among all Produce requests.

@@ -1,4 +1,5 @@
-// A block of commands as bash needs it. The page's console also takes prompts, output, other hosts and containers.
+// Rewrites a block of commands so that a reader can paste it into bash, for a Kafka on localhost. The page's console
+// also accepts prompts, pasted output, other hosts and `docker exec`, so those are removed or replaced here.
 
 import { hereDocument } from "../../basics/shell-words.js";
 import { hasKafkaCommand } from "../../run/kafka-command.js";
@@ -15,6 +16,7 @@ const WRITTEN_ADDRESS =
 /** A command that installs, starts or stops Kafka, which the start script does instead. */
 const MANAGES_BROKERS =
   /^(sudo |nohup )?((docker|podman|kubectl|systemctl)\b|(wget|tar|cd) .*kafka|kill |\S*(kafka|zookeeper)-server-st|\S*kafka-storage\S* format)/i;
+/** A command, other than a comment, that starts a console consumer or kcat as a consumer. */
 const CONSUMER = /^(?!#)[^]*(kafka-console-(share-)?consumer|\b(kcat|kafkacat)\b.*\s-[CG]\b)/;
 const PRODUCER_WITHOUT_INPUT = /^kafka-console-producer[^<]*$/;
 const CONSUMER_LIMIT = /--max-messages|--timeout-ms/;
@@ -67,7 +69,10 @@ function adapted(line: string): string {
   return continued.replace(TOOL, "$1.sh").replace(WRITTEN_ADDRESS, ADDRESS) + content.join("");
 }
 
-/** A command that waits ends its paste: Ctrl-C would discard the lines after it, and a producer would send them. */
+/**
+ * Returns the texts that the reader pastes into bash, one at a time. A command that keeps running is the last of its
+ * text, because Ctrl-C would discard the lines after a consumer, and a producer would send them as records.
+ */
 export function bashCommands(text: string): { commands: string[]; remarks: Remark[] } {
   const remarks = new Set<Remark>();
   const pastes: string[][] = [[]];

@@ -30,7 +30,7 @@ function fenced(code: string, language?: string): string {
   return `${marks}${language === "java" ? "java" : "sh"}\n${text}\n${marks}`;
 }
 
-/** Writes Java that is no block of the file: a listing that is there only for its classes, or a hidden set-up. */
+/** The markup for Java that does not run by itself: a listing that only provides classes, or a hidden set-up. */
 function supportingJava({ fence, setup }: Chapter["java"][number]): string {
   const isListing = setup !== undefined;
   const attributes = isListing ? { [ALL_BLOCKS]: "off" } : { "data-step-setup": "" };

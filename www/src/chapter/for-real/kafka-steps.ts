@@ -1,4 +1,4 @@
-// The steps that run a block or a lab on Apache Kafka, for a reader who has nothing of ours.
+// The instructions with which a reader runs a block or a lab on Apache Kafka, without installing steplog.
 
 import { shellQuoted } from "../../basics/shell-words.js";
 import type { Session, Source } from "../../engine/index.js";
@@ -41,7 +41,7 @@ export async function planOfLab(session: Session): Promise<ClusterPlan> {
   const { nodes, topics } = session.controls();
 
   const commands = topics.flatMap(({ name, partitions, replicationFactor }) => {
-    // A program creates any other topic.
+    // Only a declared topic has a config. The lab's programs create the other topics themselves.
     const config = declared.find((topic) => topic.name === name)?.config;
     if (!config) return [];
     return [
@@ -91,11 +91,14 @@ export function needsTopics(compiler: JvmCompiler, chapter: Chapter, block: Bloc
   if (block.language !== "java" || block.client) return false;
   const { sources } = compileBlock(compiler, chapter, block);
 
+  // Generate the file with two different lists of topics, and see whether it changes.
   return compiler.jvmFiles(sources, [])[0]?.text !== compiler.jvmFiles(sources, ["another topic"])[0]?.text;
 }
 
 /**
- * The last of `blocks` is the one that the reader has asked for, and gets `args`. A supplied consumer reads `topics`.
+ * The instructions for some blocks. The reader has asked for the last one, which gets `args`, and the others precede
+ * it.
+ * `topics` are for a listing whose consumer subscribes to none.
  */
 export function blockSteps(
   compiler: JvmCompiler,
@@ -131,7 +134,7 @@ export function blockSteps(
 
   const steps: Step[] = [];
   for (const planned of blocks) {
-    // A lab's client is among the programs of its plan.
+    // `kafkaSteps` already starts the lab's clients.
     if (planned.block.client) continue;
 
     for (const setup of planned.setups) steps.push(shellStep([text.setup], setup));

@@ -1,5 +1,5 @@
-// Some blocks of one cluster as their plan runs them, for a machine that has neither the plan nor the rest of the
-// chapter.
+// Makes some blocks of one cluster self-contained, so that a reader can run them on their own machine.
+// What the plan would prepare or complete in the page becomes explicit set-up scripts and code.
 
 import { textOf, type Block, type Chapter } from "../blocks.js";
 import { commandsOf } from "../plan/description.js";

@@ -1,3 +1,5 @@
+// The instructions for running a block or a lab outside the page are a list of these steps.
+
 import type { TextFile } from "../listing-files.js";
 
 /** One thing that a reader does to run a block or a lab on their own machine. */

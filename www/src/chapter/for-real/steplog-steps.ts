@@ -1,4 +1,5 @@
-// The steps that run a block or a lab with steplog. They begin with its installation, so they need an address.
+// The instructions with which a reader runs a block or a lab with steplog on their own machine.
+// They begin with its installation, so they need the address from which steplog can be downloaded.
 
 import { shellQuoted } from "../../basics/shell-words.js";
 import type { LessonInfo } from "../../engine/index.js";
@@ -26,7 +27,11 @@ export function steplogSteps(address: URL, subject: Subject, language: Language)
   return [install, { sentences: [text.checkChapter], files: [chapter, ...files], commands }];
 }
 
-/** The native packages are beside a tarball. Any other address is a page that offers them all. */
+/**
+ * If the address is a tarball such as `…/steplog-0.5.0.tgz`, the native package for each platform is in the same
+ * folder.
+ * Any other address is taken to be a page from which the reader downloads the files.
+ */
 function installStep({ href }: URL, text: RealStepsMessages): Step {
   const [, prefix, versionSuffix] = /^([^?#]*\/steplog-)(\d[\w.-]*\.tgz)$/.exec(href) ?? [];
   if (!prefix) return { sentences: [text.installFiles], link: href, commands: [`${INSTALL} ./steplog-*.tgz`] };

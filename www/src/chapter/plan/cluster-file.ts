@@ -2,7 +2,7 @@
 
 import type { Engine } from "../../engine/index.js";
 
-/** A run's random numbers may depend on it, and marked output shows those. */
+/** Keep this name: a run's random numbers may depend on it, and the marked output of chapters shows such numbers. */
 const CLUSTER_NAME = "playground-single";
 
 export const FIRST_PORT = 9092;

@@ -1,4 +1,7 @@
-// Enters a cluster's commands into a console without a cluster, to learn which of them can run and what they call.
+// Finds out which of a chapter's commands can run, and which tools they call. It enters them into a dry run: a console
+// that parses commands and keeps variables and files, but has no cluster.
+//
+// A limit, here and in the rest of the plan, is a message that says why steplog cannot run something.
 
 import { hereDocument, shellQuoted } from "../../basics/shell-words.js";
 import type { DryLine, DryRun, ListedCall, Message } from "../../engine/index.js";
@@ -19,7 +22,7 @@ import { ADDRESS } from "./cluster-file.js";
 import { givenJson, givenProperties, takesJson } from "./given-files.js";
 
 export interface Call extends ListedCall {
-  /** Whether the block has lines for it, if it is a producer. */
+  /** If the call is a producer: whether the block has input lines for it. */
   hasRecords: boolean;
 }
 
@@ -66,6 +69,7 @@ function leaveOut(commands: Commands, first: PastedLine, isForKafka: boolean, wh
   commands.leftOut.push({ command, why });
 }
 
+/** Whether an option gives the cluster's address. `-b` is kcat's. */
 export const isBootstrapOption = ([name]: [string, string]): boolean => name === "bootstrap-server" || name === "b";
 
 export class CommandReader {
@@ -79,9 +83,10 @@ export class CommandReader {
     this.#surroundings = surroundings;
   }
 
-  /** Call this for each block and set-up, in their order. */
+  /** Reads one block. The console keeps its state, so call this for each block and set-up in the chapter's order. */
   read(block: Fence & Partial<Block>): Commands {
     const commands: Commands = { lines: [], calls: [], leftOut: [], addresses: [], files: [] };
+    // An unmarked block may be a transcript with root's prompt, `#`, which would otherwise begin a comment.
     const asRoot = block.isOptional ? rootTranscript(block.text) : undefined;
     const rest = asRoot || readTranscript(block.text, false);
     let firstKafkaLimit: Message | undefined;
@@ -121,6 +126,7 @@ export class CommandReader {
       if (calls.some(isKafkaTool) || showsMistake) isWorthRunning = true;
     }
 
+    // The block calls no tool that can run, and shows no mistake. Say why, if anything was left out.
     if (!isWorthRunning) {
       const isEmpty = commands.lines.every(({ kind }) => kind === "output");
       commands.limit = firstKafkaLimit ?? (isEmpty ? commands.leftOut[0]?.why : undefined);
@@ -187,7 +193,8 @@ export class CommandReader {
     const [option = "", path = ""] = options.find(([name]) => takesJson(name)) ?? [];
     if (!path || placeholders.length > 0) return [];
 
-    // `--execute` prints the previous assignment, which is not the one to verify.
+    // A file that the plan has written gets the text's latest JSON, except for `--verify`. The JSON just before that
+    // command is the previous assignment, as `--execute` prints it, and not the one to verify.
     const isRewritten = this.#givenPaths.has(path) && options.every(([name]) => name !== "verify");
     if (!lacksFile && !isRewritten) return [];
 
@@ -209,24 +216,29 @@ export class CommandReader {
     const unset = this.#limitOfVariable(unsetVariable);
     if (unset) return unset;
 
+    // A lab may provide the missing file.
     return lacksFile && this.#surroundings.hasLab ? undefined : limit;
   }
 
   /** Why a command is left out. Undefined if some of it can run, or if it has a mistake that its Run should show. */
   #limitOf(entered: Entered, isForKafka: boolean, { calls, leftOut }: Commands): Message | undefined {
     const limits = entered.calls.filter(isKafkaTool).map((call) => this.#limitOfCall(call));
+    // At least one call can run.
     if (limits.includes(undefined)) return undefined;
 
     const unset = this.#limitOfVariable(entered.unsetVariable);
+    // The command is for Kafka, but an unset variable has kept it from calling any tool.
     if (unset && isForKafka && limits.length === 0 && !entered.limit) return unset;
 
-    // The rest of a loop with a syntax error would run without its head.
+    // Invalid text after a command is probably its output or prose. A loop is the exception: if its head were left out,
+    // its body would run by itself.
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
     const isOtherText = entered.isInvalid && !entered.limit && !isForKafka && !isLoop;
     const followsCommand = calls.length > 0 || leftOut.length > 0;
     if (isOtherText && followsCommand) return inBoth((language) => planMessages[language].notCommand);
 
     if (limits[0]) return limits[0];
+    // With a lab, only an invalid command is left out, because the lab may provide what any other command lacks.
     return this.#surroundings.hasLab && !entered.isInvalid ? undefined : entered.limit;
   }
 }

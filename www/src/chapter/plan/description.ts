@@ -10,7 +10,7 @@ const isDefault = (brokers: number[]): boolean => brokers.join() === "1";
 /** Whether a command fails on any cluster, as one for an older Kafka does. */
 export const isRefused = ({ commands }: BlockPlan): boolean => commands?.calls.some((call) => call.isRefused) ?? false;
 
-/** The commands of a block's preparation, without those that are `done` and run only once. */
+/** The commands of a block's preparation. One that is already `done` is left out, unless it repeats for each Run. */
 export function commandsOf({ start = [], own = [] }: Partial<Assumed>, done?: Pick<Set<string>, "has">): string[] {
   const due = [...start, ...own].filter(({ command, repeats }) => repeats || !done?.has(command));
   return due.map(({ command }) => command);

@@ -1,5 +1,5 @@
-// Finds the content that a chapter prints for a tool's file.
-// Mostly only its prose names the file, so a JSON's shape decides.
+// A command may need a file, such as `--reassignment-json-file plan.json`, whose content the chapter only prints.
+// This finds that content. A code block rarely names its file, so JSON is recognized by the fields that the tool needs.
 
 import type { Fence } from "../blocks.js";
 
@@ -24,7 +24,7 @@ export const takesJson = (option: string): boolean => SHAPES.has(option);
 
 /**
  * The topics or partitions that a tool's file lists. Empty for any other text.
- * A trailing comma is for the tool to report.
+ * Trailing commas are ignored here, so that the tool gets such a file and reports the mistake.
  */
 export function entriesOf(text: string): JsonEntry[] {
   try {

@@ -1,4 +1,6 @@
-// Tells a listing that is no program for steplog from a program that is wrong.
+// Decides why a listing does not compile. It may be no complete program at all, such as an excerpt, a signature or
+// Scala, or it may need something that steplog lacks. Such a listing is skipped. Otherwise its author has made a
+// mistake, and it fails.
 
 import type { CompileError, JavaCheck, Message } from "../../engine/index.js";
 import { inBoth } from "../../messages/error-message.js";
@@ -9,7 +11,7 @@ import { LITERAL_OR_COMMENT } from "../plain-java.js";
 type Kind = keyof typeof planMessages.en.notProgram;
 
 const STATEMENT_END = /;[\s})]*$/m;
-/** A call, an assignment or the head of a block, with which a listing may begin that has lost its only semicolon. */
+/** The start of a Java statement, such as `producer.send(` or `for (`. It identifies Java that has no semicolon. */
 const JAVA_START =
   /^\s*(?!va[lr] |def |object |case class )([a-z]\w*\.\w+\(|[A-Z][\w<>, ]* \w+ = |(for|while|try) ?[({])/;
 const SCALA_OR_KOTLIN = /^\s*(\w+(\[\w+\])? )*(val \w+ ?[:=]|(def|fun) \w+ ?[(:=[])/m;
@@ -19,7 +21,7 @@ const SIGNATURE =
 const CONSTRUCTOR = /^\s*((public|protected|private) )?[A-Z]\w* ?\([^()]*\)\s*(throws [\w, ]+)?\{/m;
 /** A line of dots, which stands for code that is left out. */
 const CUT = /^\s*([.。·]{2,}|…+)/m;
-/** A remark without a comment sign, such as that the getters are left out. */
+/** A line of Chinese prose without a comment sign, such as a remark that the getters are left out. */
 const PROSE = /^[ \t]*\p{Script=Han}/u;
 /** Code that begins within an expression or a statement. */
 const BEGINS_WITHIN = /^\s*([.})]|(case|catch|else|finally)\b)/;
@@ -48,6 +50,7 @@ function matchesAtLine(pattern: RegExp, code: string, line: number): boolean {
   return false;
 }
 
+/** Guesses what a listing with a syntax error really is. Undefined if it looks like Java with a mistake. */
 function kindOfSyntaxError(code: string, { line }: CompileError): Kind | undefined {
   if (hasKafkaCommand(code)) return "shell";
   if (SCALA_OR_KOTLIN.test(code)) return "otherText";
@@ -75,7 +78,7 @@ function isPartOfMethod(text: string, { line }: CompileError): boolean {
 /** Why a listing cannot run, unless that is a mistake of its author. */
 export function listingLimit({ errors, causes, sources }: JavaCheck): Message | undefined {
   const [first] = errors;
-  // The errors after a class that Kafka has removed only follow from that.
+  // Using a class that Kafka has removed is a mistake, and any later errors only follow from it.
   if (!first || (causes[0] === "removed" && !first.correction)) return undefined;
 
   const limited = errors.find((_, index) => causes[index] === "unsupported" || causes[index] === "omitted");
@@ -103,6 +106,8 @@ export function transactionHalf({ calls }: JavaCheck): "begin" | "end" | undefin
 export function splitTransactionLimit(own: JavaCheck, listings: JavaCheck[]): Message | undefined {
   const halves = listings.map(transactionHalf);
   const index = listings.indexOf(own);
-  const isSplit = halves[index] === "begin" ? halves.includes("end", index) : halves.slice(0, index).includes("begin");
+  const endsLater = halves.includes("end", index);
+  const beganEarlier = halves.slice(0, index).includes("begin");
+  const isSplit = halves[index] === "begin" ? endsLater : beganEarlier;
   return isSplit ? inBoth((language) => planMessages[language].splitTransaction) : undefined;
 }

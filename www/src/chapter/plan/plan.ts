@@ -12,7 +12,7 @@ import { listingLimit, splitTransactionLimit, transactionHalf } from "./listing-
 import { preparationOf, type Preparation, type Step } from "./preparation.js";
 import { commandUses, listingUses, sampleLines, type Use } from "./uses.js";
 
-/** Any other listing has none of the calls that uses.ts looks for, and need not be compiled. */
+/** A listing without any of these words has none of the calls that uses.ts looks for, and need not be compiled. */
 const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|subscribe|ConsumerGroup|ConfigResource|partitionsFor/;
 
 export interface PlanHost {
@@ -40,11 +40,12 @@ export interface BlockPlan extends Assumed {
 
 const NOTHING_PLANNED: BlockPlan = { brokers: [1], start: [], own: [], samples: [] };
 
+/** The first producer that reads the terminal, but has no input lines in the text. */
 const waitingProducer = (commands: Commands | undefined): Call | undefined =>
   commands?.calls.find(({ readsTerminal, hasRecords }) => readsTerminal && !hasRecords);
 
 class Plan {
-  /** Markup wins: with a lab, hidden commands, marked output or an expected failure, nothing is prepared. */
+  /** Whether the plan prepares the cluster. It does not if the author has given a lab, set-ups or expected results. */
   readonly isPrepared: boolean;
   readonly #host: PlanHost;
   readonly #chapter: Chapter;
@@ -89,6 +90,7 @@ class Plan {
     return errors.length === 0 && canRun;
   }
 
+  /** The plan for one block. */
   async of(block: Block): Promise<BlockPlan> {
     const hasPlannedCommands = block.language !== "java" && (block.isOptional || this.isPrepared);
     const commands = hasPlannedCommands ? await this.#commandsOf(block) : undefined;
@@ -112,6 +114,7 @@ class Plan {
 
   /** Compiles the author's text of a listing, once. */
   async #compile(block: Block): Promise<JavaCheck> {
+    // The page may have been read again, which makes new objects for the same blocks. The cache has the original ones.
     const own = this.#blocks[this.#indexOf(block)] ?? block;
     const compiler = await this.#host.loadCompiler();
 

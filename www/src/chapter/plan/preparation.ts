@@ -1,4 +1,6 @@
-// Derives what a chapter assumes of its cluster from what its blocks do, as commands that a reader could run.
+// Works out what a chapter assumes of its cluster, and writes the commands that prepare it. For example, if the blocks
+// consume from a topic that none of them creates or writes, the topic is created and gets sample records.
+// The input is the list of each block's uses (uses.ts).
 
 import { shellQuoted } from "../../basics/shell-words.js";
 import { ADDRESS } from "./cluster-file.js";
@@ -11,7 +13,7 @@ const BROKER_ID_MAX = 9_999;
 const PARTITIONS_MAX = 100;
 /** The topic of a group for which the text names none. A group exists only with members or offsets. */
 const SAMPLE_TOPIC = "samples";
-/** The part of a name that numbers it in a series: digits, or one last letter. */
+/** The part of a name that numbers it in a series, such as the end of `topic-2`, `topic-a` or `topicA`. */
 const SERIES_MARK = /[-_.]?\d+|[-_.][a-zA-Z]$|(?<=[a-z])[A-Z]$/g;
 
 /** A command for a cluster. It runs once there, unless it `repeats` before each Run of its block. */
@@ -66,7 +68,8 @@ function brokersFor(uses: Use[]): number[] {
       countMin = Math.max(countMin, use.replicas);
   }
 
-  // A text that names broker 3 has brokers 1 and 2 as well. One that names only 0, or only 101, counts from there.
+  // A text that names broker 3 has brokers 1 and 2 as well. In one that names only 0, or only 101, ids start there.
+  // Further ids are then added until there are `countMin` brokers.
   const last = Math.max(0, ...named.filter((id) => id < BROKERS_MAX));
   const first = named.length > 0 && last === 0 ? Math.min(...named) : 1;
   const ids = new Set(named);
@@ -132,29 +135,30 @@ class Builder {
   /** Creates a topic unless the text does, and gives it sample records if the text only reads it. */
   #provideTopic(topic: string, uses: Placed<TopicUse>[]): void {
     const isWritten = uses.some(({ kind, isRefused }) => kind === "write" && !isRefused);
-    const starved = isWritten ? [] : uses.filter(({ kind }) => kind === "consume");
+    const readsWithoutRecords = isWritten ? [] : uses.filter(({ kind }) => kind === "consume");
 
     const created = uses.find(({ kind }) => kind === "create");
     if (!created) {
-      // A broker creates a topic with one partition for its first producer.
+      // A topic that is only written, and needs one partition, is created by the broker for its first producer.
       const partitions = partitionsNeeded(uses);
       if (partitions === 1 && uses.every(({ kind }) => kind === "write")) return;
 
       const exists = this.#createAtStart(topic, partitions);
-      if (exists && starved.length > 0) this.preparation.start.push(samples(topic, partitions));
+      if (exists && readsWithoutRecords.length > 0) this.preparation.start.push(samples(topic, partitions));
       return;
     }
     if (!fits(created)) return;
 
-    // The later blocks must not fail because the creation is written for an older Kafka.
+    // If the text's command is refused, as one for an older Kafka is, the topic is created for the later blocks.
     const working = uses.find(({ kind, isRefused }) => kind === "create" && !isRefused);
     if (!working) {
       const later = uses.filter(({ kind, block }) => block > created.block && kind !== "create");
       this.#addBefore(later, creation(created));
     }
 
-    const consumers = starved.filter(({ block }) => block > (working ?? created).block);
-    const partitions = partitionsNeeded(starved) > 1 ? created.partitions : 1;
+    // The samples can only be written once the topic exists, so they precede each later consumer.
+    const consumers = readsWithoutRecords.filter(({ block }) => block > (working ?? created).block);
+    const partitions = partitionsNeeded(readsWithoutRecords) > 1 ? created.partitions : 1;
     this.#addBefore(consumers, samples(topic, partitions));
   }
 
@@ -162,6 +166,7 @@ class Builder {
   #provideGroups(): void {
     const groupUses = this.#uses.filter((use) => "group" in use);
     const known = groupUses.filter(({ kind }) => kind === "joinGroup").map(({ group }) => group);
+    // A consumer whose command is refused joins no group.
     const effective = groupUses.filter(({ kind, isRefused }) => !(isRefused && kind === "joinGroup"));
 
     for (const name of new Set(groupUses.map(({ group }) => group))) {
@@ -170,11 +175,13 @@ class Builder {
       if (first?.kind !== "inspectGroup" || this.#isMisspelt(name, known)) continue;
       known.push(name);
 
-      // Offsets on a topic of the text would move the group's later consumers.
+      // The group is created by giving it offsets on a topic. If consumers join it later, those offsets would change
+      // where they start, so the sample topic is used instead of one of the text's.
       const isJoinedLater = uses.some(({ kind }) => kind === "joinGroup");
       const existing = isJoinedLater ? [] : this.#topicsBefore(first.block);
       if (existing.length === 0 && !this.#provideSampleTopic()) continue;
 
+      // Prefer the topics that the text names together with the group, and else the latest one.
       const named = existing.filter((topic) => uses.some(({ onTopic }) => onTopic === topic));
       const topics = named.length > 0 ? named : [existing.at(-1) ?? SAMPLE_TOPIC];
       const dependent = isJoinedLater ? uses.filter(({ block }) => block === first.block) : uses;

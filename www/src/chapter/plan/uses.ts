@@ -32,9 +32,12 @@ const NODE_CONTAINER = /(?:kafka|broker|\bk|node)[-_]?(\d)([-_]1)?$/;
 /** The path of a partition's first segment. It captures the topic and the partition. */
 const FIRST_SEGMENT = /([^/\\]+)-(\d+)[/\\]0{20}\./;
 
-/** Which partitions a custom partitioner returns is not known before it runs. */
+/**
+ * How many partitions a topic gets if a custom partitioner writes to it. Its real choices are unknown until it runs.
+ */
 const PARTITIONER_CHOICES = 3;
 
+/** A use that needs a running cluster, but no particular broker. */
 const ANY_BROKER: Use = { kind: "brokers", ids: [] };
 
 /** The numbers in a list such as `1:2,2:3`. An array, even a nested one, counts as its items separated by commas. */
@@ -95,11 +98,12 @@ function groupToolUses(call: Call): Use[] {
   const needsGroup = hasOption(call, "describe", "delete", "delete-offsets", "all-topics", "shift-by", "to-current");
   if (!needsGroup && !hasOption(call, "execute")) return topics;
 
-  // A reset creates its group.
+  // A reset with `--execute` creates the group if it is missing, as a consumer does that joins it.
   const kind = needsGroup ? "inspectGroup" : "joinGroup";
   return [...topics, ...groupUses(kind, valuesOf(call, "group"), topics.length > 0 ? topic : undefined)];
 }
 
+/** The uses of a command that starts or stops brokers, such as `docker stop kafka-2`. */
 function nodeUses({ program, operands: [verb = "", ...names], options }: Call): Use[] {
   if (program === "kafka-server-stop") return options.length === 0 ? [{ kind: "stopCluster" }] : [];
   if (program === "kafka-server-start" || ["up", "start", "restart"].includes(verb)) return [{ kind: "startCluster" }];
@@ -168,6 +172,7 @@ function toolUses(call: Call, getsSamples: boolean): Use[] {
     case "kafka-consumer-perf-test":
       return consumerUses(call);
     case "kcat":
+      // kcat produces with -P, lists metadata with -L, and queries offsets with -Q.
       if (hasOption(call, "P") || call.readsTerminal) return producerUses(call, getsSamples);
       return hasOption(call, "L", "Q") ? namedTopicUses(call, "inspect") : consumerUses(call);
     case "kafka-consumer-groups":
@@ -193,6 +198,8 @@ export function commandUses(call: Call, getsSamples: boolean): Use[] {
   if (call.options.some(isBootstrapOption)) uses.push(ANY_BROKER);
   uses.push(...toolUses(call, getsSamples));
 
+  // The topics and brokers in the call's JSON files. An entry with an offset needs records, as for
+  // kafka-delete-records.
   for (const { topic, partition, replicas, offset } of call.files.flatMap(entriesOf)) {
     const kind = offset === undefined ? "inspect" : "consume";
     uses.push(brokers(replicas), ...topicUses(kind, [topic], partitionsFor(partition)));
@@ -210,35 +217,44 @@ export function listingUses({ calls, canRun, sources }: JavaCheck): Use[] {
   const reading = needsRecords && !sources.some(({ text }) => OTHER_FORMAT.test(text)) ? "consume" : "inspect";
 
   return calls.flatMap(({ name, arguments: args }): Use[] => {
+    // The string literals in the call's first two arguments.
     const [first, second] = args.map(({ strings }) => strings);
     const largestAt = (index: number, least: number): number => Math.max(least, ...(args[index]?.numbers ?? []));
 
     switch (name) {
       case "NewTopic":
+        // new NewTopic(name, partitions, replicationFactor)
         return args.length > 2
           ? topicUses("create", first, largestAt(1, 1), largestAt(2, 1))
           : topicUses("create", first);
+
       case "ProducerRecord":
         // With four arguments or more, the second is the partition.
         if (args.length > 3) return topicUses("write", first, largestAt(1, 0) + 1);
         return topicUses("write", first, hasPartitioner ? PARTITIONER_CHOICES : 1);
+
       case "TopicPartition":
         return topicUses(reading, first, largestAt(1, 0) + 1);
       case "subscribe":
       case "partitionsFor":
         return topicUses(reading, first);
+
       case "deleteTopics":
         return topicUses("delete", first);
       case "describeTopics":
       case "createPartitions":
         return topicUses("inspect", first);
+
       case "ConfigResource":
+        // new ConfigResource(type, name), where a broker's name is its id.
         return numbersIn(second).length > 0 ? [brokers(second)] : topicUses("inspect", second);
+
       case "describeConsumerGroups":
       case "listConsumerGroupOffsets":
       case "deleteConsumerGroups":
         return groupUses("inspectGroup", first);
       default:
+        // A call such as props.put("group.id", "billing") names the consumer's group.
         return polls && first?.includes("group.id") ? groupUses("joinGroup", second) : [ANY_BROKER];
     }
   });
