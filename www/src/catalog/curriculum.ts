@@ -3,7 +3,7 @@
 import type { Text } from "../engine/index.js";
 
 export interface Curriculum {
-  /** The lessons to take first. */
+  /** The lessons that a beginner takes first, in order. */
   route: string[];
   /** The recap that ends the route: a challenge, and a summary of each lesson by its name. */
   recap?: { challenge: string; summaries: Partial<Record<string, Text>> } | undefined;

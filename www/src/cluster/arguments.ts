@@ -74,7 +74,10 @@ export function properties(config: unknown): Record<string, string> {
 
 const encoder = new TextEncoder();
 
-/** The engine takes only this realm's `Uint8Array`. Under jsdom and Jest, `Buffer` and `TextEncoder` have another. */
+/**
+ * Rewraps bytes in this realm's `Uint8Array`, which is the only one that the engine accepts. Under jsdom and Jest,
+ * `Buffer` and `TextEncoder` use the class of another realm.
+ */
 const inThisRealm = ({ buffer, byteOffset, length }: Uint8Array) => new Uint8Array(buffer, byteOffset, length);
 
 /** Converts a key, a value or a header to bytes. The result `undefined` stands for Kafka's null. */

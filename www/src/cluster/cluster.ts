@@ -1,4 +1,5 @@
-// The implementation of `Cluster`: each method is a few calls of the engine's clients, or a fault.
+// Implements `Cluster` (see types.ts). Each method checks its arguments, and then calls one of the engine's simulated
+// clients or sends a command to a broker.
 
 import { type ClientRequest, EmbeddedCluster, type NodeCommand } from "../../pkg/steplog.js";
 import type { Language } from "../messages/language.js";
@@ -42,6 +43,7 @@ const TOPIC_OPTIONS = ["partitions", "replicationFactor", "config"];
 const STATE_CHANGE_TIMEOUT_MS = 60_000;
 /** The limit of `advance`. The engine counts microseconds, which must stay exact in a JavaScript number. */
 const ADVANCE_MAX_MS = 1e12;
+/** The longest wait for the brokers to receive the controller's metadata. */
 const PROPAGATION_TIMEOUT_MS = 1_000;
 /** The command line's `--topic NAME:PARTITIONS[:REPLICAS]`. No topic name has a colon. */
 const COMMAND_LINE_TOPIC = /^(.+?):(\d+)(?::\d+)?$/;
@@ -88,6 +90,7 @@ type TopicEntry = NonNullable<api.ClusterOptions["topics"]>[number];
 /** Checks an entry of the option `topics`, and returns it as an object. */
 function checkedTopic(topic: TopicEntry, index: number): api.TopicOptions & { name: string } {
   if (typeof topic !== "string") {
+    // `checkOptions` accepts undefined, but a missing topic must be rejected.
     check.checkOptions(`topics[${index}]`, topic ?? null, ["name", ...TOPIC_OPTIONS]);
     return { ...topic, name: check.text(`topics[${index}].name`, topic.name) };
   }
@@ -192,7 +195,7 @@ export class WasmCluster implements api.Cluster {
 
     if (!Array.isArray(data)) return send(sendRequest(topic, { ...options, value: data as api.Data }));
     const sends = sendRequests(topic, data, options).map(send);
-    // A failure is reported only when no record is in flight.
+    // All sends are awaited first, so that a failure is reported only when no record is in flight any more.
     await Promise.allSettled(sends);
     return Promise.all(sends);
   }
@@ -308,6 +311,7 @@ export class WasmCluster implements api.Cluster {
     return this.close();
   }
 
+  /** Waits until a broker has started. It throws if the broker ends up in any state other than running. */
   async started(broker: number): Promise<void> {
     const state = await this.#stateAfter(broker, "starting");
     if (state !== "running") throw new Error(`broker ${broker} did not start: it is ${state}`);
@@ -326,6 +330,7 @@ export class WasmCluster implements api.Cluster {
    */
   async #createInternalTopics(): Promise<void> {
     if (this.brokers.some(({ state, isolated }) => state !== "running" || isolated)) return;
+    // Each of these requests looks up a coordinator. Their results do not matter.
     const admin = this.#client("admin");
     await Promise.allSettled([
       this.#loop.call(admin, { type: "groupOffsets", group: "steplog" }, "offsets"),
@@ -337,6 +342,7 @@ export class WasmCluster implements api.Cluster {
     if (!this.hasRecording) throw new Error(`${method}() needs a recording: use createCluster({ record: true })`);
   }
 
+  /** The id of a client with these settings. It is created on first use. */
   #client(kind: "admin" | "producer", overrides: Record<string, string> = {}): number {
     const config = { ...CLIENT_DEFAULTS[kind], ...overrides };
     const key = JSON.stringify([kind, Object.entries(config).sort()]);
@@ -347,7 +353,8 @@ export class WasmCluster implements api.Cluster {
 
   #state(broker: number): api.Broker["state"] {
     const { brokers } = this;
-    return (brokers[check.integer("the broker id", broker, 1, brokers.length) - 1] as api.Broker).state;
+    const index = check.integer("the broker id", broker, 1, brokers.length) - 1;
+    return (brokers[index] as api.Broker).state;
   }
 
   async #command(broker: number, command: NodeCommand): Promise<void> {

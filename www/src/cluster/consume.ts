@@ -36,7 +36,7 @@ export async function consume(
     const timeoutMs = Number(config["default.api.timeout.ms"]);
     const reader = new TopicReader(loop, client, { topic, partitions, offset, limit, timeoutMs });
 
-    // The first request waits for the leaders, and gives a send with acks=0 the time to arrive.
+    // This result is not used. The request waits for the leaders, and gives a send with acks=0 the time to arrive.
     await reader.endOffsets();
     await replicated(loop, topic, partitions, timeoutMs);
     await reader.readToEnd();
@@ -101,11 +101,13 @@ function decoded(topic: string, record: FetchedRecord, encoding: string): Consum
 }
 
 /**
- * Waits until consumers can read what the leaders have now, unless a fault prevents it. With acks=1 the response comes
- * earlier: a follower starts to fetch a new topic only after its previous fetch, up to a second later.
+ * Waits until consumers can read all that the leaders have now, unless a fault prevents it. With acks=1, `produce`
+ * resolves before the record is replicated. On a new topic that can take a second, because a follower starts to fetch
+ * it only after its previous fetch has returned.
  */
 async function replicated(loop: EventLoop, topic: string, partitions: number[], timeoutMs: number): Promise<void> {
   const deadline = loop.engine.elapsed() + timeoutMs;
+  // The range of offsets that the leader has, but that are not replicated yet.
   const replicating = (partition: number) => loop.engine.replicating(topic, partition);
   const targets = partitions.flatMap((partition) => {
     const offsets = replicating(partition);

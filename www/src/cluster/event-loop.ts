@@ -1,4 +1,7 @@
 // Runs the simulated cluster in slices on JavaScript's event loop, and turns its replies into promises.
+//
+// At first, simulated time moves as fast as possible, but only while a call is pending. After `followRealTime`, which
+// `listen()` calls, it keeps pace with real time instead.
 
 import type { ClientReply, ClientRequest, ClusterEvent, EmbeddedCluster, JavaException } from "../../pkg/steplog.js";
 import { KafkaError } from "./kafka-error.js";
@@ -45,7 +48,7 @@ function toError({ name, message, cause }: JavaException): KafkaError {
   return new KafkaError(name, message, cause && toError(cause));
 }
 
-/** A panic is thrown with its message, so only a failed allocation ends in wasm's `unreachable` trap. */
+/** Recognizes a failed allocation. Only that ends in wasm's `unreachable` trap; a panic is thrown with its message. */
 const isOutOfMemory = (error: unknown): boolean => String(error).startsWith("RuntimeError: unreachable");
 
 function failure(cause: unknown): Error {
@@ -111,6 +114,7 @@ export class EventLoop {
     }
   }
 
+  /** Makes a simulated client carry out a request. Resolves to its reply, which must have the type `expected`. */
   async call<Type extends ClientReply["type"]>(client: number, request: ClientRequest, expected: Type) {
     const reply = await this.#reply((engine, call) => engine.call(client, call, request));
     if (reply.type === "failed") throw toError(reply.exception);
@@ -188,7 +192,7 @@ export class EventLoop {
     this.#pending.clear();
   }
 
-  /** Returns the elapsed time that corresponds to the present. */
+  /** Returns the elapsed time that corresponds to the present. If the wall clock has jumped, it tells the engine. */
   #followClocks({ realTime, offset }: Following): number {
     const elapsed = realTime.monotonic() + offset;
     if (this.#clock.follow(elapsed)) this.#engine.setStartTime(this.#clock.startTime);
@@ -230,6 +234,7 @@ export class EventLoop {
       }
     }
 
+    // If events are still due, another slice follows at once. Otherwise the alarm rings when the next one is due.
     const next = this.#engine.nextEventAt();
     if (next === undefined || this.#isScheduled) return;
     if (next <= limit) this.#schedule();

@@ -34,6 +34,7 @@ export async function shareOffsets(loop: EventLoop, admin: number, group: GroupD
     lag,
   }));
 
+  // A partition that is assigned but has no stored offset is listed too.
   const onlyAssigned = group.offsets.filter((one) => stored.every((other) => comparePartitions(one, other) !== 0));
   return [...stored, ...onlyAssigned].sort(comparePartitions);
 }

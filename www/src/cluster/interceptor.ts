@@ -11,7 +11,7 @@ export class Interceptor {
   readonly #loop: EventLoop;
   /** The last known status of each fault, by id. It keeps a handle readable after the cluster is closed. */
   readonly #statuses = new Map<number, FaultStatus>();
-  /** The ids of the faults that `inject` has added. A test helper prints the warnings for its own faults. */
+  /** The ids of the faults that `inject` has added. `close` warns only of these; a test helper warns of its own. */
   readonly #injected: number[] = [];
 
   constructor(loop: EventLoop) {
@@ -73,6 +73,7 @@ function toPairs(name: string, given: unknown): Record<string, string> | string 
   return Object.fromEntries(pairs);
 }
 
+/** Runs a call of the engine, and turns its rejection of an argument into a `TypeError`. A trap is passed on. */
 function withTypeError<T>(call: () => T): T {
   try {
     return call();

@@ -32,7 +32,7 @@ export class PartitionLeader {
     const leader = await this.find();
     if (leader === broker) return;
 
-    // `broker` moves to the front of the replicas. If it has no replica yet, it takes over the leader's.
+    // `broker` moves to the front of the replicas. If it is no replica yet, it replaces the current leader.
     const replaced = this.#state.replicas.includes(broker) ? broker : leader;
     const replicas = [broker, ...this.#state.replicas.filter((replica) => replica !== replaced)];
     await loop.call(admin, { type: "reassign", topic, partition, replicas }, "done");

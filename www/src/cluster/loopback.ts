@@ -12,7 +12,7 @@ export interface Ipv6Listener {
   close(): void;
 }
 
-/** Gives a server that listens on 127.0.0.1 the connections to its port on ::1, if the machine has IPv6. */
+/** Also listens on ::1, if the machine has IPv6, and passes those connections to `server`, which has the same port. */
 export function listenOnIpv6Too(server: Server): Ipv6Listener {
   const { port } = server.address() as AddressInfo;
   const ipv6 = createServer({ noDelay: true }, (socket) => server.emit("connection", socket));

@@ -1,5 +1,5 @@
-// Node's clocks and a timer, from sources that fake timers leave alone, whether they are installed before or after the
-// import. Jest, Vitest, sinon and node:test replace the globals, and the last two also the exports of node:timers.
+// Clocks and a timer for Node that keep working under a test's fake timers, whether those are installed before or after
+// this import. Jest, Vitest, sinon and node:test replace the globals. sinon and node:test also replace node:timers.
 /// <reference lib="es2024.sharedmemory" />
 
 import { performance } from "node:perf_hooks";
@@ -8,7 +8,7 @@ import { MessageChannel } from "node:worker_threads";
 
 import type { Alarm, RealTime } from "./event-loop.js";
 
-/** Milliseconds since the Unix epoch. */
+/** Milliseconds since the Unix epoch. A new context has its own `Date`, which fake timers have not replaced. */
 export const systemTime = runInNewContext("Date.now") as () => number;
 
 const monotonic = performance.now.bind(performance);

@@ -1,4 +1,5 @@
 // Rejects a record that would exhaust WebAssembly's memory on its way to a broker. Brokers check their own appends.
+// To find out, it "probes": it asks the engine whether there is memory for the record and its copies.
 
 import type { ClientReply, ClientRequest } from "../../pkg/steplog.js";
 import { INT32_MAX } from "./arguments.js";
@@ -7,12 +8,13 @@ import { KafkaError } from "./kafka-error.js";
 
 export type SendRequest = Extract<ClientRequest, { type: "send" }>;
 
-/** The default `buffer.memory`. Further records wait without being copied. */
+/** The producer's default `buffer.memory`. Records beyond it wait without being copied. */
 const BUFFER_BYTES = 32 << 20;
-/** How often a record can be in memory: twice in a batch's allocation, in the request, and in the broker's buffer. */
+/** How many copies of a record can exist: two in a batch's allocation, one in the request, and one in the broker. */
 const COPIES = 4;
 /**
- * Records that are sent together share one probe of the memory, up to this size. A probe leaves a far larger reserve.
+ * After a probe, this many bytes may be sent without another one. That is safe, because a probe passes only if a far
+ * larger reserve is free.
  */
 const UNPROBED_BYTES_MAX = 256 << 10;
 /** An allowance for a waiting record's own memory, so that empty ones count too. */
@@ -20,7 +22,9 @@ const RECORD_OVERHEAD_BYTES = 1 << 10;
 
 export class SendGuard {
   readonly #loop: EventLoop;
+  /** The size of the records that have been sent, and are not acknowledged yet. */
   #pendingBytes = 0;
+  /** The size of the records since the last probe. `Infinity` makes the next record probe. */
   #unprobedBytes = Infinity;
 
   constructor(loop: EventLoop) {

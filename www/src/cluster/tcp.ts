@@ -17,14 +17,16 @@ import { warn } from "./warnings.js";
 
 /** A socket is not read while more than this many of its bytes wait for the broker, which may be paused. */
 const BACKLOG_BYTES_MAX = 1 << 20;
+/** The open files that are left for uses other than sockets. */
 const RESERVED_FILES = 32;
 
 interface Port {
   number: number;
   /** The listening server. It is absent while the broker refuses connections. */
   server?: Server | undefined;
-  ipv6?: Ipv6Listener;
+  /** Resolves when the port accepts connections again after a restart of its broker. */
   bound?: Promise<void>;
+  ipv6?: Ipv6Listener;
 }
 
 interface Connection {
@@ -55,7 +57,8 @@ export async function listen(loop: EventLoop, options: ListenOptions): Promise<L
 }
 
 /**
- * Whether Node's streams work. sinon fakes the `process.nextTick` that they call. Jest fakes a copy, which is harmless.
+ * Whether Node's streams work. They do not under sinon's fake timers, which replace the `process.nextTick` that streams
+ * call. Jest replaces only a copy of it, which is harmless.
  */
 function streamsWork(loop: EventLoop): Promise<boolean> {
   return new Promise((resolve) => {
@@ -98,6 +101,7 @@ class TcpListeners implements Listeners {
   async start(): Promise<void> {
     const { firstPort } = this.#clients;
     for (const { id } of this.#loop.engine.brokers()) {
+      // Port 0 lets the system choose a free port.
       const port = { number: firstPort ? firstPort + id - 1 : 0 };
       this.#ports.set(id, port);
       await this.#bind(id, port);
@@ -154,7 +158,10 @@ class TcpListeners implements Listeners {
     await port.ipv6.settled;
   }
 
-  /** Opens and closes ports as brokers start and exit. A host without power does not refuse connections. */
+  /**
+   * Opens and closes ports as brokers start and exit. The port of a powered-off broker stays open, because a machine
+   * without power does not refuse connections; they hang.
+   */
   #followBrokers(): void {
     for (const { id, state } of this.#loop.engine.brokers()) {
       const port = this.#ports.get(id) as Port;
@@ -184,7 +191,7 @@ class TcpListeners implements Listeners {
       try {
         if (this.#connections.has(id)) this.#loop.input(give);
       } catch (error) {
-        // onClose has reported a failure of the engine.
+        // If the engine has failed, the loop is closed, and `onClose` has already reported that.
         if (!this.#loop.isClosed) throw error;
       }
     };

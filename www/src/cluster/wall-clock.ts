@@ -8,7 +8,7 @@ export const CLOCK_TOLERANCE_MS = 1_000;
 
 export class WallClock {
   /** The reading at elapsed time 0, in milliseconds since the Unix epoch. A jump changes it. */
-  startTime: number;
+  /** This clock's reading at elapsed time 0, in milliseconds since the Unix epoch. It changes when the clock jumps. */
 
   readonly #systemTime: () => number;
   /** Whether `startTime` was left to its default. */
@@ -30,7 +30,10 @@ export class WallClock {
     return this.startTime + Math.floor(elapsed);
   }
 
-  /** Catches up with the real time that has passed, since real clients timestamp their records. */
+  /**
+   * Starts to follow the system's clock, for `listen()`. Real clients timestamp their records, so this clock jumps
+   * forward by the real time that it has missed. It never jumps back.
+   */
   startFollowing(elapsed: number): void {
     this.#lead = Math.max(this.#lead, this.at(elapsed) - this.#systemTime());
     this.startTime = this.#expected() - Math.floor(elapsed);
@@ -50,7 +53,8 @@ export class WallClock {
   }
 
   /**
-   * How far a real client's timestamps can be behind. A client in this process reads `Date.now()`, which may be fake.
+   * How far this clock is ahead of a real client's timestamps, at most. A client in another process reads the system's
+   * clock, and one in this process reads `Date.now()`, which may be fake.
    */
   leadOverClients(elapsed: number): number {
     return this.at(elapsed) - Math.min(this.#systemTime(), Date.now());

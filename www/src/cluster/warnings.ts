@@ -34,7 +34,7 @@ function warningOf(event: ClusterEvent, loop: EventLoop): string | undefined {
       return `Rejecting records with POLICY_VIOLATION. ${event.reason}`;
     case "warning":
       return event.reason;
-    // Preventing this would mean changing the client's timestamps or Kafka's retention.
+    // This can only be warned of. Preventing it would mean changing the client's timestamps or Kafka's retention.
     case "oldRecords": {
       const { topic, ageMs, retentionMs } = event;
       // If the clocks are close, the producer chose an old timestamp itself.

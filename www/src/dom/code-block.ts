@@ -64,7 +64,8 @@ export class CodeBlock {
     const lines = withoutNumbers(linesOf(this.code));
     const shown = dedent(lines.map(textOf).join("\n"));
 
-    // Expressive Code replaces the signs of a diff with classes.
+    // A diff is marked by `+` and `-` signs, by classes (as Expressive Code does), or by both. If the removed lines
+    // have their signs, the text is applied as a unified diff. Otherwise the pieces with those classes are dropped.
     const removed = lines.filter((line) => line.some(({ text, isRemoved }) => isRemoved && text));
     const hasSigns = removed.every((line) => textOf(line).startsWith("-"));
     if (hasSigns && isUnifiedDiff(shown, this.#label)) return applyDiff(shown);
@@ -86,7 +87,10 @@ function withoutNumbers(lines: Piece[][]): Piece[][] {
   return isNumbered ? lines.map((line, index) => line.filter((piece) => piece !== firstPieces[index])) : lines;
 }
 
-/** A removed line leaves no blank one, which would end a continued command or be sent as a record. */
+/**
+ * A line's text without its removed pieces. A wholly removed line gives no entry, because a blank line would end a
+ * continued command or be sent as a record.
+ */
 function withoutRemoved(line: Piece[]): string[] {
   const kept = textOf(line.filter(({ isRemoved }) => !isRemoved));
   return kept.trim() === "" && line.some(({ isRemoved }) => isRemoved) ? [] : [kept];
@@ -134,6 +138,7 @@ function linesOf(code: Element): Piece[][] {
     node.childNodes.forEach((child) => visit(child, isRemoved));
 
     const endsLine = /^(BR|TR|LI)$/.test(node.nodeName) || (node.nodeName === "DIV" && node.parentNode === code);
+    // An element that already contains a line break does not add another.
     if (endsLine && lines.length === linesBefore) lines.push([]);
   };
 

@@ -1,5 +1,5 @@
-// Tells the reader of a page where to get steplog. It is on no registry, so every `steplog` command in a page needs
-// this.
+// Tells the reader of a page where to get steplog. It is not in a package registry, so a page that shows a `steplog`
+// command adds this link.
 
 import { html, type TemplateResult } from "lit";
 
@@ -26,7 +26,8 @@ export function downloadAddress(): URL | undefined {
 export const hasInvalidAddress = (): boolean => writtenAddress() !== undefined && !downloadAddress();
 
 /**
- * A link to the download or the manual. A single file and a bundler's output have no manual, so they may get a text.
+ * A link to the author's download address, or else to the manual's install page. A single HTML file and a bundler's
+ * output (which set `steplogFiles`) have no manual, so without an address they get the advice to ask the author.
  */
 export function howToGetSteplog(language: Language): TemplateResult | string {
   const text = installMessages[language];

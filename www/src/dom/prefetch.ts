@@ -3,7 +3,7 @@
 /** The attribute that turns prefetching off. Set it to `off` on any element around the button or the lab. */
 export const PREFETCH = "data-step-prefetch";
 
-/** The delay keeps a reader who scrolls past from loading anything, and leaves the network to the page's first lab. */
+/** How long an element must stay in view. A reader who scrolls past loads nothing, and the first lab loads first. */
 const IN_VIEW_MS = 1000;
 const IDLE_MS_MAX = 2000;
 

@@ -1,4 +1,4 @@
-// Names of topics, groups and clients mostly differ at their end, so a long one loses its middle.
+// Shortens the names of topics, groups and clients. They mostly differ at their end, so the middle is left out.
 
 import { html, type TemplateResult } from "lit";
 
@@ -6,12 +6,16 @@ import { html, type TemplateResult } from "lit";
 const WHOLE_CHARACTERS_MAX = 14;
 const LABEL_CHARACTERS_MAX = 32;
 
-/** Shows as much of the start as the element has room for, and always the last characters. theme.ts has the style. */
+/**
+ * Draws a name in two parts. CSS (in theme.ts) cuts the first part to the room that is available. The second part, of
+ * up to `endCharacters` characters, is always shown.
+ */
 export function shortName(name: string, endCharacters: number): TemplateResult | string {
   const characters = [...name];
   if (characters.length <= Math.max(WHOLE_CHARACTERS_MAX, endCharacters + 2)) return name;
 
-  // The end begins at a separator, if there is one in its first half. `split` is negative, so it counts from the end.
+  // If the first half of that end has a separator, the second part begins there, so that it starts with a whole word.
+  // `split` is negative, so it counts from the end of the name.
   const firstHalfOfEnd = characters.slice(-endCharacters, -endCharacters / 2);
   const separator = firstHalfOfEnd.findIndex((character) => "-._".includes(character));
   const split = Math.max(0, separator) - endCharacters;

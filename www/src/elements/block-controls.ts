@@ -1,5 +1,6 @@
-// What the controls of every code block have: Edit, Reset, Run for real, and its verdict and picture from the page's
-// runner.
+// The base class of the controls below a page's code block, for shell commands and for Java listings. It has the
+// buttons Edit, Reset and Run for real, and shows the verdict on a run and the picture of its cluster (the "stage").
+// The "host" is the page that embeds steplog. page-runner.ts runs the blocks.
 
 import { LitElement, html, nothing, type CSSResultGroup, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -34,7 +35,7 @@ import type { StepCommand } from "./step-command.js";
 
 /** The styles that hide a host's block. They leave `display` alone, with which the host's tabs select a block. */
 const HIDDEN = { position: "fixed", visibility: "hidden" };
-/** Room for a host's header. Its own scroll padding would be added to that. */
+/** The room that is left for the host's header when scrolling, including the host's own scroll padding. */
 const HEADER_PX = 68;
 
 /** The controls of all blocks in the page. */
@@ -49,24 +50,24 @@ export abstract class BlockControls extends LitElement {
   @state() protected failure = "";
   /** The result of a listing's last compilation. */
   @state() protected check: JavaCheck | undefined;
-  /** Whether it waits for the engine, the cluster or the editor. */
+  /** Whether the block is waiting for the engine, its cluster or the editor. */
   @state() private starting = false;
   @state() private isEditorLoaded = false;
   /** What Run for real offers, while its steps are shown. */
   @state() private realRun: RealRun | undefined;
-  /** Why the author's text has no Run. */
-  @state() private limit: string | undefined;
-  #isLimitKnown = false;
-  /** The reader has pressed Run before the limit was known. */
+  /** Why the author's text cannot run, if it cannot. The block is then shown as skipped, without a Run button. */
+  @state() private skipReason: string | undefined;
+  #isSkipReasonKnown = false;
+  /** Whether the reader has pressed Run. If the block then turns out to be skipped, the reason is shown unfolded. */
   #wasTried = false;
   #edit: BlockEdit | undefined;
   /** The knobs that the reader has chosen in the picture of its scenario. */
   #knobs: Knobs | undefined;
-  /** The verdict of a block that has ended. Comparing its output takes too long for each frame. */
+  /** Caches the verdict of a block that has ended, because comparing its output is too slow to do in each frame. */
   readonly #verdict = new Memo<Verdict>();
   /** The host's block, while the editor or the stepped listing takes its place. */
   #hidden: HTMLElement | undefined;
-  /** The job of a text that the host has replaced since. */
+  /** The job that ran this element's previous text, if the host has replaced the text. It must not be shown. */
   #staleJob: Job | undefined;
   #wasRunning = false;
   #cancelPrefetch: (() => void) | undefined;
@@ -93,12 +94,12 @@ export abstract class BlockControls extends LitElement {
     const experiment = import("./block-lab.js").then(({ fetchExperimentOf }) => fetchExperimentOf(this.locate()[1]));
     const [runner] = await Promise.all([BlockControls.#loadRunner(), loadCodecs(), experiment]);
 
-    // The other blocks' limits are found too, before the reader comes to them.
+    // The other blocks are examined too, so that skipped ones are marked before the reader comes to them.
     const [chapter, block] = this.locate();
-    for (const controls of [this, ...connected]) await controls.#findLimit(chapter);
+    for (const controls of [this, ...connected]) await controls.#findSkipReason(chapter);
 
     const isAnyStarting = [...connected].some(({ starting }) => starting);
-    if (!this.limit && !isAnyStarting) await runner.prepare(chapter, block, languageOf(this));
+    if (!this.skipReason && !isAnyStarting) await runner.prepare(chapter, block, languageOf(this));
   }
 
   static async #loadRunner(): Promise<PageRunner> {
@@ -107,27 +108,27 @@ export abstract class BlockControls extends LitElement {
     return runner;
   }
 
-  async #findLimit(chapter: Chapter): Promise<void> {
+  async #findSkipReason(chapter: Chapter): Promise<void> {
     const edit = this.#edit;
     const block = chapter.blocks.find((block) => preOf(block) === edit?.block.pre);
-    if (this.#isLimitKnown || !block?.isOptional) return;
+    if (this.#isSkipReasonKnown || !block?.isOptional) return;
 
     const [{ limitOf }] = await Promise.all([loadChunk(import("./block-plan.js")), loadEngine()]);
     const limit = await limitOf(chapter, block);
     // Meanwhile the host may have replaced the block.
     if (edit !== this.#edit) return;
 
-    this.limit = limit?.[languageOf(this)];
-    this.#isLimitKnown = true;
+    this.skipReason = limit?.[languageOf(this)];
+    this.#isSkipReasonKnown = true;
   }
 
-  /** Call this before a Run. A reader who edits a skipped block may try anything. */
+  /** Whether the block cannot run. Call this before a Run. A block that the reader is editing is never skipped. */
   protected async isSkipped(): Promise<boolean> {
     if (this.#edit?.isOpen) return false;
 
     this.#wasTried = true;
-    if (!this.#isLimitKnown) await this.waitFor(this.#findLimit(this.locate()[0]));
-    return this.limit !== undefined;
+    if (!this.#isSkipReasonKnown) await this.waitFor(this.#findSkipReason(this.locate()[0]));
+    return this.skipReason !== undefined;
   }
 
   override connectedCallback(): void {
@@ -153,7 +154,10 @@ export abstract class BlockControls extends LitElement {
     if (!this.#edit) this.#attachEdit();
   }
 
-  /** A host may render the block again, or reuse its element for the listing of another page or tab. */
+  /**
+   * Connects these controls to the block's current text. This is repeated when the block changes, since a host may
+   * render it again, or reuse its element for the listing of another page or tab.
+   */
   #attachEdit(): void {
     if (!this.isConnected || this.#edit?.isStale === false) return;
 
@@ -162,8 +166,8 @@ export abstract class BlockControls extends LitElement {
     if (this.#edit) this.#staleJob = this.run?.job ?? this.#staleJob;
     this.realRun = undefined;
     this.#edit = block && new BlockEdit(block);
-    this.limit = block?.pre.getAttribute(SKIPPED) ?? undefined;
-    this.#isLimitKnown = this.limit !== undefined;
+    this.skipReason = block?.pre.getAttribute(SKIPPED) ?? undefined;
+    this.#isSkipReasonKnown = this.skipReason !== undefined;
 
     if (this.#edit?.isOpen) void this.attempt(() => this.#loadEditor());
     this.#blockChanges.observe(pre ?? this.command, { childList: true, characterData: true, subtree: true });
@@ -192,7 +196,7 @@ export abstract class BlockControls extends LitElement {
     return this.run?.job.isRunning ?? false;
   }
 
-  /** Whether it has run on a copy of a lesson at its current step. */
+  /** Whether the block has run on a copy of a lesson's cluster. */
   protected get isOnCopy(): boolean {
     return this.run?.cluster.kind === "copy";
   }
@@ -209,8 +213,8 @@ export abstract class BlockControls extends LitElement {
     const { text, run } = this;
     const isEditing = this.#edit?.isOpen;
     const editButton = this.button(text.edit, () => this.edit(), "link");
-    if (this.limit && !isEditing)
-      return skippedView(this.limit, html`${editButton} ${this.#editStatus()}`, this.#wasTried, languageOf(this));
+    if (this.skipReason && !isEditing)
+      return skippedView(this.skipReason, html`${editButton} ${this.#editStatus()}`, this.#wasTried, languageOf(this));
 
     const stepped = this.stepped();
     const verdict = this.#currentVerdict();
@@ -255,7 +259,7 @@ export abstract class BlockControls extends LitElement {
     return realRunOf(...this.locate(), lastRun, languageOf(this));
   }
 
-  /** The steps of any block may have the text that has just changed. */
+  /** Closes "Run for real" in all blocks after an edit, because their steps may include the edited block's old text. */
   #closeRealRuns(): void {
     for (const controls of connected) controls.realRun = undefined;
   }
@@ -264,7 +268,7 @@ export abstract class BlockControls extends LitElement {
     const { check, run, isRunning } = this;
     const language = languageOf(this);
     const judge = (block: Runnable, outcome: Outcome): Verdict => {
-      // The marks are about the author's text, and about a run that has ended.
+      // A block's marks are the author's expectations. They apply only to the unedited text, once its run has ended.
       const ignoresMarks = isRunning || textOf(block) !== block.text;
       return verdictOf(ignoresMarks ? { language: block.language } : block, outcome, language);
     };
@@ -284,7 +288,7 @@ export abstract class BlockControls extends LitElement {
     return verdict?.status ?? nothing;
   }
 
-  /** Why an unexpected result may be due to the order in which the reader has run things. */
+  /** If the result is unexpected, a remark that the cause may be the order in which the reader has run things. */
   #orderRemark(run: ShownRun, { problems, hasOtherOutput, caveats }: Verdict): string | undefined {
     const failsAnyway = isRefused(run.plan) && textOf(run.job.block) === run.job.block.text;
     const isUnexpected = problems.length > 0 || hasOtherOutput || caveats.includes("noData");
@@ -367,7 +371,7 @@ export abstract class BlockControls extends LitElement {
     this.failure = "";
     try {
       await act();
-      // A listing may be stepped on after another block has run.
+      // The reader may continue stepping through a listing after another block has taken the stage.
       if (this.stepped() && !runner?.stage.isOf(this)) await this.#showStage();
     } catch (error) {
       this.failure = messageOf(error, languageOf(this));
@@ -386,7 +390,7 @@ export abstract class BlockControls extends LitElement {
     return this.#withoutButtons(this.#engine.during(loading));
   }
 
-  /** Starts the block, or other commands in its place. Time then runs, or not, as the caller decides. */
+  /** Starts the block, or `commands` in its place. This does not start the clock; the caller does that. */
   protected async startJob(choices: Choices, commands?: string): Promise<ShownRun> {
     const [chapter, block] = this.locate();
     if (commands !== undefined) block.edited = commands;
@@ -438,7 +442,7 @@ export abstract class BlockControls extends LitElement {
     await this.start();
   };
 
-  /** While the editor loads, the page shows the author's text. So the buttons must not run the edit yet. */
+  /** Loads the editor. Meanwhile the page shows the author's text, so the buttons, which run the edit, are disabled. */
   async #loadEditor(): Promise<void> {
     if (this.isEditorLoaded) return;
     await this.#withoutButtons(loadChunk(import("./block-editor.js")));
@@ -474,7 +478,7 @@ export abstract class BlockControls extends LitElement {
   }
 }
 
-/** A host such as mdBook turns pages on plain keys. */
+/** Keeps a key event from the host page. A host such as mdBook would turn the page on a plain key. */
 export function stopPropagation(event: Event): void {
   event.stopPropagation();
 }

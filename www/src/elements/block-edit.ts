@@ -1,4 +1,5 @@
-// The reader's edit of a host's code block, which is saved with each change. The host's markup stays as it is.
+// The reader's edit of a code block in the page that embeds steplog (the "host").
+// Each change is saved in the browser's storage. The host's markup is never changed.
 
 import { normalized, revisionOf } from "../chapter/revised-block.js";
 import { CodeBlock } from "../dom/code-block.js";
@@ -7,6 +8,7 @@ import { edits } from "./page-chapter.js";
 
 export class BlockEdit {
   readonly block: CodeBlock;
+  /** The author's text, normalized. */
   readonly #original: string;
   readonly #saved: SavedTexts;
   #occurrence: number | undefined;
@@ -24,7 +26,10 @@ export class BlockEdit {
     else edits.delete(block.code);
   }
 
-  /** After the author has changed the block, the reader sees the new text, and can restore an edit of the old one. */
+  /**
+   * Finds saved edits of earlier versions of this block, and adds them as backups. So after the author has changed the
+   * block, the reader sees the new text, but can still restore an edit of the old one.
+   */
   #backUpEarlierEdits(prefix: string): void {
     const earlierTexts = SavedTexts.keysAfter(prefix);
     if (earlierTexts.size === 0) return;
@@ -41,7 +46,10 @@ export class BlockEdit {
         this.#saved.addBackups(this.#name, new SavedTexts(prefix + earlier));
   }
 
-  /** The number of earlier blocks with the same text. It reads the whole page, so it is used only for an edit. */
+  /**
+   * The name under which the edit is saved. Blocks with equal texts share a storage key, so the name is this block's
+   * index among them. Finding it reads the whole page, so it is computed only when an edit needs it.
+   */
   get #name(): string {
     this.#occurrence ??= CodeBlock.inside(document)
       .filter(({ text }) => normalized(text) === this.#original)
@@ -59,6 +67,7 @@ export class BlockEdit {
 
   set text(text: string) {
     edits.set(this.block.code, text);
+    // Saving an empty text removes the saved edit.
     this.#saved.set(this.#name, this.isChanged ? text : "");
   }
 

@@ -1,4 +1,5 @@
-// Collects what "Run for real" offers for a page's code block. It loads with the first click on that button.
+// Collects what "Run for real" offers for a page's code block: the files and steps that repeat the block outside the
+// browser. This module loads with the first click on that button.
 
 import type { Block, Chapter } from "../chapter/blocks.js";
 import { chapterFile, type Attributes } from "../chapter/for-real/chapter-file.js";
@@ -24,7 +25,9 @@ interface LastRun {
   topics: string[];
 }
 
+/** What a simulated run of the blocks has shown. */
 interface Simulated {
+  /** The topics that exist afterwards. */
   topics: string[];
   /** The console's corrections, by the command that has failed. */
   corrections?: Map<string, string>;
@@ -59,17 +62,21 @@ function labAttributes(lab: Element, lesson: LessonInfo, file: TextFile | undefi
   };
 }
 
+/** The files and steps that repeat `block`, after the earlier blocks on which it depends. */
 export async function realRunOf(chapter: Chapter, block: Block, last: LastRun, language: Language): Promise<RealRun> {
   const compiler = await loadJava();
   const labs = new PageLabs();
   const lab = labs.labOf(block);
 
   const earlier = new Runner(labs).earlier(chapter, block);
-  // A scenario and a copy of a lesson are new for each Run.
-  const isAlone = block.client !== "" || (lab && lab.mode !== "playground" && !earlier[0]?.client);
-  const due = isAlone ? [block] : [...earlier, block];
+  // A block needs no earlier blocks if each Run gets a new cluster. That holds for a listing that is a client of a
+  // lab's scenario, and for a block that runs on a copy of a lesson.
+  const isScenarioClient = block.client !== "";
+  const runsOnLessonCopy = lab && lab.mode !== "playground" && !earlier[0]?.client;
+  const due = isScenarioClient || runsOnLessonCopy ? [block] : [...earlier, block];
 
-  // Corrections and the cluster's topics are known only after a run. A playground on the screen must stay as it is.
+  // The corrections of refused commands, and the cluster's topics, are known only after a simulated run.
+  // There is no such run for a visible lab, because it would change what the reader sees.
   const plans = await Promise.all(due.map((other) => planOf(labs, chapter, other).of(other)));
   const maySimulate = !lab || lab.hidden;
   const mustSimulate =
@@ -99,14 +106,14 @@ export async function realRunOf(chapter: Chapter, block: Block, last: LastRun, l
     const files = (await labs.offers.get(session)?.files()) ?? [];
     if (block.client) return { subject: { lesson, files }, plan };
 
-    // The lab's other clients need their listings too.
+    // The chapter's file also needs the listings of the lab's other clients.
     const clients = blocksOn(lab, chapter, labs.labOf).filter(({ client }) => client && client !== due[0]?.client);
-    const written = chapter.blocks.filter((other) => due.includes(other) || clients.includes(other));
+    const includedBlocks = chapter.blocks.filter((other) => due.includes(other) || clients.includes(other));
     const experiment = files.find(({ name }) => name.endsWith(".toml"));
     const attributes = labAttributes(lab, lesson, experiment);
     const file = chapterFile(
       chapter,
-      await plannedBlocks(labs, chapter, written, corrections),
+      await plannedBlocks(labs, chapter, includedBlocks, corrections),
       plan.brokers,
       attributes,
     );

@@ -12,7 +12,7 @@ import { findLab, labsAround } from "./find-lab.js";
 import { pageChapter, preOf } from "./page-chapter.js";
 import type { StepLab } from "./step-lab.js";
 
-/** The block's lab. Undefined if the block's plan decides its cluster. */
+/** The lab that the block names, or else the page's default. Without any, the block gets a cluster of its own. */
 export function labOf(block: Block): StepLab | undefined {
   const pre = preOf(block);
   if (block.lab) return findLab(pre, block.lab, proseMessages[languageOf(pre)]);
@@ -25,6 +25,7 @@ export async function fetchExperimentOf(block: Block): Promise<void> {
   if (experimentNames.includes(name)) await compiledExperiment(name);
 }
 
+/** The page's Java listings that are clients of this lab. `withEdits` takes the reader's edits into account. */
 export async function listingsOfLab(lab: Element, withEdits: boolean): Promise<Listing[]> {
   const chapter = pageChapter(document, withEdits);
   const blocks = blocksOn(lab, chapter, labOf).filter(({ client }) => client);

@@ -1,4 +1,4 @@
-// What stands below a block's output: how its run differs from its text, and why it has stopped.
+// The remarks below a code block's output: how the commands that ran differ from its text, and why it has stopped.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -13,6 +13,7 @@ import { verdictMessages } from "../messages/verdict.js";
 
 const code = (text: string | undefined): unknown => text && html`<pre tabindex="0">${text}</pre>`;
 
+/** Lists, in a folded section, what was prepared before the block ran. */
 function preparedView({ plan }: BlockRun, language: Language): unknown {
   const lines = preparedLines(plan, language);
   if (lines.length === 0) return nothing;
@@ -25,7 +26,9 @@ function preparedView({ plan }: BlockRun, language: Language): unknown {
 export function remarksView(run: BlockRun, { repairs }: Verdict, language: Language): TemplateResult {
   const { block, stall, stop } = run.job;
   const why = stall === "needsInput" ? verdictMessages[language].needsInput : stopText(stop, language);
-  const remarks = textOf(block) === block.text ? changesOf(run.plan.commands ?? {}, language) : [];
+  // The plan's changes apply to the author's text, so they are not listed after an edit.
+  const isUnedited = textOf(block) === block.text;
+  const remarks = isUnedited ? changesOf(run.plan.commands ?? {}, language) : [];
   if (why) remarks.push(why);
 
   return html`${repairs.map(({ text, repaired }) => html`<div class="remark repair">${text} ${code(repaired)}</div>`)}

@@ -1,4 +1,5 @@
-// The facts of a finished run, as figures for prose. The browser and the book's build both use this.
+// Runs an experiment to its end, and formats one of its facts, such as the number of lost records, for a sentence.
+// <step-fact> and the book's build both use this.
 
 import { grouped, signed } from "../basics/format.js";
 import { openSession, type Checks } from "../engine/index.js";
@@ -15,7 +16,7 @@ type Fact = Checks["facts"][number];
 export class Facts {
   readonly #runs = new Map<string, Promise<Fact[]>>();
 
-  /** Resolves to the figure in each language. `language` is that of the error for an unknown name. */
+  /** Resolves to the value of the fact `name`, formatted in each language. `language` is used only for an error. */
   async figure(source: Source, name: string, language: Language): Promise<Record<Language, string>> {
     const run = this.#runs.get(source.key) ?? this.#run(source);
     this.#runs.set(source.key, run);
@@ -47,6 +48,6 @@ function figureText({ value, unit, items }: Fact, language: Language): string {
   if (value === undefined) return "–";
   if (typeof value === "boolean") return value ? text.yes : text.no;
   if (typeof value === "number") return unit === "ms" ? grouped(value) : signed(value);
-  // Without brackets, as Kafka's tools print replicas.
+  // A list is written without brackets, as Kafka's tools print replicas.
   return items ? items.join(", ") || text.none : value;
 }

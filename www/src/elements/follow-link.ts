@@ -15,7 +15,7 @@ import { reveal } from "./reveal.js";
 import type { StepLab } from "./step-lab.js";
 import type { StepLink } from "./step-link.js";
 
-/** A link takes several commands, and those of two links must not mix. */
+/** The link that each lab is following. A link takes several commands, so the next link waits until it is done. */
 const following = new WeakMap<StepLab, Promise<unknown>>();
 
 export function followLink(link: StepLink): Promise<void> {
@@ -38,7 +38,7 @@ async function setState(lab: StepLab, link: StepLink): Promise<void> {
   checkKnobs(target, player.run.state.lesson, language);
   await player.playback.stop();
   if (knobs) await setKnobs(lab, player, { ...parseKnobs(lab.knobs, labMessages[language]), ...knobs });
-  // A knob starts a replay, and the names are those at a step's end.
+  // Changing a knob replays the step's animation. The names to highlight refer to the step's end, so it goes there.
   if (names.length > 0) await player.showStepResult();
   const { stepCount } = player.run.state.lesson;
 
@@ -48,7 +48,7 @@ async function setState(lab: StepLab, link: StepLink): Promise<void> {
   if (view) await lab.handle({ do: "view", view });
 
   lab.requestUpdate();
-  // A measurement may ask for another render.
+  // After a render, the lab measures itself and may render again. `updateComplete` is false in that case.
   let isSettled = false;
   while (!isSettled) isSettled = await lab.updateComplete;
 
@@ -56,7 +56,10 @@ async function setState(lab: StepLab, link: StepLink): Promise<void> {
   if (missing.length > 0) throw new Error(proseMessages[language].notInPicture(missing));
 }
 
-/** The knobs that are not named get their defaults. The reader's other changes stay behind on their branch. */
+/**
+ * Sets the lab's knobs. Those that `named` lacks get their defaults. If the reader has made other changes, the lab
+ * first switches to the branch without them.
+ */
 async function setKnobs(lab: StepLab, player: Player, named: Knobs): Promise<void> {
   const { branches } = player.run.state;
   if (branches.some(({ current, actions }) => current && actions.length > 0))

@@ -22,6 +22,7 @@ import { BlockControls } from "./block-controls.js";
 
 @customElement("step-java-controls")
 export class JavaControls extends BlockControls {
+  /** The complete files for a JVM, while they are shown. */
   @state() private files: Source[] | undefined;
   #wasStepped = false;
   readonly #args: string[] = [];
@@ -96,7 +97,7 @@ export class JavaControls extends BlockControls {
   async #run(sources: Source[], steps = false): Promise<void> {
     if (!this.check) return;
 
-    const isSame = hasFiles(this.#programs?.process(this.#name), sources);
+    const hasSameSources = hasFiles(this.#programs?.process(this.#name), sources);
     const { cluster, paced } = await this.startJob({
       check: { ...this.check, sources },
       args: this.#args,
@@ -104,7 +105,8 @@ export class JavaControls extends BlockControls {
     });
 
     // Breakpoints stay only while the same text is stepped again.
-    if (!steps || !isSame) cluster.run.breakpoints.delete(this.#name);
+    if (!steps || !hasSameSources) cluster.run.breakpoints.delete(this.#name);
+    // While another program is paused at a line, a plain Run must not resume time.
     if (steps || !paced.java.isHeld) await paced.java.begin(this.#name, steps);
   }
 
@@ -147,8 +149,9 @@ export class JavaControls extends BlockControls {
   protected override buttons(): TemplateResult {
     const language = languageOf(this);
     const start = (steps: boolean) => this.start(steps);
+    const hasEditor = false;
     const runButtons =
-      this.#programs?.buttons(this.#name, start, this.button, language, false) ??
+      this.#programs?.buttons(this.#name, start, this.button, language, hasEditor) ??
       startButtons(start, this.button, language);
     return html`${runButtons}
     ${this.#isStepped ? nothing : this.button(javaMessages[language].completeFile, () => this.#toggleFiles(), "link")}`;
@@ -180,7 +183,8 @@ export class JavaControls extends BlockControls {
     if (this.check?.errors.length && !isAlive(process)) return nothing;
 
     const language = languageOf(this);
-    // The advice for a waiting consumer is to send records, which its lab does.
+    // An idle consumer normally gets the advice to send it records. If the listing is a client of a lab (`as`), the
+    // lab's scenario sends them, so `idle` is cleared to hide that advice.
     const awaitsLab = this.command.as && process.waitingConsumers.length > 0 && process.earlierOutput.length === 0;
     return html`${javaOutput(awaitsLab ? { ...process, idle: [] } : process, programs.isPlaying, language)}
       ${this.command.as ? this.#scenarioResult(process) : nothing}
@@ -211,9 +215,10 @@ export class JavaControls extends BlockControls {
       return correction?.needsEdit ? this.#compile() : this.start();
     };
 
-    // A correction would replace what the reader has typed since the compilation.
-    const isCurrent = source === 0 && sources[0]?.text === this.code;
-    // A page's listing rarely has line numbers.
+    // A correction replaces the whole listing, so it is offered only if the reader has not typed since the compilation.
+    const isInListing = source === 0;
+    const isCurrent = isInListing && sources[0]?.text === this.code;
+    // The error's line is quoted, because a page's listing rarely has line numbers.
     const line = sources[source]?.text.split("\n")[error.line - 1]?.trim();
     return html`<li>
       ${positionText(error, sources, text)}${PUNCTUATION[language].colon}${withInlineCode(message[language])}

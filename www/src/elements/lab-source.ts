@@ -1,4 +1,5 @@
-// The source of a <step-lab>, with the page's listings as the programs of its clients.
+// Where a <step-lab> gets its experiment from. If the lab has a file, Java listings in the page (`<step-command as>`)
+// supply the programs of that file's clients.
 
 import type { Listing } from "../chapter/listing-files.js";
 import { loadChunk } from "../engine/load.js";
@@ -10,7 +11,7 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   const source = writtenSource(lab, text);
   if ("experiment" in source.written) return source;
 
-  const ofPage = async (withEdits: boolean): Promise<Listing[]> => {
+  const pageListings = async (withEdits: boolean): Promise<Listing[]> => {
     await documentParsed();
     if (!document.querySelector("step-command[as]")) return [];
     return (await loadChunk(import("./block-lab.js"))).listingsOfLab(lab, withEdits);
@@ -19,7 +20,8 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   return {
     ...source,
     key: lab.id + source.key,
-    load: async (listings) => source.load(listings ?? (await ofPage(false))),
-    files: async (listings) => source.files?.(listings ?? (await ofPage(true))) ?? [],
+    // The lab itself runs the author's listings. The files for a real run include the reader's edits.
+    load: async (listings) => source.load(listings ?? (await pageListings(false))),
+    files: async (listings) => source.files?.(listings ?? (await pageListings(true))) ?? [],
   };
 }

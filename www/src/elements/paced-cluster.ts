@@ -1,4 +1,5 @@
-// Paces one of the runner's clusters by the display.
+// Controls how fast time passes on a cluster that runs a page's code blocks. Time runs at the reader's speed, faster
+// while a block only waits, and not at all while no block is running. A "job" is one run of a block.
 
 import type { ChapterCluster } from "../chapter/cluster.js";
 import type { Job } from "../chapter/job.js";
@@ -7,22 +8,27 @@ import { JavaPrograms } from "../playground/java-programs.js";
 import type { Watcher } from "../run/live-run.js";
 import type { ScenarioOffers } from "./page-labs.js";
 
-/** Time runs faster once a block that only waits for it has been quiet for this long. */
+/** A job that only waits for time to pass is fast-forwarded once it has been quiet for this many seconds. */
 const QUIET_S = 1.5;
-/** Longer than any timeout that it would wait for by default. */
+/** Fast-forwarding ends after this long, which is longer than any default timeout that a job could wait for. */
 const QUIET_S_MAX = 310;
+/** The speed while fast-forwarding, as a multiple of real time. */
 const QUIET_SPEED = 20;
-/** A consumer that has no record after `min` is waiting for a heartbeat of its group, which takes 5 s. */
+/**
+ * A new consumer that has no record after `min` seconds is waiting for its group's next heartbeat, which takes 5 s.
+ * It is fast-forwarded until it is `max` seconds old.
+ */
 const JOINING_S = { min: 0.3, max: 6 };
 
-const isSkipped = ({ waitsForTime, quietS }: Job): boolean => waitsForTime && quietS > QUIET_S && quietS < QUIET_S_MAX;
+const isOnlyWaiting = ({ waitsForTime, quietS }: Job): boolean =>
+  waitsForTime && quietS > QUIET_S && quietS < QUIET_S_MAX;
 
 export class PacedCluster implements Watcher {
   readonly cluster: ChapterCluster;
   readonly java: JavaPrograms;
   readonly offers: ScenarioOffers | undefined;
   readonly #draw: () => void;
-  /** The speed that the reader has chosen, while time runs faster. */
+  /** The reader's own speed, which is restored after fast-forwarding. Undefined at other times. */
   #speed: number | undefined;
 
   constructor(cluster: ChapterCluster, offers: ScenarioOffers | undefined, draw: () => void) {
@@ -40,28 +46,30 @@ export class PacedCluster implements Watcher {
   changed(): void {
     this.cluster.observe();
     this.#draw();
-    // The jobs must not act within the run's own move.
+    // This is called from inside a move of the run. The jobs may apply actions, so they wait until it has returned.
     queueMicrotask(() => void this.#proceed());
   }
 
   /**
-   * Whether time may run faster for a new consumer.
-   * It may not if the reader follows something else, or is offered samples.
+   * Whether the latest job is a new consumer that waits to join its group, and may be fast-forwarded. It may not if the
+   * reader is following something else on the cluster, or if it has nothing to read and is offered sample records.
    */
   #awaitsFirstRecord(): boolean {
     const job = this.cluster.running.at(-1);
-    if (!job?.consumer || job.hasReceived || job.quietS < JOINING_S.min || job.ageS > JOINING_S.max) return false;
+    if (!job?.consumer || job.hasReceived) return false;
+    if (job.quietS < JOINING_S.min || job.ageS > JOINING_S.max) return false;
 
-    const isStarved = job instanceof ProgramJob && Boolean(this.java.process(job.name)?.waitingConsumers.length);
-    return !isStarved && !this.cluster.isFollowed;
+    const hasNothingToRead = job instanceof ProgramJob && Boolean(this.java.process(job.name)?.waitingConsumers.length);
+    return !hasNothingToRead && !this.cluster.isFollowed;
   }
 
+  /** Lets the jobs take their next steps, and then sets the speed. */
   async #proceed(): Promise<void> {
     const { cluster } = this;
     const { run } = cluster;
     if (await cluster.proceed()) this.#draw();
 
-    if (cluster.running.some(isSkipped) || this.#awaitsFirstRecord()) {
+    if (cluster.running.some(isOnlyWaiting) || this.#awaitsFirstRecord()) {
       this.#speed ??= run.speed;
       run.speed = QUIET_SPEED;
     } else {

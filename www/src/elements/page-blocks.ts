@@ -7,12 +7,14 @@ import type { StepCommand } from "./step-command.js";
 /** VitePress finds a tab's block by its index among its siblings, so the controls go after the whole group. */
 const CODE_GROUP = ".vp-code-group";
 
+/** The controls of each block, by its `<pre>`. `frame` is the block's outermost element. */
 const controls = new Map<HTMLElement, { command: StepCommand; frame: Element }>();
 
-// A change of the layout inside the callback would be reported as an error.
+// Notices when a block is shown or hidden. It acts in the next animation frame, because the browser reports an error
+// if the layout changes inside this callback.
 const frames = new ResizeObserver(() => requestAnimationFrame(hideInactiveControls));
 
-/** Tabs may hide a block itself, and not a panel that also contains its controls. */
+/** Hides the controls of hidden blocks. Some sites' tabs hide only the block, and would leave its controls visible. */
 function hideInactiveControls(): void {
   const all = [...controls.values()];
   const inactive = new Set(all.filter(({ frame }) => getComputedStyle(frame).display === "none"));

@@ -1,4 +1,4 @@
-// Reads the page as a chapter.
+// Reads the page's code blocks into a `Chapter`, which is the form that the runner in chapter/ works on.
 
 import { ALL_BLOCKS, NEW_CLUSTER } from "../chapter/attributes.js";
 import { readChapter, type Block, type Chapter, type Fence, type Tag } from "../chapter/blocks.js";
@@ -7,6 +7,7 @@ import { CodeBlock } from "../dom/code-block.js";
 /** The reader's edits, by the element that has the author's text. */
 export const edits = new WeakMap<Element, string>();
 
+/** The block's `<pre>`. A block's `tags` are that element, followed by its ancestors. */
 export const preOf = ({ tags }: Block): HTMLElement => tags[0] as HTMLElement;
 
 function fenceOf(pre: HTMLElement, withEdits: boolean): Fence | undefined {

@@ -1,4 +1,8 @@
-// Opens a page's labs for the chapter's runner.
+// Opens the clusters on which a page's code blocks run, for the runner in chapter/runner.ts. There are four kinds:
+// - "hidden": a cluster that no element shows, either empty or from a hidden playground;
+// - "shown": the run of a playground that is on the screen;
+// - "copy": a copy of a lesson at its current position;
+// - "scenario": a lab's scenario, with the page's listings as its clients.
 
 import type { Listing, TextFile } from "../chapter/listing-files.js";
 import { emptyCluster } from "../chapter/plan/cluster-file.js";
@@ -36,6 +40,7 @@ export const isUnseen = (lab: StepLab | undefined): boolean =>
 
 type Hidden = Extract<Opened, { kind: "hidden" }>;
 
+/** Opens a hidden cluster: that of a hidden playground, or without a lab an empty one with these brokers. */
 export async function openUnseen(lab: StepLab | undefined, brokers: number[]): Promise<Hidden> {
   if (lab) {
     const source = sourceOf(lab, labMessages[languageOf(lab)]);
@@ -60,10 +65,10 @@ export class PageLabs implements Host<StepLab> {
   readonly loadCompiler = loadJava;
   readonly labOf = labOf;
   readonly offers = new WeakMap<Session, ScenarioOffers>();
-  /** A cluster that has started, and that no block has used. */
+  /** A hidden cluster that `openAhead` has started, and that no block has used yet. */
   #spare: { key: string; opened: Promise<Hidden | undefined> } | undefined;
 
-  /** Starts the cluster that `open` will return. A failure is left to that call. */
+  /** Starts a hidden cluster ahead of time, for `open` to return. If this fails, `open` tries again and reports it. */
   async openAhead(lab: StepLab | undefined, brokers: number[]): Promise<void> {
     const key = keyOf(lab, brokers);
     if (!isUnseen(lab) || key === this.#spare?.key) return;
@@ -94,6 +99,7 @@ export class PageLabs implements Host<StepLab> {
 
     const source = sourceOf(lab, labMessages[languageOf(lab)]);
     const shown = await lab.loadShown();
+    // A lab gives its <step-playground> element if it shows one, and otherwise its lesson's run.
     if (shown instanceof HTMLElement) return { kind: "shown", run: await shown.whenOpen() };
 
     const { us, event } = shown.state.position;

@@ -1,4 +1,5 @@
-// The chapter's runner in a page. It loads with the engine.
+// Runs a page's code blocks. It wraps the runner in chapter/runner.ts with what only a page needs: pacing, the
+// picture, rehearsals, and reacting when a lesson moves to another step. This module loads with the engine.
 
 import { textOf, type Block, type Chapter, type Tag } from "../chapter/blocks.js";
 import type { ChapterCluster } from "../chapter/cluster.js";
@@ -37,7 +38,7 @@ export class PageRunner {
   readonly #moves = new WeakMap<Tag, number>();
   readonly #draw: (cluster?: ChapterCluster) => void;
   #path = location.pathname;
-  /** The queue of rehearsals, which run one at a time. A Run cancels them. */
+  /** The queue of rehearsals (see rehearsal.ts), which run one at a time. A click on Run cancels them. */
   readonly #rehearsals = { last: Promise.resolve(), cancel: new AbortController() };
 
   /** `draw` updates the controls of one cluster's blocks, or of all blocks. */
@@ -57,7 +58,7 @@ export class PageRunner {
     return paced;
   }
 
-  /** Does the work of a block's first Run that the reader cannot see, unless a block is running. */
+  /** Makes a block's first Run faster, by starting its cluster and rehearsing it. It does nothing while one runs. */
   prepare(chapter: Chapter, block: Block, language: Language): Promise<void> {
     const { last, cancel } = this.#rehearsals;
     const prepare = async (): Promise<void> => {
@@ -72,7 +73,7 @@ export class PageRunner {
     return this.#rehearsals.last;
   }
 
-  /** Starts a block. Time then runs, or not, as the caller decides. */
+  /** Starts a block. This does not start the clock; the caller does that. */
   async start(chapter: Chapter, block: Block, language: Language, choices?: Choices): Promise<ShownRun> {
     this.#rehearsals.cancel.abort();
     this.#rehearsals.cancel = new AbortController();
@@ -114,9 +115,9 @@ export class PageRunner {
     const results = await runner.runAll(chapter, runner.earlier(chapter, block), language);
     this.#draw();
 
-    // An edit may change a block's output, and its lab's facts.
+    // Reports the first block that has failed. A block that is still running, or that is a lab's client, is left out.
     for (const result of results.filter(({ block, job }) => !block.client && !job?.isRunning)) {
-      // The plan gives the later blocks what such a command would have left.
+      // A command that the console refuses is no failure, because the plan prepares its effects for the later blocks.
       const plan = runner.runOf(result.block.tags[0])?.plan;
       if (plan && isRefused(plan) && result.block.edited === undefined) continue;
 
@@ -129,7 +130,7 @@ export class PageRunner {
     }
   }
 
-  /** Starts over the clusters of those labs and sections that `isMeant` selects. */
+  /** Discards clusters, and restarts those that a playground shows. `isMeant` selects them by their lab or section. */
   async startOver(isMeant: (owner: Tag | undefined) => boolean = () => true): Promise<void> {
     const onScreen = new Set<StepLab>();
     this.#runner.discard(({ kind, run }, owner) => {

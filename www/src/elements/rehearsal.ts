@@ -1,5 +1,5 @@
-// Runs the start of a block on a cluster that is thrown away. The browser compiles each function of the engine at its
-// first call, and the engine keeps a listing's code, so the reader's own Run then has little left to do.
+// Makes a block's first Run faster, by running its start beforehand on a cluster that is thrown away.
+// The browser compiles each function of the engine at its first call, and the engine caches a listing's compiled code.
 
 import { adoptStyles, render } from "lit";
 
@@ -16,11 +16,13 @@ import { PageLabs, isUnseen, openUnseen } from "./page-labs.js";
 import { Stage } from "./stage.js";
 import type { StepLab } from "./step-lab.js";
 
+/** A rehearsal ends after this much real time. */
 const WALL_MS_MAX = 2500;
+/** A rehearsal advances simulated time in steps of this length, at most `STEPS_MAX` times. */
 const STEP_US = 10_000;
 const STEPS_MAX = 40;
 
-/** An empty cluster stands in for a lab that the reader could see. */
+/** Opens only hidden clusters. A visible lab must not change, so an empty cluster is used in its place. */
 class UnseenLabs extends PageLabs {
   readonly #signal: AbortSignal;
 
@@ -47,11 +49,12 @@ function drawOffPage(cluster: ChapterCluster, job: Job, language: Language): voi
   render(stage.render(), root);
 }
 
-/** Runs a block up to its first output. It may reject, and the reader's Run then shows why. */
+/** Runs a block up to its first output. The caller can ignore an error, because the reader's Run will show it. */
 export async function rehearse(chapter: Chapter, block: Block, language: Language, cancel: AbortSignal): Promise<void> {
   const check = block.language === "java" ? compileBlock(await loadJava(), chapter, block) : undefined;
   await nextTask();
-  if (cancel.aborted || (check && (check.errors.length > 0 || !check.canRun))) return;
+  const cannotRun = check !== undefined && (check.errors.length > 0 || !check.canRun);
+  if (cancel.aborted || cannotRun) return;
 
   const ended = new AbortController();
   const runner = new Runner(new UnseenLabs(ended.signal));
@@ -70,6 +73,7 @@ export async function rehearse(chapter: Chapter, block: Block, language: Languag
       await cluster.proceed();
     }
 
+    // `skipUnseen` does not update the run's state, so an empty move does that before the picture is drawn.
     await cluster.run.skip(0);
     await nextTask();
     if (!ended.signal.aborted) drawOffPage(cluster, job, language);

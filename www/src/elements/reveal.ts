@@ -7,8 +7,9 @@ import { labsAround } from "./find-lab.js";
 import { sourceOf } from "./lab-source.js";
 import type { StepLab } from "./step-lab.js";
 
+/** The space that is left between the page's header and the lab. */
 const GAP_PX = 8;
-/** A smooth scroll can take this many frames to begin. */
+/** Scrolling has ended after this many frames without movement. A smooth scroll can take that long to begin. */
 const STILL_FRAMES = 4;
 /** Ends the wait on a page that never comes to rest. */
 const FRAMES_MAX = 120;
@@ -81,6 +82,7 @@ function headerBottom(lab: Element): number {
     return bottom < innerHeight / 2 ? bottom : 0;
   };
 
+  // Each round looks just below the bars found so far, until there is no further bar.
   let edge = 0;
   for (;;) {
     const next = Math.max(...document.elementsFromPoint(left + width / 2, edge + 1).map(barBottom));

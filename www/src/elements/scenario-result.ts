@@ -1,4 +1,4 @@
-// <step-scenario-result>: below a listing that is a client of a lab. It has the lab's facts.
+// <step-scenario-result>: shows a lab's facts and failures below a listing that has run as one of that lab's clients.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property } from "lit/decorators.js";
@@ -17,7 +17,7 @@ export class ScenarioResult extends LitElement {
   @property({ attribute: false }) checks: Checks | undefined;
   /** Whether the listing still has the text that has run. */
   @property({ attribute: false }) isCurrent = true;
-  /** The expected values are about the author's listing, and an edit may well be an improvement. */
+  /** Whether the reader has edited the listing. A fact that differs from the author's expectation is then no failure. */
   @property({ attribute: false }) isEdited = false;
   @property() language: Language = "en";
 

@@ -67,12 +67,14 @@ export class ShellControls extends BlockControls {
 
     const { lines } = view;
     const editing = awaitsReader && view.editing;
-    // The field stays while a line is being entered, and so keeps the focus.
+    // The input field is shown whenever a producer runs, even while it processes a line, so that it keeps the focus.
     const prompt = running && view.state === "producing" && view.prompt;
-    // The block above already shows its only command, unless a correction has run in its place.
+
+    // Commands are echoed only if there are several, or if a correction has run in place of the block's own text.
     const printed = lines.filter(({ kind }) => kind !== "command");
     const commandCount = lines.length - printed.length;
-    const shown = commandCount > 1 || textOf(block) !== this.code ? lines : printed;
+    const echoesCommands = commandCount > 1 || textOf(block) !== this.code;
+    const shown = echoesCommands ? lines : printed;
     const isBlank = shown.every((line) => line.text === "") && !prompt && !editing;
 
     return html`<div class="screen">
@@ -103,7 +105,7 @@ export class ShellControls extends BlockControls {
   readonly #runOffer = (line: string): void =>
     void this.attempt(() => this.start(this.#job?.corrections.get(line) ?? line));
 
-  /** Acts on the job in the present, since the reader may be looking at an earlier instant. */
+  /** Acts on the job, and resumes time. The reader may have rewound the picture, so it first returns to the present. */
   async #act(action: (job: ShellJob) => unknown): Promise<void> {
     await this.run?.cluster.returnToPresent();
     if (this.#job) await action(this.#job);

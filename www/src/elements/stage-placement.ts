@@ -1,4 +1,5 @@
-// Places a page's one picture of a block's cluster: below the block that ran last, or over the lab beside it.
+// Places the "stage", which is the picture of the cluster on which a code block runs. A page has one stage at a time.
+// It is below the block that ran last, or in a page with two columns it covers the lab beside that block.
 
 import type { ReactiveElement } from "lit";
 
@@ -14,6 +15,7 @@ import { Stage } from "./stage.js";
 
 /** A share of the window's height. A reader whose block has scrolled above this line is reading the text after it. */
 const READING_LINE = 1 / 3;
+/** The reader must scroll at least this far after a Run before the stage stops covering the lab. */
 const SCROLL_PX_MIN = 60;
 
 /** An element that renders the `stage` that it is given. */
@@ -21,13 +23,16 @@ interface Holder extends ReactiveElement {
   stage: HTMLElement | undefined;
 }
 
+/** The controls below a code block. `command` is the block's <step-command>. */
 interface Controls extends Holder {
   command: Element;
 }
 
 export class StagePlacement {
+  /** The block whose stage is shown, and the element that renders it. `watching` ends the scroll listener. */
   #shown: { controls: Controls; holder: Holder; watching: AbortController } | undefined;
 
+  /** Whether the stage is visible, and belongs to the block with these controls. */
   isOf(controls: Controls): boolean {
     return this.#shown?.controls === controls && this.#shown.holder.stage !== undefined;
   }
@@ -35,11 +40,13 @@ export class StagePlacement {
   /** Shows the picture of a block's run. `rerun` is called when the reader changes a knob of a lab's scenario. */
   async show(controls: Controls, block: Block, { paced, job }: ShownRun, rerun: (knobs: Knobs) => void): Promise<void> {
     const lab = labBeside(controls.command);
+
+    // Removing another block's stage may move this block up. Scrolling by the same distance keeps it in its place.
     const { top } = controls.getBoundingClientRect();
     if (!this.isOf(controls)) await this.remove();
-    // The last picture may have been above this block.
     scrollBy({ top: controls.getBoundingClientRect().top - top, behavior: "instant" });
 
+    // This block's own earlier stage is removed without waiting, since the new one replaces it in the same render.
     void this.remove();
     // The playground beside the block shows this cluster already.
     if (paced.cluster.kind === "shown" && lab && lab === labOf(block)) return;
@@ -67,15 +74,18 @@ export class StagePlacement {
   }
 }
 
-/** The lab belongs to the text beside it, so the block's picture covers it only while the reader is at that block. */
+/** Uncovers the lab when the reader scrolls away from the block, and covers it again when the reader comes back. */
 function followReading(controls: Controls, code: Element, lab: Holder, stage: Stage, signal: AbortSignal): void {
   const line = Math.min(READING_LINE * innerHeight, controls.getBoundingClientRect().bottom - SCROLL_PX_MIN);
   let isAway = false;
   const follow = (): void => {
     const { top, bottom } = controls.getBoundingClientRect();
-    // A link has brought the lesson back.
+    // If the stage was removed while the reader is at the block, a link has brought the lesson back. That must stay.
     if (!isAway && lab.stage !== stage) return;
-    isAway = bottom < line || top - code.clientHeight > innerHeight;
+
+    const hasScrolledPast = bottom < line;
+    const isBelowWindow = top - code.clientHeight > innerHeight;
+    isAway = hasScrolledPast || isBelowWindow;
     lab.stage = isAway || stage.paced.cluster.run.isClosed ? undefined : stage;
   };
   addEventListener("scroll", follow, { signal, capture: true, passive: true });

@@ -65,6 +65,7 @@ export class Stage extends Viewer<LiveRun> {
   #ended: string[] = [];
   protected override readonly ownsRun = false;
   readonly #part = new Memo<ShownPart>();
+  /** After an action in the picture, time keeps running until this instant, even if the block has ended. */
   #runsUntilUs = -1;
   readonly #watcher: Watcher = {
     isRunning: () => (this.run?.state.position.us ?? 0) < this.#runsUntilUs,
@@ -80,12 +81,12 @@ export class Stage extends Viewer<LiveRun> {
     css`
       :host {
         --_height-min: 300px;
-        /* A host's header, and the block's buttons and output. */
+        /* The height that the picture leaves for a host's header, and for the block's buttons and output. */
         --_around: 260px;
         --step-height: clamp(var(--_height-min), var(--_needed, 0px), min(100svh - var(--_around), 560px));
         margin-top: 6px;
       }
-      /* And its listing. */
+      /* A stepped block also needs room for its listing. */
       :host([stepped]) {
         --_around: 386px;
       }
@@ -142,6 +143,7 @@ export class Stage extends Viewer<LiveRun> {
     return run.isClosed ? undefined : run;
   }
 
+  /** The name of the block's Java program. It is empty for shell commands. */
   get #program(): string {
     return this.job instanceof ProgramJob ? this.job.name : "";
   }
@@ -201,7 +203,7 @@ export class Stage extends Viewer<LiveRun> {
     return this.#part.of([run.state, this.#ended], () => this.#selectPart(run));
   }
 
-  /** The words of the block that may name topics and groups. A scenario has none, since all of it is drawn. */
+  /** The words of the block that may name topics and groups. A scenario gets none, so that all of it is drawn. */
   #blockWords(): string[] {
     if (this.listener.rerun) return [];
 
@@ -212,7 +214,11 @@ export class Stage extends Viewer<LiveRun> {
     return [...(textOf(job.block).match(/[\w.-]+/g) ?? []), ...constants];
   }
 
-  /** A chapter's cluster fills up, so it draws the topics that the block names, if any, and the clients that matter. */
+  /**
+   * Chooses what to draw, because a chapter's cluster fills up with the topics and clients of all its blocks. If this
+   * block names topics, only those are drawn. Clients that use only other topics, or whose program has ended, are left
+   * out.
+   */
   #selectPart({ controls, session }: LiveRun): ShownPart {
     const words = this.#blockWords();
     const topics = controls.topics.map(({ name }) => name).filter((name) => words.includes(name));
@@ -234,7 +240,7 @@ export class Stage extends Viewer<LiveRun> {
     return drawn.length < clients.length ? { ...named, cards: drawn.map(({ name }) => name) } : named;
   }
 
-  /** Why the program has failed. One that has thrown may never have had a client, and so has nothing on its card. */
+  /** Why the block's program has failed. Its client's card cannot say, since it may have thrown before creating one. */
   #failure(): Parts["reason"] {
     const hasEndedByItself = this.#program && !this.job.isRunning && !this.job.stop;
     if (!hasEndedByItself || this.paced.cluster.isRewound) return undefined;
@@ -260,21 +266,26 @@ export class Stage extends Viewer<LiveRun> {
     this.toggleAttribute("stepped", this.paced.java.isStepped(this.#program));
     super.updated();
 
+    // `--_needed` is the height that the picture asks for. Another view, or a compacted cluster, takes all it can get.
     const cluster = this.renderRoot.querySelector(".cluster");
     const isLarge = !cluster || cluster.matches(".compact, .dense");
     if (isLarge && !this.isUpdatePending) this.style.setProperty("--_needed", "100svh");
+
     // The picture has its final size once measuring it asks for no further update.
     if (!cluster || this.isUpdatePending) return;
-    const hidden = cluster.scrollHeight - cluster.clientHeight;
-    if (hidden > 0) this.style.setProperty("--_needed", `${this.offsetHeight + hidden}px`);
+    const overflowPx = cluster.scrollHeight - cluster.clientHeight;
+    if (overflowPx > 0) this.style.setProperty("--_needed", `${this.offsetHeight + overflowPx}px`);
   }
 
-  /** The timeline is that of the block's own run. */
+  /** The view tabs and the time slider. The slider covers only the time since this block started. */
   #clock({ state, range, journal, playing, speed }: LiveRun): TemplateResult {
     const { language } = this;
     const { us } = state.position;
     const fromUs = Math.max(range.fromUs, this.job.beginUs);
-    const toUs = Math.max(fromUs + 1, playing && !this.paced.cluster.isRewound ? us : this.paced.cluster.presentUs);
+    const isAtPresent = playing && !this.paced.cluster.isRewound;
+    const presentUs = isAtPresent ? us : this.paced.cluster.presentUs;
+    // The slider needs a range that is not empty.
+    const toUs = Math.max(fromUs + 1, presentUs);
 
     const show = (view: (typeof VIEWS)[number]) => (): void =>
       void this.#showView(view).catch((error: unknown) => this.showError(messageOf(error, language)));
@@ -304,6 +315,7 @@ export class Stage extends Viewer<LiveRun> {
     const text = proseMessages[language];
     const isScenario = listener.rerun !== undefined;
     const offered = lesson.knobs.filter(({ name }) => !this.paced.offers?.fixedKnobs.includes(name));
+    const hasPanels = false;
 
     return {
       heading: html`<h2 id="title">${isScenario ? lesson.title[language] : text.stageTitle}</h2>
@@ -317,7 +329,7 @@ export class Stage extends Viewer<LiveRun> {
       clock: this.#clock(run),
       popover: (shown) =>
         "menu" in shown && shown.menu === "card"
-          ? cardMenu(shown.card, controls, clientLabels(lesson.clients, language), language, false)
+          ? cardMenu(shown.card, controls, clientLabels(lesson.clients, language), language, hasPanels)
           : undefined,
     };
   }

@@ -18,7 +18,7 @@ import { hostHydrated } from "./hydration.js";
 export class StepCommand extends LitElement implements StepCommandElement {
   @property({ reflect: true, useDefault: true }) for = "";
   @property({ reflect: true, useDefault: true }) as = "";
-  /** Set where the element stands after its block, so that the host's markup stays as it is. */
+  /** The block, if this element follows it instead of containing it. page-blocks.ts sets this. */
   pre: HTMLElement | undefined;
   @state() private failure = "";
   @state() private isJava = false;
@@ -46,7 +46,7 @@ export class StepCommand extends LitElement implements StepCommandElement {
 
   async #load(): Promise<void> {
     await documentParsed();
-    // The controls put a saved edit into the block.
+    // The controls change the page to show a saved edit, which must wait until a framework has hydrated it.
     await hostHydrated();
     this.isJava = this.block?.language === "java";
     await loadChunk<unknown>(this.isJava ? import("./java-controls.js") : import("./shell-controls.js"));
@@ -61,14 +61,14 @@ export class StepCommand extends LitElement implements StepCommandElement {
 }
 
 /**
- * Gives the page's blocks their controls after each change, since a router can add the attribute and blocks at any
- * time.
+ * If the page has `data-step-commands`, gives all its blocks their controls. This is repeated after each change of the
+ * page, since a router can add that attribute and new blocks at any time.
  */
 function watchBlocks(): void {
   let isScheduled = false;
   const update = (): void => {
     isScheduled = false;
-    // Without this chunk the blocks stay as they are, and the browser's console says why.
+    // If this import fails, the blocks get no controls, and the browser's console says why.
     if (document.querySelector(`[${ALL_BLOCKS}]`))
       void import("./page-blocks.js").then(({ addControls }) => addControls());
   };

@@ -42,7 +42,7 @@ const PRELOAD_MARGIN = "200px";
 
 const TEXT_PROPERTIES = ["experiment", "src", "storyboard", "seed", "knobs", "step", "view", "mode", "state"] as const;
 
-/** The reader may have changed the lab since, so setting the same value again has an effect. */
+/** Makes a property trigger an update even if it is set to the same value, since the reader may have moved the lab. */
 const ALWAYS = { hasChanged: () => true };
 
 /** The script that draws lessons. It has loaded before any lab has a player. */
@@ -76,18 +76,22 @@ export class StepLab extends LitElement implements StepLabElement {
   @state() private playground: Opening | undefined;
   /** The picture of a code block beside the lab, which covers its own. */
   @state() stage: HTMLElement | undefined;
+  /** Whether the lab has come near the viewport. It does not load before that. */
   @state() private seen = false;
   readonly #room = new Room(this);
   readonly #popover = new Popover<DetailsView>(this);
   readonly #motion = new PictureMotion();
   readonly #engine = new EngineStatus(this);
+  /** A lesson may open from stored pictures. This function then loads the engine when it is needed. */
   #startEngine: OpenLesson["startEngine"];
   #latestCommand: Command | undefined;
+  /** The experiment's name, by which links refer to this lab. */
   #name = "";
   #linkProblem: { truncated: boolean; unread: string[] } | undefined;
   #loading = new AbortController();
   #loaded: Promise<void> | undefined;
   #connection = new AbortController();
+  /** What the last render showed, to detect a change that the host page must be told of. */
   #shown: { state: RunState; isAtStart: boolean } | undefined;
 
   static override styles = labStyles;
@@ -132,7 +136,7 @@ export class StepLab extends LitElement implements StepLabElement {
   };
 
   #revealIfLinked(): void {
-    // Without this chunk the page stays where it is, and the browser's console says why.
+    // If this import fails, the page does not scroll, and the browser's console says why.
     if (linkTo()) void import("./reveal.js").then(({ revealIfLinked }) => revealIfLinked(this));
   }
 
@@ -170,6 +174,7 @@ export class StepLab extends LitElement implements StepLabElement {
     return typeof step === "number" ? { step } : step;
   }
 
+  /** Opens the lesson or the playground. `asLesson` forces the lesson, and ignores any link and saved work. */
   async #load(asLesson = false): Promise<void> {
     this.#unload();
     this.#loading = new AbortController();
@@ -185,7 +190,7 @@ export class StepLab extends LitElement implements StepLabElement {
       this.#name = source.name;
       const link = asLesson ? undefined : this.#openingLink;
       const saved = new SavedWork(source.name, link);
-      // Code blocks copy a hidden lesson, and the reader could not see earlier work in it.
+      // A hidden lab ignores saved work. Code blocks run on its cluster, and the reader could not see what was in it.
       const restored = this.hidden ? undefined : saved.link;
       const opensPlayground = this.mode === "playground" || link?.playground || restored;
       if (opensPlayground && !asLesson) return await this.#openPlayground(saved, restored ?? link, signal);
@@ -209,7 +214,7 @@ export class StepLab extends LitElement implements StepLabElement {
       player.holdsFirstStep = start === "first";
       if (player.canDraw(player.view)) await loadView(player.view);
 
-      // Most of a first render is compiling the templates, so a trial off the page gets a task of its own.
+      // Most of a first render is compiling the templates. A trial render off the page does that in its own task.
       await nextTask();
       if (signal.aborted) return;
       render(labTemplate(player, { language: this.#language, space: this.#room.space }), new DocumentFragment());
@@ -230,7 +235,7 @@ export class StepLab extends LitElement implements StepLabElement {
     return linkTo(this.#name) ?? (this.state ? parseLink(this.state) : undefined);
   }
 
-  /** The cluster stands in for a view that waits for the engine. */
+  /** The view whose animation plays. That is the cluster while the lab is split, or the chosen view cannot be drawn. */
   #animatedView(player: Player): Tab | undefined {
     if (prefersReducedMotion()) return undefined;
     return !this.#room.split && player.canDraw(player.view) ? player.view : "cluster";
@@ -288,7 +293,7 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   readonly #fail = (error: unknown): void => {
-    // Several renders can wait for the same script.
+    // Several renders may wait for the same script, and each reports its failure. Only the first is shown.
     if (this.failure) return;
     this.#unload();
     this.failure = messageOf(error, this.#language);

@@ -28,9 +28,9 @@ export const experimentNames: readonly string[] = EXPERIMENTS;
 export const exerciseNames: readonly string[] = EXERCISES;
 
 /**
- * This copy's `steplogFiles`. It is read at once, because a copy of the script that loads later may set the global to
- * another version's files. It is read again in a microtask, because a bundler may run this module just before the one
- * that sets it.
+ * The `steplogFiles` for this copy of the script; a page may load several copies. The global is read at once, because a
+ * later copy may set it to another version's files. It is read again in a microtask, because a bundler may run this
+ * module just before the one that sets it.
  */
 let files = globalThis.steplogFiles;
 void Promise.resolve().then(() => (files ??= globalThis.steplogFiles));

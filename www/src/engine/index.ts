@@ -61,6 +61,7 @@ export const loadCodecs = once(async () => {
   engine.setCodecs(codecs.compress, codecs.decompress);
 });
 
+/** A small program that `loadJava` compiles to warm up the compiler. */
 const WARM_UP = 'for (var text : List.of("")) if (!text.isEmpty()) System.out.println(text + 1);';
 
 /** Loads the Java class library, which the compiler needs, and returns the engine. */
@@ -69,7 +70,7 @@ export const loadJava = once(async () => {
   engine.setJavaLibrary(JSON.parse(library) as JavaLibrary);
   await inSlices(engine.prepareJavaLibrary);
 
-  // The browser compiles each function of the compiler at its first call. This keeps that out of a longer task.
+  // The browser compiles each wasm function at its first call. A trial does that now, in a task of its own.
   engine.checkJava([{ name: "Main.java", text: WARM_UP }]);
   await nextTask();
   return engine;

@@ -35,8 +35,8 @@ export async function workUntil(
   enough: (progress: Progress) => boolean,
   signal?: AbortSignal,
 ): Promise<Progress | undefined> {
-  // The first call has no budget and only reads the progress. A seek within what is computed thus ends in the same
-  // task.
+  // The first round has no budget, and only reads the progress. So if enough is computed already, this returns without
+  // waiting for another task.
   for (let budgetMs = 0; !signal?.aborted; budgetMs = SLICE_MS) {
     const progress = session.work(budgetMs);
     if (progress.ready && (progress.done || enough(progress))) return progress;

@@ -1,4 +1,5 @@
-// Records a run as the shots of an animation: each step's shot intervals as the lab plays them, then a pause to read.
+// Records a run as the pictures of an animation. Each step plays as it does in the lab, followed by a pause to read
+// its caption. A "shot interval" is the part of a step's animation between two scenes.
 
 import type { Destination } from "../run/run-state.js";
 import type { ShotInterval } from "../views/cluster/step-animation.js";
@@ -13,6 +14,7 @@ const WAIT_FRAME_MS = 250;
 const MOTION_FRAMES_MAX = 180;
 /** The pictures that are shown between two steps of a run without narration. */
 const BETWEEN = { count: 4, ms: 250 };
+/** How long a caption is shown: `base` plus a time per character, and at least `min`. The last step gets `end` more. */
 const READING_MS = { base: 1200, perCharacter: 35, perChineseCharacter: 110, min: 2000, end: 2000 };
 
 /** One picture, and what moves on it in each of its frames. */
@@ -22,6 +24,7 @@ export interface Take {
   ms: number;
 }
 
+/** A take that has yet to be captured. */
 interface Planned {
   destination: Destination;
   captioning: Captioning;
@@ -56,6 +59,7 @@ export async function record(
     await show(planned);
     const { ms } = planned;
     const count = frameCount(planned, frameMs);
+    // Each frame shows the middle of its share of the take.
     const fractions = Array.from({ length: count }, (_, frame) => (frame + 0.5) / count);
     takes.push({ picture: figure.picture(), motion: figure.motion(fractions), ms });
     progressed(takes.length / plan.length);
@@ -77,11 +81,13 @@ async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]>
     await player.run.go(destination);
     const captioning = { hasTitle: true, step, number: `${index + 1}/${steps.length}` };
 
-    const previous = steps[index - 1];
-    const before = plan.at(-1);
-    if (previous && before && !player.step) plan.push(...between(previous, step, before.captioning));
+    // A run without narration has no animation, so a few still pictures lead from one step to the next.
+    const previousStep = steps[index - 1];
+    const previousTake = plan.at(-1);
+    if (previousStep && previousTake && !player.step)
+      plan.push(...between(previousStep, step, previousTake.captioning));
 
-    // The first frame is the one that a preview shows, so it is the first step's own scene.
+    // The first step is not animated, because a preview of the GIF shows only its first frame.
     const shotIntervals = index > 0 ? player.shotIntervals() : [];
     plan.push(...shotIntervals.map((shotInterval) => ({ destination, captioning, shotInterval, ms: shotInterval.ms })));
 
@@ -91,6 +97,7 @@ async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]>
   return plan;
 }
 
+/** Still pictures at even intervals between two steps. There are none if the steps are only microseconds apart. */
 function between(from: Step, to: Step, captioning: Captioning): Planned[] {
   const span = (to.us - from.us) / (BETWEEN.count + 1);
   return Array.from({ length: span < 1 ? 0 : BETWEEN.count }, (_, index) => ({

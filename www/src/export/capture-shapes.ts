@@ -1,10 +1,12 @@
-// The backgrounds and borders of a box, and SVG's shapes, as paths.
+// Converts the backgrounds and borders of a CSS box, and SVG elements, to paths. capture.ts puts them into a picture.
 
 import type { Shape } from "./picture.js";
 
 const SIDES = ["top", "right", "bottom", "left"] as const;
 const CORNERS = ["top-left", "top-right", "bottom-right", "bottom-left"] as const;
+/** Matches each colour in a computed style, such as the stops of a gradient. */
 const COLOR = /(?:rgba?|color|oklab)\([^)]*\)/g;
+/** The distance between hatching lines, and their width, in pixels. */
 const HATCH = { gap: 7, width: 2 };
 
 const px = (style: CSSStyleDeclaration, property: string): number => parseFloat(style.getPropertyValue(property)) || 0;
@@ -28,6 +30,7 @@ function roundedBox(box: DOMRect, radii: number[], inset = 0): string {
   const right = box.right - inset;
   const bottom = box.bottom - inset;
 
+  // A square corner stays square. A round one shrinks by the inset, and takes at most half of a side.
   const fit = (radius: number): number =>
     radius === 0 ? 0 : Math.max(0, Math.min(radius - inset, (right - left) / 2, (bottom - top) / 2));
   const [topLeft = 0, topRight = 0, bottomRight = 0, bottomLeft = 0] = radii.map(fit);
@@ -43,6 +46,7 @@ function roundedBox(box: DOMRect, radii: number[], inset = 0): string {
   ].join("");
 }
 
+/** The line that the properties with this prefix draw, such as `outline` or `border-top`. Undefined if invisible. */
 function strokeOf(style: CSSStyleDeclaration, prefix: string): Shape["stroke"] {
   const width = px(style, `${prefix}-width`);
   const kind = style.getPropertyValue(`${prefix}-style`);
@@ -51,6 +55,7 @@ function strokeOf(style: CSSStyleDeclaration, prefix: string): Shape["stroke"] {
   return color && width > 0 && kind !== "none" ? { color, width, dashes } : undefined;
 }
 
+/** The shapes of a box in painting order: background, gradient, inset shadow, borders and outline. */
 export function boxShapes(box: DOMRect, style: CSSStyleDeclaration): Shape[] {
   // An elliptical corner is drawn with its vertical radius.
   const radiusOf = (value: string): number => parseFloat(value.split(" ").at(-1) ?? "") || 0;
@@ -60,18 +65,23 @@ export function boxShapes(box: DOMRect, style: CSSStyleDeclaration): Shape[] {
   const borders = SIDES.map((side) => strokeOf(style, `border-${side}`));
   const [top] = borders;
   const isUniform = borders.every((border) => JSON.stringify(border) === JSON.stringify(top));
-  const ring = (stroke: Shape["stroke"], offset = 0): Shape[] =>
-    stroke ? [{ path: roundedBox(box, radii, stroke.width / 2 - offset), stroke }] : [];
+
+  // A stroke is centred on its path, so the path lies half of the stroke's width from the stroke's edge.
+  const ringInside = (stroke: Shape["stroke"]): Shape[] =>
+    stroke ? [{ path: roundedBox(box, radii, stroke.width / 2), stroke }] : [];
+  const ringOutside = (stroke: Shape["stroke"], gap: number): Shape[] =>
+    stroke ? [{ path: roundedBox(box, radii, -(gap + stroke.width / 2)), stroke }] : [];
 
   return [
     ...(fill ? [{ path: roundedBox(box, radii), fill }] : []),
     ...gradientShapes(box, style.backgroundImage),
-    ...ring(insetShadow(style.boxShadow)),
-    ...(isUniform ? ring(top) : sideShapes(box, style, borders)),
-    ...ring(outline, px(style, "outline-offset") + (outline?.width ?? 0)),
+    ...ringInside(insetShadow(style.boxShadow)),
+    ...(isUniform ? ringInside(top) : sideShapes(box, style, borders)),
+    ...ringOutside(outline, px(style, "outline-offset")),
   ];
 }
 
+/** Reads a shadow that acts as an inner border, such as `rgb(0, 0, 0) 0px 0px 0px 2px inset`. Others are ignored. */
 function insetShadow(shadow: string): Shape["stroke"] {
   const [, color, spread] = /^(.*\)) 0px 0px 0px ([\d.]+)px inset$/.exec(shadow) ?? [];
   return color ? { color, width: Number(spread), dashes: [] } : undefined;
@@ -82,24 +92,30 @@ function insetShadow(shadow: string): Shape["stroke"] {
  */
 function sideShapes(box: DOMRect, style: CSSStyleDeclaration, borders: Shape["stroke"][]): Shape[] {
   const [top = 0, right = 0, bottom = 0, left = 0] = SIDES.map((side) => px(style, `border-${side}-width`));
-  // Corners count clockwise from the top left. `depth` goes from 0 at the border's outer edge to 1 at its inner edge.
+
+  // Corners count clockwise from the top left, so side `n` runs from corner `n` to corner `n + 1`.
+  // `depth` is 0 at the border's outer edge, 0.5 in its middle, and 1 at its inner edge.
   const corner = (index: number, depth: number): string => {
-    const isRight = [1, 2].includes(index % 4);
-    const isTop = index % 4 < 2;
-    const x = isRight ? box.right - right * depth : box.left + left * depth;
-    const y = isTop ? box.top + top * depth : box.bottom - bottom * depth;
+    const name = CORNERS[index % CORNERS.length] ?? "";
+    const x = name.endsWith("right") ? box.right - right * depth : box.left + left * depth;
+    const y = name.startsWith("top") ? box.top + top * depth : box.bottom - bottom * depth;
     return path`${x} ${y}`;
   };
 
   return borders.flatMap((stroke, side): Shape[] => {
     if (!stroke) return [];
+
+    // A dashed side is a line along the middle of the border. A solid side is a filled trapezoid.
     if (stroke.dashes.length > 0) return [{ path: `M${corner(side, 0.5)}L${corner(side + 1, 0.5)}`, stroke }];
     const points = [corner(side, 0), corner(side + 1, 0), corner(side + 1, 1), corner(side, 1)];
     return [{ path: `M${points.join("L")}Z`, fill: stroke.color }];
   });
 }
 
-/** The views use a repeating gradient as hatching, and any other to cross a box out. */
+/**
+ * Draws a gradient as lines. The views use gradients for only two things: a repeating gradient is hatching, and a plain
+ * gradient is one diagonal line that crosses a box out.
+ */
 function gradientShapes({ left, top, bottom, width, height }: DOMRect, image: string): Shape[] {
   const color = image.match(COLOR)?.find(visible);
   if (!color) return [];
@@ -107,21 +123,26 @@ function gradientShapes({ left, top, bottom, width, height }: DOMRect, image: st
   if (!image.startsWith("repeating"))
     return [{ path: path`M${left} ${bottom}l${width} ${-height}`, stroke: { color, width: 1, dashes: [] } }];
 
+  // Each hatching line has the points with `x + y = distance`, measured from the top left, that lie inside the box.
   const lines = Array.from({ length: Math.floor((width + height) / HATCH.gap) }, (_, line) => {
-    const sum = (line + 1) * HATCH.gap;
-    const x = Math.min(sum, width);
-    const y = Math.min(sum, height);
-    return path`M${left + x} ${top + sum - x}L${left + sum - y} ${top + y}`;
+    const distance = (line + 1) * HATCH.gap;
+    const startX = Math.min(distance, width);
+    const endY = Math.min(distance, height);
+    return path`M${left + startX} ${top + distance - startX}L${left + distance - endY} ${top + endY}`;
   });
   return [{ path: lines.join(""), stroke: { color, width: HATCH.width, dashes: [] } }];
 }
 
 /** The shapes of a pseudo-element, which can be measured only if it is positioned absolutely. */
-export function pseudoShapes(parent: DOMRect, parentStyle: CSSStyleDeclaration, style: CSSStyleDeclaration): Shape[] {
+export function pseudoShapes(
+  parentBox: DOMRect,
+  parentStyle: CSSStyleDeclaration,
+  style: CSSStyleDeclaration,
+): Shape[] {
   if (style.content === "none" || style.position !== "absolute") return [];
 
-  const x = parent.left + px(parentStyle, "border-left-width") + px(style, "left");
-  const y = parent.top + px(parentStyle, "border-top-width") + px(style, "top");
+  const x = parentBox.left + px(parentStyle, "border-left-width") + px(style, "left");
+  const y = parentBox.top + px(parentStyle, "border-top-width") + px(style, "top");
   return boxShapes(new DOMRect(x, y, px(style, "width"), px(style, "height")), style);
 }
 
@@ -139,6 +160,8 @@ function geometryOf(element: SVGGeometryElement, style: CSSStyleDeclaration): st
     const { x1, y1, x2, y2 } = element;
     return path`M${x1.baseVal.value} ${y1.baseVal.value}L${x2.baseVal.value} ${y2.baseVal.value}`;
   }
+
+  // What remains is a rectangle or a circle. A circle is drawn as a box whose corners are fully rounded.
   const box = DOMRect.fromRect(element.getBBox());
   const radius = element instanceof SVGRectElement ? element.rx.baseVal.value || px(style, "rx") : box.width;
   return roundedBox(box, [radius, radius, radius, radius]);

@@ -2,6 +2,7 @@
 
 import { fontOf, newCanvas, type Label } from "./picture.js";
 
+/** A canvas that is used only to measure text. */
 let ruler: CanvasRenderingContext2D | undefined;
 
 function fontIn({ fontStyle, fontWeight, fontSize, fontFamily }: CSSStyleDeclaration): Label["font"] {
@@ -14,19 +15,20 @@ function measure(text: string, font: Label["font"]): TextMetrics {
   return ruler.measureText(text);
 }
 
-/** Places a text on its baseline in `box`, which has the height of the font or is centred on it. */
+/** Makes a label whose text is centred vertically in `box`. The label's `y` is the text's baseline. */
 function label(text: string, box: DOMRect, font: Label["font"], color: string): Label {
   const { fontBoundingBoxAscent: ascent, fontBoundingBoxDescent: descent } = measure(text, font);
   return { text, x: box.x, y: box.y + (box.height + ascent - descent) / 2, width: box.width, color, font };
 }
 
-/** The labels of a text node. `style` is the style of its element. */
+/** The labels of a text node. `style` is its element's, and `relative` converts a box to the picture's coordinates. */
 export function labelsOf(node: Text, style: CSSStyleDeclaration, relative: (rect: DOMRect) => DOMRect): Label[] {
   if (node.data.trim() === "") return [];
   const color = node.parentElement instanceof SVGElement ? style.fill : style.color;
   const isStruck = style.textDecorationLine.includes("line-through");
   return linesOf(node).flatMap(({ text, box }) => {
     const line = label(text, relative(box), fontIn(style), color);
+    // A label has no decorations, so a row of dashes is drawn over text that is struck through.
     return isStruck ? [line, { ...line, text: "—".repeat(text.length) }] : [line];
   });
 }
@@ -39,6 +41,7 @@ function linesOf(node: Text): { text: string; box: DOMRect }[] {
 
   const range = document.createRange();
   const lines: { text: string; box: DOMRect }[] = [];
+  // Spaces are kept only if another character follows on the same line.
   let spaces = "";
   for (const { segment, index } of new Intl.Segmenter().segment(node.data)) {
     range.setStart(node, index);
@@ -51,7 +54,8 @@ function linesOf(node: Text): { text: string; box: DOMRect }[] {
     }
 
     const line = lines.at(-1);
-    if (line && Math.abs(line.box.y - box.y) < box.height / 2) {
+    const isOnSameLine = line !== undefined && Math.abs(line.box.y - box.y) < box.height / 2;
+    if (isOnSameLine) {
       line.text += spaces + segment;
       line.box.width = Math.max(line.box.width, box.right - line.box.x);
     } else {

@@ -1,4 +1,5 @@
-// Reads what the browser has laid out as the marks of a picture. It knows only the CSS that the views use.
+// Converts elements that the browser has laid out to the marks (shapes and labels) of a picture; see picture.ts.
+// It supports only the CSS that the views use.
 // An element with `data-control` is left out.
 
 import { boxShapes, pseudoShapes, svgShape } from "./capture-shapes.js";
@@ -63,6 +64,7 @@ class MarkCollector {
     const box = this.#boxOf(element);
     const clips = style.overflow !== "visible" && style.display !== "contents";
     const inner = clips ? { ...placement, clip: intersection(box, placement.clip) } : placement;
+    // Content that is clipped to a pixel cannot be seen, as with the class `visually-hidden`.
     if (inner.clip && Math.min(inner.clip.width, inner.clip.height) <= 1) return;
 
     if (element instanceof HTMLSelectElement || element instanceof HTMLInputElement) {

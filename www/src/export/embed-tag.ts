@@ -17,11 +17,14 @@ export function embedTag(subject: Subject): string {
 }
 
 /**
- * The attributes for the run's state. It uses those that an author can read and edit, if they can express the state.
+ * The attributes that give the run's state. A step of a narrated lesson gets `knobs`, `step`, `view` and `seed`, which
+ * an author can read and edit. Any other state needs the whole link, in `state`.
  */
 function stateAttributes({ link, isScripted }: Subject): Record<string, string> {
   const { playground, destination, knobs, view, seed, text } = link;
   if (playground) return { mode: "playground", state: text };
-  if (!isScripted || typeof destination !== "object" || !("step" in destination)) return { state: text };
+
+  const isAtStep = typeof destination === "object" && "step" in destination;
+  if (!isScripted || !isAtStep) return { state: text };
   return { knobs, step: String(destination.step + 1), view: view ?? "", seed };
 }

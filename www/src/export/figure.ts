@@ -159,6 +159,7 @@ export class StepFigure extends LitElement {
     await loadView(this.player.view);
     await this.#update();
 
+    // The first render shows how much width the brokers have. If that was assumed wrongly, the figure is drawn again.
     const width = this.renderRoot.querySelector(".brokers")?.clientWidth ?? this.#space.width;
     if (width !== this.#space.width) {
       this.#space = { ...this.#space, width };
@@ -175,7 +176,7 @@ export class StepFigure extends LitElement {
 
     if (cluster) placeLines(cluster);
 
-    // The other views measure themselves, and draw again in the next frame.
+    // A view that is not drawn from the scene measures itself, and draws again in the next frame.
     if (isSceneView(this.player.view)) return;
     await new Promise(requestAnimationFrame);
     await new Promise(requestAnimationFrame);
@@ -210,7 +211,10 @@ export class StepFigure extends LitElement {
     return { width, height: Math.ceil(height), background: getComputedStyle(lab).backgroundColor, marks };
   }
 
-  /** Captures the moving parts at each of these fractions of the player's shot interval. */
+  /**
+   * Captures the moving parts, once for each frame. A shot interval is the animation between two scenes, and `fractions`
+   * are the frames' positions in it, from 0 to 1.
+   */
   motion(fractions: number[]): Mark[][] {
     const { shotInterval } = this.player.playback;
     if (!shotInterval) return fractions.map(() => []);

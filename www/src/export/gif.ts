@@ -8,7 +8,10 @@ import type { Take } from "./animation.js";
 import { paint, rasterize } from "./picture.js";
 
 const BYTES_MAX = 2_000_000;
-/** The qualities, which are tried in order until the file is small enough. Motion is given up before sharpness. */
+/**
+ * The qualities, which are tried in order until the file is small enough. Motion is given up before sharpness.
+ * `everyFrame: 2` keeps every second frame of a take, and `Infinity` keeps only one frame.
+ */
 const QUALITIES = [
   { scale: 2, everyFrame: 1 },
   { scale: 2, everyFrame: 2 },
@@ -16,7 +19,7 @@ const QUALITIES = [
   { scale: 1.5, everyFrame: Infinity },
   { scale: 1, everyFrame: Infinity },
 ];
-/** The palette's last entry. */
+/** The palette index that stands for a transparent pixel. It is the last, and the colours take those below it. */
 const TRANSPARENT = 255;
 /** The disposal method that leaves a frame under the next one. */
 const KEEP = 1;
@@ -65,6 +68,7 @@ class Palette {
     });
   }
 
+  /** The index of the nearest colour. `pixel` is from a canvas, so its lowest byte is red. */
   indexOf(pixel: number): number {
     let index = this.#indices.get(pixel);
     if (index === undefined) {
@@ -79,13 +83,14 @@ function pixelsOf(context: CanvasRenderingContext2D): Uint32Array {
   return new Uint32Array(context.getImageData(0, 0, context.canvas.width, context.canvas.height).data.buffer);
 }
 
+/** Encodes the takes at one quality. The result is undefined if the file would exceed `BYTES_MAX`. */
 async function encode(
   takes: Take[],
   palette: Palette,
   { scale, everyFrame }: Quality,
   progressed: (fraction: number) => void,
 ): Promise<Uint8Array<ArrayBuffer> | undefined> {
-  // A typed array ignores what is written past its end.
+  // A typed array ignores writes past its end, so an overflow is harmless. It is detected after each frame.
   const buffer = new Uint8Array(BYTES_MAX);
   const height = Math.max(...takes.map(({ picture }) => picture.height));
   let writer: GifWriter | undefined;
@@ -100,7 +105,11 @@ async function encode(
     const count = Math.max(1, Math.round(motion.length / everyFrame));
     for (let frame = 0; frame < count; frame++) {
       context.putImageData(still, 0, 0);
-      paint(context, motion[Math.floor(((frame + 0.5) * motion.length) / count)] ?? [], scale);
+
+      // The kept frames divide the take into equal parts, and each shows the motion in the middle of its part.
+      const motionIndex = Math.floor(((frame + 0.5) * motion.length) / count);
+      paint(context, motion[motionIndex] ?? [], scale);
+
       const pixels = pixelsOf(context);
       const { x, y, width, height, indices } = changes(previous, pixels, canvas.width, palette);
       // A GIF counts its delays in hundredths of a second.
@@ -116,6 +125,7 @@ async function encode(
   return writer && buffer.slice(0, writer.end());
 }
 
+/** A rectangle of a frame, with the palette index of each pixel, row by row. */
 interface Patch {
   x: number;
   y: number;
@@ -124,7 +134,10 @@ interface Patch {
   indices: Uint8Array;
 }
 
-/** The smallest rectangle around the changed pixels, in which the others are transparent. It is never empty. */
+/**
+ * The smallest rectangle around the pixels that have changed. Unchanged pixels in it are transparent, and it has at
+ * least one pixel. `stride` is the number of pixels in a row of the frame.
+ */
 function changes(before: Uint32Array | undefined, after: Uint32Array, stride: number, palette: Palette): Patch {
   const rows = after.length / stride;
   let left = stride - 1;

@@ -70,6 +70,7 @@ async function write(figure: StepFigure, run: Run, { link, url }: Subject, optio
   const text = exportMessages[language];
   const steps = stepsOf(run, language);
 
+  // Captures one picture for each step.
   const stills = async (captioning: (step: Step, index: number) => Captioning): Promise<Picture[]> => {
     const pictures: Picture[] = [];
     for (const [index, step] of steps.entries()) {
@@ -86,7 +87,9 @@ async function write(figure: StepFigure, run: Run, { link, url }: Subject, optio
     case "svg": {
       await run.go(link.destination ?? "last");
       figure.player.chosenView = link.view;
-      const step = steps[run.state.step ?? -1] ?? { text: captionAt(run, language) };
+      // Between two steps, the caption describes the latest event instead.
+      const narratedStep = run.state.step === undefined ? undefined : steps[run.state.step];
+      const step = narratedStep ?? { text: captionAt(run, language) };
       await figure.show({ hasTitle: true, ...(step.text && { step }) });
       const picture = figure.picture();
       if (format === "png") return [await png(`${name}.png`, [picture])];
@@ -101,6 +104,7 @@ async function write(figure: StepFigure, run: Run, { link, url }: Subject, optio
       return [await png(`${name}-steps.png`, pictures)];
     }
     case "gif": {
+      // Recording counts as the first 30% of the progress, and encoding as the rest.
       const takes = await record(figure, steps, (fraction) => progressed(0.3 * fraction));
       const gif = await toGif(takes, (fraction) => progressed(0.3 + 0.7 * fraction));
       if (!gif) throw new Error(text.gifTooLarge);

@@ -55,8 +55,8 @@ function inline(markup: string): string {
     renderMarkup<Written>(markup, {
       bold(parts) {
         const inner = join(parts);
-        // In CommonMark, `**` between punctuation and a letter stays literal, and Chinese has no spaces to prevent
-        // that.
+        // CommonMark does not read `**` as bold if it stands between punctuation and a letter, as in `**(a)**b`.
+        // Chinese has no spaces that would prevent this, so such a text gets `<b>` instead.
         const hasAlphanumericEnds = /^[\p{L}\p{N}](.*[\p{L}\p{N}])?$/u.test(inner);
         return { markdown: hasAlphanumericEnds ? `**${inner}**` : `<b>${inner}</b>` };
       },

@@ -4,10 +4,13 @@ import { loadChunk } from "../engine/load.js";
 import type { Subject } from "../lab/shared-run.js";
 import type { Language } from "../messages/language.js";
 
-/** A variable, a setting or an option of a JAAS line that is given a value; or a key in PEM. */
+/** Matches a credential that is given a value, as in `password=x` or `put("ssl.key.password", "x")`, or a PEM key. */
 const CREDENTIAL = /(passw(or)?d|passphrase|secret|user[._]info)\w*\\?["']?\s*(=|[,:(]\s*\\?["'])|PRIVATE KEY-/i;
 
-/** Searches the experiment's file and the link's actions, which have every program that has run, even an edited one. */
+/**
+ * Whether the experiment's file or the link's actions contain a credential. The actions include the code of every
+ * program that has run.
+ */
 export async function holdsPassword({ link, source: { written } }: Subject, language: Language): Promise<boolean> {
   const texts = [...link.actions, "inline" in written ? written.inline : ""];
   if (link.file) {

@@ -2,7 +2,7 @@
 
 import { escape, escapeAttribute } from "../basics/escape-html.js";
 
-/** What a mark takes from the elements around it. */
+/** The opacity, clipping and transform that a mark inherits from its element and that element's ancestors. */
 export interface Placement {
   opacity: number;
   /** The rectangle outside which the mark is hidden, in the picture's coordinates. */
@@ -117,6 +117,7 @@ function markAsSvg(mark: Mark): string {
     const style = { "font-style": font.style, "font-weight": font.weight, "font-size": font.size };
     // With another machine's fonts, the text still fills its place.
     const fit = { textLength: width, lengthAdjust: "spacingAndGlyphs", "xml:space": "preserve" };
+    // XML does not allow these characters.
     const content = escape(text.replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, "\uFFFD"));
     return tag("text", { x, y, fill: color, ...style, "font-family": font.family, ...fit, ...placement }, content);
   }

@@ -130,7 +130,7 @@ export class StepShare extends LitElement {
 
     const { subject, language } = this;
     const { name } = subject.source;
-    // The reader may close the popover meanwhile.
+    // The pictures take their theme from the lab, because the reader may close this popover during the export.
     const theme = (this.getRootNode() as ShadowRoot).host;
     this.progress = 0;
     this.outcome = undefined;

@@ -17,6 +17,7 @@ import type { Destination } from "../run/run-state.js";
 
 /** The most steps of an export, which is as many as a lesson may have. */
 const STEPS_MAX = 7;
+/** The events that matter most in a run without narration: faults, elections and truncations. */
 const DECISIVE = new Set<MarkView["kind"]>(["killed", "power-cut", "disk-lost", "became-leader", "truncated"]);
 
 export interface Step {
@@ -81,6 +82,7 @@ export function captionAt({ session, state }: Run, language: Language): string {
   return asMarkup(caption(session.latestMarks(), state.timeline, language));
 }
 
+/** Escapes plain text, so that it can be used as the markup of a narration. */
 const asMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");
 
 /**
@@ -89,19 +91,21 @@ const asMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");
  */
 function eventSteps(run: Run, language: Language): Step[] {
   const { timeline, position } = run.state;
-  const actions = run.session.journal().map(({ us }) => us);
-  const fromUs = Math.max(0, timeline.rewindFromUs, actions[0] ?? 0);
+  const actionTimes = run.session.journal().map(({ us }) => us);
+  const fromUs = Math.max(0, timeline.rewindFromUs, actionTimes[0] ?? 0);
+  const beforeUs = fromUs - 1;
   const opening =
-    fromUs > 0 ? [{ destination: { us: fromUs - 1 }, us: fromUs - 1, text: exportMessages[language].before }] : [];
+    fromUs > 0 ? [{ destination: { us: beforeUs }, us: beforeUs, text: exportMessages[language].before }] : [];
 
   const marks = run.session.sequence(fromUs, true).marks;
   const notable = marks.filter((mark) => isNotable(mark, timeline));
-  const effects = actions.flatMap((us) => notable.find((mark) => mark.us >= us) ?? []);
+  // An action's effect is the first notable event at or after it.
+  const effects = actionTimes.flatMap((us) => notable.find((mark) => mark.us >= us) ?? []);
   const decisive = marks.filter(({ kind }) => DECISIVE.has(kind));
   const others = notable.length > 0 ? notable : marks;
   const ranked = [...spread(effects), ...spread(decisive), ...spread(others)];
 
-  // The map removes repeated events. The opening and the end take their own steps.
+  // The map removes repeated events, and keeps their ranking. One step is left for the end, and one for any opening.
   const timesByEvent = new Map(ranked.map(({ event, us }) => [event, us]));
   const chosen = [...timesByEvent].slice(0, STEPS_MAX - 1 - opening.length);
   chosen.sort(([left], [right]) => left - right);
@@ -114,7 +118,7 @@ function eventSteps(run: Run, language: Language): Step[] {
   return [...opening, ...steps, { destination: { us: Infinity }, us: position.us, text }];
 }
 
-/** Picks as many items as there is room for, at even intervals, with the first and the last. */
+/** Picks as many items as fit between the opening and the end. They are evenly spaced from the first to the last. */
 function spread<T>(items: T[]): T[] {
   const count = STEPS_MAX - 2;
   if (items.length <= count) return items;

@@ -34,6 +34,7 @@ export async function replaceFile(path: string, content: Content): Promise<void>
   let failure: keyof typeof MESSAGES.en = "notWritten";
   try {
     const old = statSync(path, { throwIfNoEntry: false });
+    // A device, a pipe or an open stream cannot be replaced by a rename, so it is written directly.
     if (OPEN_STREAM.test(path) || (old && !old.isFile())) return await writeFile(path, content);
 
     if (old) {

@@ -1,4 +1,5 @@
-// Request faults: the form that injects one, and their list. The host validates what is entered.
+// The live view's form that injects a fault into real clients' requests, and its list of those faults.
+// The host, which is the `steplog lab --listen` process, validates what is entered.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -138,7 +139,7 @@ export function faultButton({ faults: text }: LiveMessages): TemplateResult {
   return html`<button class="fail" @click=${opensMenu({ menu: "fault" })}>${text.open}</button>`;
 }
 
-/** Draws a frame's details. A recorded frame cannot change, so they offer a fault for the next request like it. */
+/** Draws a frame's details. For a real client's frame, they offer to inject a fault into the next such request. */
 export function frameDetails(
   frame: FrameView,
   { session, state, canAct }: RecordedRun,
@@ -146,8 +147,9 @@ export function frameDetails(
 ): TemplateResult {
   const { timeline, position } = state;
   const client = timeline.lanes[frame.kind === "request" ? frame.from : frame.to];
-  const menu: Menu | undefined =
-    canAct && frame.api && client?.real ? { menu: "fault", api: frame.api, clientId: client.name } : undefined;
+  let menu: Menu | undefined;
+  if (canAct && frame.api && client?.real) menu = { menu: "fault", api: frame.api, clientId: client.name };
+
   return html`<step-frame
     .language=${language}
     .session=${session}

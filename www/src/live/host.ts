@@ -1,4 +1,4 @@
-// The HTTP API of `steplog lab --listen`, which serves this page.
+// A client for the HTTP API of the "host": the `steplog lab --listen` process that serves this page.
 
 import { siteUrl } from "../engine/assets.js";
 import type { UserAction } from "../engine/index.js";
@@ -6,7 +6,7 @@ import { labToken } from "../lab/lab-token.js";
 import { LocalizedError, messageOf } from "../messages/error-message.js";
 import { liveMessages, type LiveMessages } from "../messages/live.js";
 
-/** The size of the parts in which the host sends a recording. A shorter part reaches the present. */
+/** The size of the parts in which the host sends a recording. A shorter part means that there is no more yet. */
 export const PART_BYTES = 1 << 20;
 /** The limit for one request. A suspended process accepts a connection and never responds. */
 const TIMEOUT_MS = 15_000;
@@ -23,7 +23,7 @@ export class HostError extends LocalizedError {
 }
 
 export class Host {
-  /** The token is read once, because another tab may store that of a new host on this port, with another recording. */
+  /** The token is read only once. Another tab may later store the token of a new host on the same port. */
   readonly #token = labToken();
 
   recording(from: number): Promise<Uint8Array> {

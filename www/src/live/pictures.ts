@@ -1,4 +1,7 @@
-// Which picture the live view shows: an application's flow, the brokers, or the brokers with one node of the flow.
+// Chooses which picture the live view shows:
+// - the "flow", which is a graph of an application's clients and topics;
+// - the brokers with their logs;
+// - the brokers, limited to what concerns one selected node of the flow.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -22,8 +25,8 @@ const TAB_CHARACTERS_MAX = 44;
 
 export class Pictures {
   /**
-   * The chosen picture. It is undefined until the reader or a lack of room decides, and the brokers are shown
-   * meanwhile.
+   * The chosen picture. It is undefined until the reader chooses one, or the flow is opened for lack of room. Until
+   * then the brokers are shown.
    */
   shown: PictureName | undefined;
   /** Whether the tabs for the pictures are shown. */
@@ -51,6 +54,7 @@ export class Pictures {
     const cluster = root.querySelector(".cluster");
     if (!cluster) return false;
 
+    // When the logs do not fit, the cluster view draws the partitions as tiles instead.
     const hasNoLogs = cluster.querySelector(".tiles:not(.followers)") !== null;
     return hasNoLogs || cluster.scrollHeight > cluster.clientHeight + OVERFLOW_PX_MAX;
   }

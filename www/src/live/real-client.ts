@@ -1,4 +1,4 @@
-// A real client's card and menu. They state only what its requests and their responses prove.
+// The card and the menu of a real client. Its internal state is unknown, so they show only what its traffic proves.
 
 import { html, nothing, type TemplateResult } from "lit";
 

@@ -1,10 +1,12 @@
-// The replay of a recording. With a host, the recording grows, and an action goes to the host and returns in it.
+// Replays a recording of real clients, either from a report or from a running `steplog lab --listen` (the "host").
+// A host's recording keeps growing, and the replay can "follow" its end, which is the present. The reader's actions are
+// sent to the host, and come back as part of the recording.
 
 import type { MarkView, RecordingInfo, Session, UserAction } from "../engine/index.js";
 import { CAPTION_US, LiveRun, type Listener, type TimeRange } from "../run/live-run.js";
 import { HostError, PART_BYTES, type Host, type HostAction } from "./host.js";
 
-/** The pause between two downloads. `following` determines how late a request appears. */
+/** The pause between two downloads. While following, it is the delay with which a request appears. */
 const POLL_MS = { following: 70, rewound: 250, unreachable: 2000 };
 /** A replay that is this far from the present is catching up. */
 const BEHIND_US = 1_000_000;
@@ -27,8 +29,9 @@ export class RecordedRun extends LiveRun {
   readonly #host: Host | undefined;
   readonly #listener: RecordingListener;
   #downloads: Promise<void> = Promise.resolve();
+  /** Whether the replay stays at the end of the recording as that grows. */
   #follows = false;
-  /** An instant for each action that the replay has not reached, by which the host had applied that action. */
+  /** For each action that the replay has yet to reach, the time by which the host had applied it. */
   #pendingUs: number[] = [];
 
   constructor(session: Session, host: Host | undefined, listener: RecordingListener) {
@@ -38,7 +41,7 @@ export class RecordedRun extends LiveRun {
     this.#listener = listener;
   }
 
-  /** Whether a host responds. It does so, and keeps its faults, even after the recording has stopped. */
+  /** Whether there is a host that responds. A host keeps running, with its faults, even after recording has stopped. */
   get hasHost(): boolean {
     return this.#host !== undefined && !this.hostError;
   }
@@ -52,8 +55,8 @@ export class RecordedRun extends LiveRun {
   }
 
   /**
-   * The marks for the caption. A caption has no time, so an older one would be taken for the present. At the end, where
-   * the clock stands and a caption would never expire, only the marks of that instant count.
+   * The marks for the caption. A caption shows no time, so old marks are left out, or they would seem current. At the
+   * end of the recording time stands still and no mark would ever expire, so only the marks of that instant count.
    */
   get recentMarks(): MarkView[] {
     const fromUs = this.state.position.us - (this.isAtEnd ? 0 : CAPTION_US);
@@ -83,7 +86,8 @@ export class RecordedRun extends LiveRun {
 
   protected override get refreshMs(): number {
     if (!this.#follows) return super.refreshMs;
-    return this.status === "live" && this.us !== this.state.position.us ? 0 : SLOW_REFRESH_MS;
+    const hasNewState = this.status === "live" && this.us !== this.state.position.us;
+    return hasNewState ? 0 : SLOW_REFRESH_MS;
   }
 
   /** Goes to the present, and stays there. */
@@ -104,6 +108,7 @@ export class RecordedRun extends LiveRun {
     if (this.#follows) this.approach(endUs, FOLLOW_WORK_MS);
     else super.advance(elapsedMs);
 
+    // An action counts as applied once the replay has passed it.
     const pending = this.#pendingUs.filter((us) => us >= this.us);
     this.actionCount += this.#pendingUs.length - pending.length;
     this.#pendingUs = pending;
@@ -123,7 +128,7 @@ export class RecordedRun extends LiveRun {
     this.#pendingUs.push(this.recording.endUs);
   }
 
-  /** Acts on the present, and returns there. Rejects if the host refuses. */
+  /** Sends an action to the host, and moves the replay to the present. Rejects if the host refuses the action. */
   async act(action: HostAction): Promise<void> {
     this.follow();
     await this.#host?.act(action);

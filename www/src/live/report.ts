@@ -1,4 +1,5 @@
-// Reads the recording of a report, and saves a live run as one.
+// A report is a single HTML file with a recording. This reads the data that is inlined in one, and saves a live run as
+// a report.
 
 import { html, type TemplateResult } from "lit";
 

@@ -164,7 +164,10 @@ class StepLive extends Viewer<RecordedRun> {
     else this.panel = opensOnFindings ? "findings" : "records";
   }
 
-  /** A long run has the causes of only its newest records, so an older one is explained at the time of its append. */
+  /**
+   * Opens a record's details. A long run remembers the causes of only its newest records. For an older record, this
+   * rewinds to just after its producer's response, and if that does not find the causes, to its append.
+   */
   async #explain({ partition, offset, us, view }: RecordRow, anchor: Element, run: RecordedRun): Promise<void> {
     let record = view;
     for (const instant of [us + RESPONSE_US, us]) {
@@ -257,6 +260,7 @@ class StepLive extends Viewer<RecordedRun> {
       us,
       label: labMessages[language].choice(isCancellation ? text.faults.cancel : text.faults.inject, fault),
     }));
+    // A report without actions needs no Console or History tab, unless one of them is open.
     const hasActions = this.source === "live" || run.journal.length > 0 || ["console", "history"].includes(this.panel);
 
     return {
@@ -292,7 +296,7 @@ class StepLive extends Viewer<RecordedRun> {
     const name = shown.menu === "card" && "client" in shown.card ? shown.card.client : undefined;
     const client = scene.clients.find((candidate) => candidate.name === name);
     const menu = client && realClientMenu(client, text);
-    // The other menus depend on the cluster's state, which is known only at the position.
+    // The other menus act on the present, but would be built from the state at the replay's position.
     return menu ?? (run.status === "past" ? pastMenu(text) : undefined);
   }
 }

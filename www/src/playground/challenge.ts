@@ -13,7 +13,7 @@ export const CHALLENGE_PREFIX = "challenge-";
 
 export class ChallengeBanner {
   showsHint = false;
-  /** A challenge stays solved from this instant of this branch on, whatever happens later. */
+  /** When and on which branch the challenge was solved. On that branch it stays solved, whatever happens later. */
   #solved: { branch: number | undefined; us: number; view: ChallengeView } | undefined;
 
   /** Whether the challenge was solved at the last `render`. */

@@ -8,7 +8,8 @@ export class ChangingButtons extends FocusKeeper {
   /** Returns a click listener that ignores the second half of a double click on a button that has just appeared. */
   onClick(act: () => unknown): (event: MouseEvent) => void {
     return ({ detail, currentTarget }) => {
-      if (detail === 2 && currentTarget !== this.#clicked) return;
+      const isSecondClick = detail === 2;
+      if (isSecondClick && currentTarget !== this.#clicked) return;
       this.#clicked = currentTarget;
       act();
     };

@@ -1,4 +1,4 @@
-// Throughput and lag over the last minute before the position.
+// The Charts panel: throughput and consumer lag over the minute before the run's position.
 
 import { html, svg, type TemplateResult } from "lit";
 
@@ -18,7 +18,7 @@ interface Line {
 }
 
 export function chartsPanel({ session, state }: LiveRun, text: PlaygroundMessages): TemplateResult {
-  // Whole seconds, so that the lines move sideways without changing shape.
+  // The range ends at a whole second, so that the lines move sideways without changing shape.
   const toUs = Math.max(POINT_US, Math.floor(state.position.us / POINT_US) * POINT_US);
   const points = Math.min(POINTS, toUs / POINT_US);
   const fromUs = toUs - points * POINT_US;

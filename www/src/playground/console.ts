@@ -1,4 +1,5 @@
-// The console: terminals whose output is the engine's state at the position, and a line editor with history.
+// <step-console>: the playground's terminals. The engine runs the commands and holds their output, so a rewind also
+// rewinds the terminals. This element adds the input field, with history and completion, and queues the entered lines.
 
 import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, query, state } from "lit/decorators.js";
@@ -38,23 +39,27 @@ function commonPrefix(texts: string[]): string {
 export class StepConsole extends LitElement {
   @property({ attribute: false }) session!: Session;
   @property({ attribute: false }) position!: Position;
-  /** Counts the applied actions. A waiting line is sent once the previous one has been taken. */
+  /** The number of actions applied to the run. When it changes, the line in flight has arrived. */
   @property({ attribute: false }) actions = 0;
-  /** The commands that the file suggests. Without any, they are made for `topic`. */
+  /** The commands that the experiment suggests. If there are none, examples for `topic` are shown. */
   @property({ attribute: false }) suggested: string[] = [];
   /** Shows the output, and takes no input. */
   @property({ attribute: false }) readOnly = false;
   @property() topic = "";
   @property() language: Language = "en";
+  /** The index of the terminal that is shown. */
   @state() private selected = 0;
+  /** How many terminals have a tab. */
   @state() private count = 1;
+  /** The completions that Tab has found, if there are several. */
   @state() private candidates: string[] = [];
+  /** How many lines of the last paste were not entered, because they look like output. */
   @state() private skipped = 0;
   @query(".entry textarea") private field!: HTMLTextAreaElement;
   @query(".screen") private screen!: HTMLElement | null;
   #views: TerminalView[] = [];
   #waiting = new LineQueue();
-  /** The line that is on its way, with the number of actions before it. */
+  /** The line in flight to the engine: its terminal, and the value of `actions` when it was sent. */
   #sent: { terminal: number; actions: number } | undefined;
   readonly #history: string[] = [];
   /** The index of the history's entry that is in the field. */
@@ -76,7 +81,8 @@ export class StepConsole extends LitElement {
     this.#views = Array.from({ length: TERMINALS_MAX }, (_, id) => this.session.terminal(id));
     const lastUsed = this.#views.findLastIndex(({ lines }) => lines.length > 0);
     this.count = Math.max(this.count, lastUsed + 1);
-    if (this.#sent?.actions !== this.actions) this.#sent = undefined;
+    const hasLineArrived = this.#sent?.actions !== this.actions;
+    if (hasLineArrived) this.#sent = undefined;
   }
 
   protected override updated(): void {
@@ -306,6 +312,7 @@ export class StepConsole extends LitElement {
     this.#setField(this.#history[this.#recalled] ?? "");
   }
 
+  /** Completes the line's last word as far as all candidates agree, and lists them if there are several. */
   #complete(line: string): void {
     const candidates = this.session.complete(line);
     if (candidates.length === 0) return;
@@ -330,6 +337,7 @@ export class StepConsole extends LitElement {
     this.#send(this.selected, text, "reader");
   }
 
+  /** Sends the next queued line that a terminal can take. Only one line is in flight at a time. */
   #sendWaiting(): void {
     const action = this.#sent ? undefined : this.#waiting.next(this.#views);
     this.skipped = this.#waiting.skipped;

@@ -20,7 +20,10 @@ export function noQuorumSentence({ nodes }: Scene, language: Language): string |
   return hasQuorum ? undefined : playgroundMessages[language].noQuorum(running.length, controllers.length);
 }
 
-/** A notice of the request that waits for a controller. The admin client retries it for a minute, without a mark. */
+/**
+ * A notice that names the reader's request which waits for a controller. The admin client retries such a request for a
+ * minute, and no event shows that in the picture.
+ */
 export function controllerWait(
   { controls: { pendingRequest }, state }: LiveRun,
   scene: Scene,

@@ -1,4 +1,5 @@
-// Clicks on a playground's opening picture, which are repeated once the playground is live.
+// While the engine loads, a playground shows a static picture of its opening. This records the reader's clicks on that
+// picture, and repeats them once the playground is live.
 
 import type { LitElement } from "lit";
 

@@ -29,7 +29,8 @@ function completionsAfter(before: string): string[] {
   if (opensHeader) return Object.keys(tables).filter(Boolean);
   if (line.trim() !== "") return functions;
 
-  // A program is a multi-line string, so an odd number of triple quotes precedes it.
+  // A program is a multi-line string. Inside one, an odd number of triple quotes precedes the cursor, and splits the
+  // text into an even number of parts.
   const isInProgram = before.split(/"""|'''/).length % 2 === 0;
   if (isInProgram) return statements;
 
@@ -39,15 +40,17 @@ function completionsAfter(before: string): string[] {
 
 @customElement("step-editor")
 export class StepEditor extends LitElement {
-  /** Another scenario replaces the text. */
+  /** Setting another scenario replaces the editor's text. */
   @property({ attribute: false }) scenario!: Scenario;
   /** The file of the scenario as it is now. */
   @property({ attribute: false }) currentFile!: () => Promise<string>;
   @property({ attribute: false }) saved!: SavedWork;
   @property() language: Language = "en";
   @state() private errors: ListedError[] = [];
+  /** Whether the editor's text differs from the scenario's file. Such a draft is saved in the browser. */
   @state() private hasDraft = false;
   #editor: CodeEditor | undefined;
+  /** The scenario's file, as it was when the editor loaded it. */
   #original = "";
 
   static override styles = [shared, editorStyles];
@@ -94,6 +97,7 @@ export class StepEditor extends LitElement {
     this.saved.files.set(FILE_NAME, this.hasDraft ? this.#text : "");
   }
 
+  /** Validates the text, lists its problems below the editor, and returns them for the editor to underline. */
   #check(): Diagnostic[] {
     const diagnostics = diagnose(this.#text).map(({ from, to, text: texts, isWarning }): Diagnostic => {
       const text = texts[this.language];
@@ -131,7 +135,10 @@ export class StepEditor extends LitElement {
     this.#show(this.#original);
   }
 
-  /** Restores a backup. It stays a draft even if it equals the running file, or the next scenario would drop it. */
+  /**
+   * Restores a backup as the draft. If the backup equals the scenario's file, `#original` is cleared so that the text
+   * still counts as a draft. Otherwise it would not be saved, and opening another scenario would lose it.
+   */
   #restore(): void {
     const text = this.saved.files.restore(FILE_NAME);
     if (text === this.#original) this.#original = "";

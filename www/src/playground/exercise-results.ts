@@ -9,13 +9,14 @@ import { exerciseMessages } from "../messages/exercise.js";
 import type { Language } from "../messages/language.js";
 import type { Exercise } from "./exercise.js";
 
+/** What the Java panel gives to the verdict's view. */
 interface Editing {
   /** The code in the editor. */
-  text: string | undefined;
+  code: string | undefined;
   /** The code of the run in the picture. */
-  runText: string | undefined;
+  runCode: string | undefined;
   button: Button;
-  showRun(text: string, failure: Failure): unknown;
+  showRun(code: string, failure: Failure): unknown;
 }
 
 type CheckResult = NonNullable<Exercise["result"]>;
@@ -35,25 +36,25 @@ function progressView(
   view: ExerciseView,
   language: Language,
 ): TemplateResult {
-  const text = exerciseMessages[language];
+  const messages = exerciseMessages[language];
   const hasSurvivedAllKinds = view.faults.length > 0 && survived.length >= view.faults.length;
   return html`<div class="verdict">
-    <progress aria-label=${text.checking} value=${runs} max=${total}></progress>
-    ${runs > 0 ? text.progress(runs + 1, total) : text.checking}
-    ${hasSurvivedAllKinds ? html`<span>${text.furtherRuns}</span>` : nothing}
+    <progress aria-label=${messages.checking} value=${runs} max=${total}></progress>
+    ${runs > 0 ? messages.progress(runs + 1, total) : messages.checking}
+    ${hasSurvivedAllKinds ? html`<span>${messages.furtherRuns}</span>` : nothing}
   </div>`;
 }
 
 function passView(exercise: Exercise, result: CheckResult, editing: Editing, language: Language): TemplateResult {
-  const text = exerciseMessages[language];
-  if (result.text !== editing.text) return html`<div class="verdict other">${text.passedBeforeEdit}</div>`;
+  const messages = exerciseMessages[language];
+  if (result.code !== editing.code) return html`<div class="verdict other">${messages.passedBeforeEdit}</div>`;
   if (!exercise.showsResult)
     return html`<div class="verdict other">
-      ${editing.runText === result.text ? text.passedOtherRuns : text.passedOtherCode}
+      ${editing.runCode === result.code ? messages.passedOtherRuns : messages.passedOtherCode}
     </div>`;
 
   return html`<div class="verdict passed" tabindex="0">
-    <p><b>${text.passed}</b> ${withInlineCode(result.verdict.summary[language])}</p>
+    <p><b>${messages.passed}</b> ${withInlineCode(result.verdict.summary[language])}</p>
     <p>${withInlineCode(exercise.view.explanation[language])}</p>
   </div>`;
 }
@@ -65,18 +66,20 @@ function failureView(
   editing: Editing,
   language: Language,
 ): TemplateResult {
-  const text = exerciseMessages[language];
-  const show = (): unknown => editing.showRun(result.text, failure);
+  const messages = exerciseMessages[language];
+  const show = (): unknown => editing.showRun(result.code, failure);
   if (!exercise.showsResult)
-    return html`<div class="verdict other">${text.failedOtherRun} ${editing.button(text.showFailingRun, show)}</div>`;
+    return html`<div class="verdict other">
+      ${messages.failedOtherRun} ${editing.button(messages.showFailingRun, show)}
+    </div>`;
 
   const { replacedActions } = exercise;
-  const label = failure.line === undefined ? text.showRun : text.showRunAt(failure.line);
+  const label = failure.line === undefined ? messages.showRun : messages.showRunAt(failure.line);
   const causes = failure.causes.map((cause) => cause[language]).join(language === "zh" ? "" : " ");
 
   let note: unknown;
-  if (result.text !== editing.text) note = text.edited;
-  else if (replacedActions) note = text.foundAgain;
+  if (result.code !== editing.code) note = messages.edited;
+  else if (replacedActions) note = messages.foundAgain;
   else note = withInlineCode(result.verdict.summary[language]);
 
   return html`<div class="verdict failed" tabindex="0">
@@ -86,7 +89,7 @@ function failureView(
     </p>
     <p>
       ${editing.button(label, show)}
-      ${replacedActions ? editing.button(text.replayLink, () => exercise.replayLink(replacedActions), "link") : nothing}
+      ${replacedActions ? editing.button(messages.replayLink, () => exercise.replayLink(replacedActions), "link") : nothing}
       <span>${note}</span>
     </p>
     <ol>
@@ -97,11 +100,11 @@ function failureView(
 }
 
 export function solutionView({ view }: Exercise, button: Button, use: () => void, language: Language): TemplateResult {
-  const text = exerciseMessages[language];
-  return html`<section class="solution" aria-label=${text.solution} tabindex="0">
+  const messages = exerciseMessages[language];
+  return html`<section class="solution" aria-label=${messages.solution} tabindex="0">
     <p>${withInlineCode(view.explanation[language])}</p>
     <pre>${view.solution.trimEnd()}</pre>
-    ${button(text.useSolution, use)}
+    ${button(messages.useSolution, use)}
   </section>`;
 }
 

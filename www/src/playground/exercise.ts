@@ -1,4 +1,7 @@
 // A playground's exercise: its banner with the task and the hints, and the check of the reader's code.
+//
+// A check runs the code many times, with different faults. Its verdict is a pass, or one run that fails. That run is
+// then opened in the picture. A run is identified by its journal, which is the list of its actions, as JSON.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -15,6 +18,7 @@ import type { LiveRun } from "../run/live-run.js";
 import { type Link } from "../run/parse-link.js";
 import type { JavaPrograms } from "./java-programs.js";
 
+/** How long a check computes before it lets the page respond. */
 const SLICE_MS = 25;
 
 interface Listener {
@@ -78,18 +82,18 @@ export class Exercise {
   /** The progress of the check that is running. */
   progress: CheckProgress | undefined;
   /** The verdict of the last check that has ended, with the code that it checked and the journal of its run. */
-  result: { verdict: Verdict; text: string; journal: string | undefined } | undefined;
+  result: { verdict: Verdict; code: string; journal: string | undefined } | undefined;
   showsSolution = false;
-  /** The actions of the link that was opened, if the result has another run. */
+  /** The actions of the opened link, if checking it has replaced its run with another. The reader can replay them. */
   replacedActions: string[] | undefined;
   readonly #run: LiveRun;
   readonly #programs: JavaPrograms;
   readonly #listener: Listener;
-  /** The failure that an opened link states, with the journal of its run, until a check has a verdict. */
-  #stated: { faults: string[]; journal: string } | undefined;
+  /** The failure that an opened link claims, with the journal of the link's run. It is cleared by the verdict. */
+  #claimedFailure: { faults: string[]; journal: string } | undefined;
   /** The number of the hint that is shown, from 1. Zero means none. */
   #hintNumber = 0;
-  /** A failure folds the task, so that its history has room. */
+  /** Whether the reader has unfolded the task. A failure folds it, to make room for the failure's history. */
   #isTaskReopened = false;
   #checking = new AbortController();
 
@@ -112,12 +116,12 @@ export class Exercise {
   /** The kinds of fault under which the picture's run fails, for a link. Undefined if that run does not fail. */
   get failingFaults(): string[] | undefined {
     if (this.showsResult) return this.result?.verdict.failure?.faults;
-    return this.#stated?.journal === this.#journal ? this.#stated.faults : undefined;
+    return this.#claimedFailure?.journal === this.#journal ? this.#claimedFailure.faults : undefined;
   }
 
   /** Checks the reader's code, and then opens the result's run. Rejects if the text does not compile. */
   async check(text: string): Promise<void> {
-    const verdict = await this.#check(text, [], async ({ failure }) => {
+    const verdict = await this.#runChecker(text, [], async ({ failure }) => {
       await this.#programs.load(this.view.program, text, failure?.actions, failure?.us);
       return this.#journal;
     });
@@ -125,26 +129,29 @@ export class Exercise {
   }
 
   /**
-   * Checks a link to a failing run again, because a fault at one microsecond may hit another line in another release.
-   * `origin` is the link that the reader followed, and `link` is that or the saved work.
+   * If the opened link leads to a failing run, checks its code again. The link's own faults cannot be trusted: they
+   * have exact times, and in another release the program may be at another line at those times.
+   *
+   * `origin` is the link that the reader followed. `link` is what was opened: either `origin`, or work saved since.
    */
   async checkLink(link: Link, origin: Link | undefined): Promise<void> {
     const run = this.#run;
     const { program } = this.view;
     const faults = this.#linkedFailure(link, origin);
-    // The run of a check always has its program in the journal, even if that is the starter.
+    // The run of a check always has the program's code in its journal, even if that is the unchanged starter.
     const [text] = run.journal.flatMap(({ action }) =>
       action.kind === "program" && action.client === program ? action.text : [],
     );
     if (!faults || text === undefined || link.truncated) return;
 
-    this.#stated = { faults, journal: this.#journal };
-    await this.#check(text, faults, async ({ failure }) => {
-      this.#stated = undefined;
+    this.#claimedFailure = { faults, journal: this.#journal };
+    await this.#runChecker(text, faults, async ({ failure }) => {
+      this.#claimedFailure = undefined;
       if (!failure) return undefined;
       await this.#programs.load(program, text, failure.actions, run.state.position.us);
 
-      // After a reload, the saved work may be a failure of the reader's own program, and not that of `origin`.
+      // The reader is offered the run that the check has replaced. That is the run of `origin` if it has this code.
+      // After a reload the code may be the reader's own instead, and then it is the run of the saved work.
       const programAction = run.session.programActions(program, text).at(-1) ?? "";
       const isOriginsFailure = origin && origin.failure !== false && origin.actions.includes(programAction);
       const { actions } = isOriginsFailure ? origin : link;
@@ -155,9 +162,12 @@ export class Exercise {
 
   /** The kinds of fault under which a link's run fails, or false if it is no link to a failing run. */
   #linkedFailure(link: Link, origin: Link | undefined): string[] | false {
-    // In saved work that does not state a failure, the faults may be the only copy of what the reader has tried.
-    const injected = link.text === origin?.text ? this.#run.session.linkedFaults(link.actions) : [];
     if (link.failure !== undefined) return link.failure;
+
+    // An old link does not say whether it fails, so its injected faults are taken as a failure. Saved work is not
+    // treated that way, because the check would replace faults of which the reader has no other copy.
+    const isOrigin = link.text === origin?.text;
+    const injected = isOrigin ? this.#run.session.linkedFaults(link.actions) : [];
     return injected.length > 0 ? injected : false;
   }
 
@@ -168,11 +178,12 @@ export class Exercise {
   }
 
   /**
-   * Runs a check in slices, and resolves to its verdict, or to undefined after `cancel`.
-   * `open` resolves to the journal of the verdict's run, if it has opened that run.
+   * Checks `code` in slices, and resolves to the verdict, or to undefined after `cancel`.
+   * `firstFaults` are the kinds of fault to try first. `open` is called with the verdict. It may open the verdict's
+   * run, and then resolves to that run's journal.
    */
-  async #check(
-    text: string,
+  async #runChecker(
+    code: string,
     firstFaults: string[],
     open: (verdict: Verdict) => Promise<string | undefined>,
   ): Promise<Verdict | undefined> {
@@ -183,7 +194,7 @@ export class Exercise {
 
     this.replacedActions = undefined;
     this.#isTaskReopened = false;
-    this.#show({ runs: 0, total: 1, survived: [] });
+    this.#setProgress({ runs: 0, total: 1, survived: [] });
     this.result = undefined;
     this.showsSolution = false;
 
@@ -192,34 +203,34 @@ export class Exercise {
 
     let checker;
     try {
-      checker = this.#run.session.checker(text);
+      checker = this.#run.session.checker(code);
       checker.tryFirst(firstFaults);
       while (!isCancelled()) {
         const progress = checker.work(SLICE_MS);
         if (progress.verdict) {
           const journal = await open(progress.verdict);
           if (isCancelled()) break;
-          this.result = { verdict: progress.verdict, text, journal };
+          this.result = { verdict: progress.verdict, code, journal };
           this.#listener.linkChanged();
           return progress.verdict;
         }
 
-        if (progress.runs !== this.progress?.runs) this.#show(progress);
+        if (progress.runs !== this.progress?.runs) this.#setProgress(progress);
         await nextTask();
       }
       return undefined;
     } finally {
       checker?.free();
-      if (!signal.aborted) this.#show(undefined);
+      if (!signal.aborted) this.#setProgress(undefined);
     }
   }
 
   cancel(): void {
     this.#checking.abort();
-    this.#show(undefined);
+    this.#setProgress(undefined);
   }
 
-  #show(progress: CheckProgress | undefined): void {
+  #setProgress(progress: CheckProgress | undefined): void {
     this.progress = progress;
     this.#listener.changed();
   }

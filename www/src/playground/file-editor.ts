@@ -9,10 +9,10 @@ import { playgroundMessages } from "../messages/playground.js";
 
 type EditedFile = NonNullable<TerminalView["editing"]>;
 
-/** The engine's limit for one line, less the rest of the command. */
+/** The largest text that can be saved. The command that saves it must fit into the engine's limit for one line. */
 const BYTES_MAX = 9_500;
 
-/** The command that writes `text` to the file, as a here-document. */
+/** The command that writes `text` to the file, as a here-document. `word` is the file's path in the shell's syntax. */
 function writeCommand({ word }: EditedFile, text: string): string {
   let marker = "EOF";
   while (text.includes(marker)) marker += "_";

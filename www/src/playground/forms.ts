@@ -118,6 +118,7 @@ function parseSettings(lines: string): Record<string, string> {
   return Object.fromEntries(pairs);
 }
 
+/** The prefix with the lowest number that makes an unused name, such as `topic-2`. */
 export function freeName(prefix: string, taken: { name: string }[]): string {
   let number = 1;
   while (taken.some(({ name }) => name === `${prefix}${number}`)) number++;

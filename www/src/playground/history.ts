@@ -20,6 +20,7 @@ const ROWS_MAX = 200;
 export function actionText(action: UserAction, labelOf: LabelOf, language: Language): string {
   const text = playgroundMessages[language];
   const { broker } = clusterMessages[language];
+  // Formats a line as "subject: what was done".
   const about = labMessages[language].choice;
 
   switch (action.kind) {
@@ -79,7 +80,7 @@ interface Row {
   error?: string | undefined;
 }
 
-/** The History panel. `others` are actions that the journal lacks. */
+/** The History panel, in which a click on an action goes to its time. `others` are extra rows, not from the journal. */
 export function historyPanel(
   { journal, state, range }: LiveRun,
   hint: string,

@@ -1,4 +1,5 @@
-// <step-java-panel>: writes, runs and steps a playground's Java programs.
+// <step-java-panel>: the playground's Java tab, in which the reader writes, runs and steps through programs.
+// In an exercise it also has the Check button, which grades the program against faults (see exercise.ts).
 
 import type { CompletionContext, CompletionResult } from "@codemirror/autocomplete";
 import { java } from "@codemirror/legacy-modes/mode/clike";
@@ -33,6 +34,7 @@ import type { Exercise } from "./exercise.js";
 import type { JavaPrograms } from "./java-programs.js";
 import { outputBoxStyles, terminalStyles } from "./terminal-lines.js";
 
+/** The code with which a new program starts. */
 const starter = (topic: string): string => `props.put("acks", "all");
 try (var producer = new KafkaProducer<String, String>(props)) {
     for (int i = 1; i <= 3; i++) {
@@ -49,17 +51,18 @@ export class StepJavaPanel extends LitElement {
   @property({ attribute: false, hasChanged: () => true }) programs!: JavaPrograms;
   /** The program that is shown. It need not have been run. */
   @property() name = "";
-  /** This object changes in place too. */
+  /** The exercise, if the playground shows one. Like `programs`, it changes in place. */
   @property({ attribute: false }) exercise: Exercise | undefined;
   @property({ attribute: false }) saved!: SavedWork;
   @property() language: Language = "en";
   @state() private errors: ListedError[] = [];
   /** The result of the last compilation. */
-  @state() private check: JavaCheck | undefined;
+  @state() private compilation: JavaCheck | undefined;
   /** The complete files for a JVM, while they are shown in place of the editor. */
   @state() private files: Source[] | undefined;
   readonly #buttons = new ChangingButtons(this, ".actions button");
   #editor: CodeEditor | undefined;
+  /** The program's command-line arguments. The preparation view edits this array in place. */
   #args: string[] = [];
   /** The program whose text is in the editor. */
   #edited: { programs: JavaPrograms; name: string } | undefined;
@@ -183,7 +186,7 @@ export class StepJavaPanel extends LitElement {
       label: name,
       syntax: java,
       complete: (context) => this.#completions(context),
-      check: () => this.#diagnostics(this.#checkText()),
+      check: () => this.#showErrors(this.#compileSources()),
       run: () => void this.#attempt(() => this.#runMainAction()),
       changed: () => this.#saveText(),
     });
@@ -192,9 +195,9 @@ export class StepJavaPanel extends LitElement {
     this.requestUpdate();
   }
 
-  /** What Ctrl-Enter does. */
+  /** Handles Ctrl-Enter: grades the program in an exercise, and otherwise runs it. */
   #runMainAction(): Promise<void> {
-    return this.exercise ? this.#checkExercise(this.exercise) : this.#start(false);
+    return this.exercise ? this.#gradeExercise(this.exercise) : this.#start(false);
   }
 
   /** The edited text, and the files whose classes its last start used. */
@@ -204,7 +207,7 @@ export class StepJavaPanel extends LitElement {
     return [edited, ...others];
   }
 
-  /** The program's text at the position of the run. */
+  /** The code that the run has for this program at its current position. The editor may have other code. */
   get #runText(): string | undefined {
     return this.programs.process(this.name)?.files[0]?.text;
   }
@@ -215,15 +218,23 @@ export class StepJavaPanel extends LitElement {
     this.requestUpdate();
   }
 
-  /** Compiles the edited text. A program of the experiment gets only the customary names. */
-  #checkText(): JavaCheck {
-    this.check = checkJava(this.#sources, this.programs.reruns(this.name) ? undefined : 0);
-    return this.check;
+  /**
+   * Compiles the editor's code.
+   *
+   * The compiler supplies names that the code uses without declaring them. An experiment's own program gets only the
+   * customary ones, such as `props`. Any other program is compiled like the first listing of a chapter.
+   */
+  #compileSources(): JavaCheck {
+    const isExperimentProgram = this.programs.reruns(this.name);
+    const earlierListingCount = isExperimentProgram ? undefined : 0;
+    this.compilation = checkJava(this.#sources, earlierListingCount);
+    return this.compilation;
   }
 
+  /** Draws what the compiler has added to the code. For an experiment's own program, only its notes are drawn. */
   #preparation(button: Button): unknown {
-    const { check, programs, name, language } = this;
-    if (!check) return nothing;
+    const { compilation, programs, name, language } = this;
+    if (!compilation) return nothing;
 
     const actions = {
       button,
@@ -231,24 +242,27 @@ export class StepJavaPanel extends LitElement {
       start: (sources: Source[]) => programs.start(name, sources, false),
       args: this.#args,
     };
-    const onlyNotes = { ...check, customary: [], demos: [], takesArguments: false };
-    return preparationView(programs.reruns(name) ? onlyNotes : check, actions, language);
+    const onlyNotes = { ...compilation, customary: [], demos: [], takesArguments: false };
+    return preparationView(programs.reruns(name) ? onlyNotes : compilation, actions, language);
   }
 
-  #diagnostics({ errors, sources }: JavaCheck): Diagnostic[] {
+  /** Lists the compiler's errors below the editor, and returns them as diagnostics that the editor can underline. */
+  #showErrors({ errors, sources }: JavaCheck): Diagnostic[] {
     const editor = this.#editor;
-    const text = javaMessages[this.language];
+    const messages = javaMessages[this.language];
     if (!editor) return [];
 
     const diagnose = (error: CompileError): Diagnostic & ListedError => {
       const { source, message, correction } = error;
+      // Only the first source is in the editor, so only its errors can be corrected there.
+      const isInEditor = source === 0;
       const offer =
-        correction && source === 0
+        correction && isInEditor
           ? html`<button @click=${() => (editor.text = correction.text)}>
               ${withInlineCode(correction.label[this.language])}
             </button>`
           : nothing;
-      const where = `${positionText(error, sources, text)}:`;
+      const where = `${positionText(error, sources, messages)}:`;
       return { ...editor.diagnosticAt(error, message[this.language]), where, offer };
     };
 
@@ -266,18 +280,19 @@ export class StepJavaPanel extends LitElement {
 
   /** Compiles the edited text. If it has errors, this moves the cursor to the first, and returns undefined. */
   #compile(): JavaCheck | undefined {
-    const check = this.#checkText();
-    const [firstError] = this.#diagnostics(check);
-    if (!firstError) return check;
+    const compilation = this.#compileSources();
+    const [firstError] = this.#showErrors(compilation);
+    if (!firstError) return compilation;
 
     this.#editor?.goTo(firstError.from);
     return undefined;
   }
 
-  async #start(steps: boolean): Promise<void> {
-    const check = this.#compile();
-    if (!check) return;
-    await this.programs.start(this.name, check.sources, steps);
+  /** Compiles and starts the program. With `isStepped`, it pauses before its first line. */
+  async #start(isStepped: boolean): Promise<void> {
+    const compilation = this.#compile();
+    if (!compilation) return;
+    await this.programs.start(this.name, compilation.sources, isStepped);
     this.files = undefined;
   }
 
@@ -289,7 +304,7 @@ export class StepJavaPanel extends LitElement {
     return text;
   }
 
-  async #checkExercise(exercise: Exercise): Promise<void> {
+  async #gradeExercise(exercise: Exercise): Promise<void> {
     const text = await this.#load();
     if (text !== undefined) await exercise.check(text);
   }
@@ -320,41 +335,60 @@ export class StepJavaPanel extends LitElement {
       : jvmFiles(sources, programs.topics);
   }
 
-  /** Replaces the editor's text with `text`, or else with a backup. */
-  #replaceText(text?: string): void {
-    const { exercise, name } = this;
-    const saved = this.saved.java;
+  /** Replaces the editor's code. The reader's own code is kept as a backup. */
+  #replaceCode(code: string): void {
+    this.#storeOnlyReadersCode(code);
+    // `discard` moves the stored code to the backups.
+    this.saved.java.discard(this.name);
+    this.#showCode(code);
+  }
 
-    // Only the reader's own text becomes a backup.
-    const previous = this.#editor?.text ?? "";
-    const needsNoBackup = [text, exercise?.view.starter, exercise?.view.solution].includes(previous);
-    saved.set(name, needsNoBackup ? "" : previous);
+  /** Puts the newest backup into the editor. The reader's current code becomes a backup in turn. */
+  #restoreBackup(): void {
+    this.#storeOnlyReadersCode();
+    this.#showCode(this.saved.java.restore(this.name));
+  }
 
-    if (text === undefined) text = saved.restore(name);
-    else saved.discard(name);
-    saved.set(name, text);
+  /**
+   * Stores the editor's code if it deserves a backup, and otherwise removes the stored code. The exercise's starter,
+   * its solution, and code that equals its `replacement` need no backup.
+   */
+  #storeOnlyReadersCode(replacement?: string): void {
+    const view = this.exercise?.view;
+    const code = this.#editor?.text ?? "";
+    const needsBackup = ![replacement, view?.starter, view?.solution].includes(code);
+    this.saved.java.set(this.name, needsBackup ? code : "");
+  }
+
+  /** Stores `code` and shows it in the editor, in place of the solution or of a stepped listing. */
+  #showCode(code: string): void {
+    const { exercise } = this;
+    this.saved.java.set(this.name, code);
 
     if (exercise) exercise.showsSolution = false;
     for (const shown of this.#shownNames) this.programs.leaveSteps(shown);
-    if (this.#editor) this.#editor.text = text;
+    if (this.#editor) this.#editor.text = code;
     request(this, { do: "panel", panel: "java" });
   }
 
-  /** The buttons of an exercise. Check takes the place of Run as the main button. */
+  /**
+   * The buttons of an exercise. Check takes the place of Run as the main button.
+   * `stepped` is the name of the program that is being stepped through, if any.
+   */
   #exerciseActions(exercise: Exercise, stepped: string | undefined, button: Button): TemplateResult {
     const { programs, name, language } = this;
-    const text = exerciseMessages[language];
+    const messages = exerciseMessages[language];
     const start = (steps: boolean): Promise<void> => this.#start(steps);
     if (stepped !== undefined) return programs.buttons(stepped, start, button, language);
 
     const checkButton = exercise.progress
-      ? button(text.cancel, () => exercise.cancel())
-      : button(text.check, () => this.#checkExercise(exercise), "primary");
+      ? button(messages.cancel, () => exercise.cancel())
+      : button(messages.check, () => this.#gradeExercise(exercise), "primary");
     const unstyledButton: Button = (label, act) => button(label, act);
-    const resetLabel = html`<span title=${text.resetHint}>${text.reset}</span>`;
+    const resetLabel = html`<span title=${messages.resetHint}>${messages.reset}</span>`;
 
     return html`${checkButton} ${programs.buttons(name, start, unstyledButton, language)}
-    ${button(resetLabel, () => this.#replaceText(exercise.view.starter), "link")}
+    ${button(resetLabel, () => this.#replaceCode(exercise.view.starter), "link")}
     ${button(labMessages[language].share, () => this.#share(), "link")}`;
   }
 
@@ -379,13 +413,13 @@ export class StepJavaPanel extends LitElement {
 
     return html`<div class="actions">
       ${exercise ? this.#exerciseActions(exercise, stepped, button) : this.#programActions(button)}
-      ${canRestore ? button(restoreLabel, () => this.#replaceText(), "link") : nothing}
+      ${canRestore ? button(restoreLabel, () => this.#restoreBackup(), "link") : nothing}
       ${button(javaMessages[language].completeFile, () => this.#toggleFiles(), "link")}
     </div>`;
   }
 
   #verdicts(exercise: Exercise, button: Button): TemplateResult {
-    const editing = { text: this.#editor?.text, runText: this.#runText, button, showRun: this.#showFailure.bind(this) };
+    const editing = { code: this.#editor?.text, runCode: this.#runText, button, showRun: this.#showFailure.bind(this) };
     const verdict = exercise.showsSolution ? nothing : verdictView(exercise, editing, this.language);
     return html`<div class="verdicts" role="status">${verdict}</div>`;
   }
@@ -394,7 +428,7 @@ export class StepJavaPanel extends LitElement {
   #overlay(button: Button): unknown {
     const { exercise, files, language } = this;
     if (exercise?.showsSolution) {
-      return solutionView(exercise, button, () => this.#replaceText(exercise.view.solution), language);
+      return solutionView(exercise, button, () => this.#replaceCode(exercise.view.solution), language);
     }
     return files ? completeFiles(files, language) : undefined;
   }
@@ -404,18 +438,19 @@ export class StepJavaPanel extends LitElement {
     return this.exercise ? this.programs.names : [this.name];
   }
 
-  /** Says that the editor's text has not been run, if so. */
+  /** A note that the editor's code has not been run. It is empty if the run has exactly this code. */
   #draftNote(button: Button): TemplateResult | typeof nothing {
-    const text = javaMessages[this.language];
+    const messages = javaMessages[this.language];
     const runText = this.#runText;
     const hasRun = runText !== undefined;
     if (hasRun && (!this.#editor || this.#editor.text === runText)) return nothing;
 
     return html`<p class="interpreter">
-      ${text.draft} ${hasRun ? button(text.showRunText, () => this.#replaceText(runText), "link") : nothing}
+      ${messages.draft} ${hasRun ? button(messages.showRunText, () => this.#replaceCode(runText), "link") : nothing}
     </p>`;
   }
 
+  /** Carries out a button's action. An exception is shown in the list of errors. */
   async #attempt(act: () => unknown): Promise<void> {
     try {
       await act();

@@ -1,4 +1,8 @@
 // Starts, stops and steps the Java programs of a playground's run, for its panel and for a page's code blocks.
+//
+// A program is either declared by the experiment, or added by the reader. Starting an added program is an action at
+// the current time. In a lesson or an exercise, starting a declared program replaces the run (see `reruns`).
+// A program is "stepped" while its listing shows the current line. The keys of `run.breakpoints` are those programs.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -17,14 +21,17 @@ import type { Breakpoints } from "../views/java/process-view.js";
 /** The time that Skip passes. It is longer than a group takes to remove a crashed member, by default. */
 const SKIP_S = 60;
 /**
- * The longest wait for an assignment. A pattern finds a new topic after `metadata.max.age.ms`, five minutes by default.
+ * The longest wait for a consumer's assignment. A subscription by pattern finds a new topic only after
+ * `metadata.max.age.ms`, which is five minutes by default.
  */
 const ASSIGNMENT_US_MAX = 320e6;
+/** During that wait, time is skipped in steps of at least this length. */
 const ASSIGNMENT_STEP_US_MIN = 0.5e6;
 
 /** Compiles a program and starts it. With `steps`, it pauses before its first line. */
 type Start = (steps: boolean) => unknown;
 
+/** A program's process, as read from the session for one state of the run. */
 interface CachedProcess {
   state: RunState;
   withThreads: boolean;
@@ -73,8 +80,8 @@ export class JavaPrograms {
   }
 
   /**
-   * Whether starting a program replaces the run. The own programs of a lesson or an exercise run from t = 0, so that
-   * they meet its records and faults.
+   * Whether starting this program replaces the run with a new one from t = 0. That holds for the programs that a lesson
+   * or an exercise declares, because they must run from the start to meet its records and faults.
    */
   reruns(name: string): boolean {
     return this.#isOfScenario(name) && !this.#isAddedBy("add-instance", name);
@@ -89,7 +96,10 @@ export class JavaPrograms {
     return this.#run.journal.some(({ action }) => action.kind === kind && action.name === name);
   }
 
-  /** Pauses at the opening, or at `us`, of a run in which a declared program has this text and meets these faults. */
+  /**
+   * Opens a new branch in which the declared program `name` has the code `text`. `faults` are further actions, in the
+   * syntax of a link. The run pauses at `us`, which by default is the time at which the experiment opens.
+   */
   load(name: string, text: string, faults: string[] = [], us = this.#run.state.lesson.opening?.us): Promise<void> {
     const run = this.#run;
     run.breakpoints.clear();
@@ -103,7 +113,7 @@ export class JavaPrograms {
     this.showSteps(program);
   }
 
-  /** A declared program with this text, and with its settings, as files for a JVM. */
+  /** The files with which a JVM can run the declared program `name`, given its code. They include its settings. */
   jvmFiles(name: string, text: string): Source[] {
     return this.#run.session.jvmFiles(name, text);
   }
@@ -127,17 +137,18 @@ export class JavaPrograms {
     if (steps || plays) await this.begin(name, steps);
   }
 
-  /** Plays, or steps to the first line of, a program that has just been started or that the run starts by itself. */
+  /** Lets a program that has been started proceed. With `steps` it goes to its first line; otherwise time runs. */
   async begin(name: string, steps: boolean): Promise<void> {
     if (!steps) return this.resume();
     this.showSteps(name);
     await this.#run.stepProgram(name, "first");
   }
 
+  /** The button that starts a killed program again, and steps to its first line. */
   #restartButton(name: string, button: Button, language: Language): TemplateResult {
     const text = javaMessages[language];
     const run = this.#run;
-    // Until its group has removed the crashed member, a consumer would step through empty polls.
+    // A restarted consumer polls nothing until its group has removed the crashed member, so that time is skipped.
     const waits = hasConsumer(run.controls, name);
     const restart = async (): Promise<void> => {
       if (waits) await run.skip(SKIP_S * 1e6);
@@ -198,7 +209,7 @@ export class JavaPrograms {
     }
   }
 
-  /** Whether a program is paused at a line. Starting or stopping another leaves it there. */
+  /** Whether time is paused at a line of a stepped program. Starting or stopping another program must not resume it. */
   get isHeld(): boolean {
     return !this.isPlaying && [...this.#run.breakpoints.keys()].some((name) => isAlive(this.process(name)));
   }
@@ -218,6 +229,7 @@ export class JavaPrograms {
     this.#changed();
   }
 
+  /** Stops stepping a program. Time then runs again, unless the program is one of the experiment's own. */
   leaveSteps(name: string): void {
     if (!this.#run.breakpoints.delete(name)) return;
     if (this.#isOfScenario(name)) this.#changed();
@@ -260,7 +272,8 @@ export class JavaPrograms {
     const isIdle = process.idle.length > 0;
 
     const stepThrough = (): unknown => {
-      // Once a block's consumer has read its records, stepping on would show only empty polls.
+      // A code block's consumer may have read all its records, so stepping on would show only empty polls.
+      // It is therefore started again.
       const startsAgain = !hasEditor && !isIdle && hasConsumer(run.controls, name);
       return startsAgain ? start(true) : this.showSteps(name);
     };

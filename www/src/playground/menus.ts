@@ -32,6 +32,7 @@ function moveInList(event: KeyboardEvent): void {
   event.preventDefault();
 }
 
+/** Makes the click handler of an item that applies an action to the run. */
 const applies = (action: UserAction): ((event: Event) => void) => raises({ do: "apply", action });
 
 function settingsItem(target: Target, language: Language): TemplateResult {
@@ -60,6 +61,7 @@ function nodeMenu(node: number, controls: Controls, language: Language, hasPanel
   const text = playgroundMessages[language];
   const { broker = true, commands = [], reassignment } = controls.nodes.find(({ id }) => id === node) ?? {};
   const title = clusterMessages[language][broker ? "broker" : "controller"](node);
+  // Only a running node accepts the command "pause".
   const isRunningBroker = broker && commands.includes("pause");
 
   return itemList(title, [
@@ -81,6 +83,7 @@ function clientItems(client: Controls["clients"][number], language: Language, ha
   const { name, stream, javaProgram, acknowledgement: current = "implicit" } = client;
   const opens = (menu: "send" | "stream" | "processing"): ((event: Event) => void) =>
     requests({ do: "menu", menu: { menu, client: name } });
+  // For a Java program, "close" is a Ctrl-C.
   const hints = { ...text.clientHints, ...(javaProgram !== undefined && { close: javaMessages[language].ctrlC }) };
   const otherAcknowledgements =
     current === "implicit" ? [] : (["accept", "release", "reject"] as const).filter((other) => other !== current);
@@ -116,7 +119,7 @@ function rateText({ stream, streamIntervalUs = 0 }: Controls["clients"][number],
   return isWholeRate ? text.streaming(stream.perSecond) : text.streamingEvery(streamIntervalUs / 1000);
 }
 
-/** What a client's card offers without its menu. */
+/** The notes and controls that are drawn on a client's card itself, outside its menu. */
 export function clientControls({ name }: ClientView, controls: Controls, language: Language): unknown {
   const text = playgroundMessages[language];
   const client = controls.clients.find((candidate) => candidate.name === name);
@@ -124,6 +127,7 @@ export function clientControls({ name }: ClientView, controls: Controls, languag
 
   const { processingMs, transactionCommands, acknowledgement } = client;
   const rate = rateText(client, language);
+  // Processing times are shown only if some client has one above zero.
   const showsProcessing = processingMs !== undefined && controls.clients.some((other) => other.processingMs);
   const refusesRecords = acknowledgement === "release" || acknowledgement === "reject";
   const transactionItems = transactionCommands.map((command) =>

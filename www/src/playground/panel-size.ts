@@ -18,7 +18,7 @@ export class PanelSize implements ReactiveController {
   #isFolded = false;
   /** The reader's choices. Without them, the defaults of stage.css.ts apply. */
   #chosen: { share?: number; isEnlarged?: boolean } = {};
-  /** What that stylesheet has decided for the lab's size and the panel's content. */
+  /** The layout that stage.css.ts has chosen for the lab's size and the panel's content. Each render reads it back. */
   #styled = { share: SHARE.min, isEnlarged: false, isStacked: false };
 
   constructor(host: ReactiveElement) {

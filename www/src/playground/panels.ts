@@ -1,4 +1,5 @@
-// The panel beside the cluster. The modules of the larger ones load on first use.
+// The tabbed panel beside the cluster: console, editor, Java, files, sequence, charts and history.
+// The code of the larger tabs loads on first use.
 
 import { html, nothing, type TemplateResult } from "lit";
 import { guard } from "lit/directives/guard.js";
@@ -14,11 +15,12 @@ import { requests, type Panel } from "../views/playground-commands.js";
 import { chartsPanel } from "./charts.js";
 import type { PanelSize } from "./panel-size.js";
 
+/** How often the panel is drawn while records arrive too fast to read. */
 const BUSY_REFRESH_MS = 1000;
 
 export const PANEL_MODULES: Partial<Record<Panel, () => Promise<unknown>>> = {
   console: () => loadChunk(import("./console.js")),
-  // A file may get a Java client at any keystroke.
+  // The reader may type a Java client into the file at any time, and the editor needs the compiler to check it.
   editor: () => Promise.all([loadChunk(import("./editor.js")), loadJava()]),
   java: () => Promise.all([loadChunk(import("./java-panel.js")), loadJava()]),
   files: () => loadChunk(import("../views/files/files-view.js")),
@@ -28,7 +30,7 @@ export const PANEL_MODULES: Partial<Record<Panel, () => Promise<unknown>>> = {
 export interface Panels {
   /** The tabs, in order. */
   labels: Partial<Record<Panel, string>>;
-  /** The panels that depend on the kind of viewer. */
+  /** Renders the panels that only this kind of viewer has. `panelBody` renders the shared ones. */
   own: Partial<Record<Panel, () => TemplateResult>>;
 }
 

@@ -1,4 +1,5 @@
 // <step-playground>: the playground mode of <step-lab>. It owns a live run, and turns commands into actions on it.
+// Its base class in viewer.ts draws the run. This file loads and replaces scenarios, and saves the reader's work.
 
 import { html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -67,6 +68,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   @state() private catalog: Catalog | undefined;
   readonly #slowMotion = new SlowMotion();
   readonly #engine = new EngineStatus(this);
+  /** The buttons that the reader has clicked in the opening picture. They are clicked again once the run is live. */
   readonly #earlyClicks: Element[] = [];
   #challenge = new ChallengeBanner();
   /** What Undo has removed. It is offered back until the journal changes in another way. */
@@ -151,7 +153,7 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   async #showOpeningPicture(opening: Opening): Promise<void> {
     const stored = await loadStoredOpening(opening);
-    // The page's own picture can stay for the short rest of the start.
+    // If index.html shows its own picture and the engine has arrived, the start is nearly over, so that picture stays.
     const keepsStaticPicture = globalThis.steplogOpening?.picture.isConnected && engineDownload.percent === 100;
     if (stored && keepsStaticPicture) return;
 
@@ -159,7 +161,10 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.#earlyClicks.push(...removeStaticOpening());
   }
 
-  /** Opens `base`, or else the scenario of `opening`. The current scenario stays until the new one has started. */
+  /**
+   * Opens the scenario of `opening`. If the reader has chosen another since, such as a preset or an edited file, `base`
+   * describes it. The current scenario stays on the screen until the new one has started.
+   */
   async #load(base?: Base): Promise<void> {
     // Lit also updates an element that was removed while the update was pending.
     if (!this.isConnected) return;
@@ -185,14 +190,14 @@ export class StepPlayground extends Viewer<LiveRun> {
       if (!signal.aborted) await run.seek(startUs(run.session, isNew ? undefined : opening));
       if (signal.aborted) return cancel();
 
-      // A check of Java is no action, so `beforeAction` does not load the codecs that it may need.
+      // An exercise's check may need the codecs. It is not an action, so `beforeAction` would not load them for it.
       const showsJava = this.#programToShow(run, isNew) !== undefined;
       await Promise.all([showsJava && loadCodecs(), nextTask(), showsJava && PANEL_MODULES.java?.()]);
       if (!signal.aborted && !this.open) renderTrial(run, language);
       await nextTask();
       if (signal.aborted) return cancel();
 
-      // The banner links to the next challenge or exercise, and works without that link.
+      // The banner needs the catalog only to link to the next challenge or exercise, so a failure to load is ignored.
       const { name } = run.state.lesson;
       const hasBanner = name.startsWith(CHALLENGE_PREFIX) || exerciseNames.includes(name);
       if (hasBanner) this.catalog = await loadCatalog().catch(() => undefined);
@@ -212,7 +217,10 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.#emit("step-error", { message });
   }
 
-  /** The program on which a run opens: an exercise's, or one that the reader has edited or wants to edit. */
+  /**
+   * The program that the Java panel opens with, if any. In order of preference: the exercise's, a declared program that
+   * the reader has edited, the one that `opening` requests, or the first that the reader has added.
+   */
   #programToShow({ session, journal }: LiveRun, isNew: boolean): string | undefined {
     const [edited] = journal.flatMap(({ action }) => (action.kind === "program" ? action.client : []));
     const [added] = journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : []));
@@ -236,10 +244,11 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.#resetView(run);
     this.notice = openingNotice(run, link, scenario.unread, this.language);
 
-    // A link or a lesson shows one instant, and a timed challenge would fail by itself, so time waits for the reader.
-    const isInstant = link !== undefined && saved.link?.text !== link.text;
-    const waits = isInstant || exercise !== undefined || run.session.challenge()?.timed;
-    if (!waits && !prefersReducedMotion()) run.play();
+    // The run opens paused if it shows one instant of a link or a lesson, or an exercise. So does a timed challenge,
+    // which would otherwise fail before the reader has read it.
+    const showsLinkedInstant = link !== undefined && saved.link?.text !== link.text;
+    const opensPaused = showsLinkedInstant || exercise !== undefined || run.session.challenge()?.timed;
+    if (!opensPaused && !prefersReducedMotion()) run.play();
 
     if (isNew) {
       saved.files.discard(FILE_NAME);
@@ -299,6 +308,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     if (!isComplete) this.notice = playgroundMessages[this.language].clickNotRepeated;
   }
 
+  /** Saves the work and notifies the host page, after the run's actions have changed. */
   #acted(): void {
     if (!this.open) return;
     this.#undone = undefined;
@@ -313,7 +323,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   }
 
   #save(): void {
-    // The reader may have saved newer work since this page was opened.
+    // A page that the browser is prerendering must not overwrite work that the reader has saved since.
     if (isPrerendering()) return;
     if (!this.opening.saved.save(this.#link())) this.notice = playgroundMessages[this.language].notSaved;
   }
@@ -365,7 +375,7 @@ export class StepPlayground extends Viewer<LiveRun> {
       case "show-solution":
         return this.#playSolution(run, command.actions);
       case "panel":
-        // The program stays in the editor, even if the reader deletes its text.
+        // The name may come from a saved draft. It is fixed here, so that the panel stays if the draft is emptied.
         if (command.panel === "java") this.shownJava = this.#javaName;
         break;
       case "dismiss":
@@ -375,7 +385,7 @@ export class StepPlayground extends Viewer<LiveRun> {
         this.#slowMotion.start(run);
         break;
       case "menu":
-        // A link and a real run are of one instant.
+        // These menus describe the run at one instant, so time stops.
         if (command.menu.menu === "share" || command.menu.menu === "real") run.pause();
         if (command.menu.menu === "presets") this.catalog = await loadCatalog();
     }

@@ -23,6 +23,7 @@ export class LastingReasons {
     const lasting: Reason[] = [];
     for (const reason of reasons) {
       const key = `${reason.subject} ${reason.why.en}`;
+      // In a paused run every reason counts as having lasted forever.
       const sinceUs = isPlaying ? (previous.get(key) ?? us) : -Infinity;
       this.#sinceUs.set(key, sinceUs);
       if (us - sinceUs >= WAIT_US_MIN) lasting.push(reason);

@@ -147,7 +147,7 @@ export class StepRunForReal extends LitElement {
       const url = siteUrl(`api/run?lang=${this.language}`);
       const response = await fetch(url, { method: "POST", headers, body: await this.currentFile() });
 
-      // Any other server responds with a page or with 404.
+      // A server other than `steplog lab` responds with an HTML page or with 404.
       const type = response.headers.get("Content-Type") ?? "";
       const isResult = response.ok && !type.startsWith("text/html");
       const isErrorOfLab = type.startsWith("text/plain") && response.status !== 404;

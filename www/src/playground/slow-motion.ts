@@ -4,18 +4,20 @@
 import type { Scene } from "../engine/index.js";
 import type { LiveRun } from "../run/live-run.js";
 
+/** The speeds before the replica starts to move, and while it moves, as multiples of real time. */
 const SPEED = { before: 0.01, moving: 0.002 };
-/** A move that takes longer continues at normal speed. */
+/** Slow motion lasts at most this long, in simulated time. A longer move continues at normal speed. */
 const SPAN_US = 25_000;
 
 export class SlowMotion {
   /** The broker that a replica is moving to. */
   target: number | undefined;
+  /** Set during slow motion. `currentSpeed` is what this class has set, by which it notices the reader's own choice. */
   #state: { run: LiveRun; untilUs: number; normalSpeed: number; currentSpeed: number } | undefined;
 
   start(run: LiveRun): void {
     const normalSpeed = this.#state?.normalSpeed ?? run.speed;
-    // Only a paused run's position is exact. The command starts it again.
+    // The position is exact only in a paused run. Time resumes when the reassignment's command is applied.
     run.pause();
     run.speed = SPEED.before;
     this.#state = { run, untilUs: run.state.position.us + SPAN_US, normalSpeed, currentSpeed: run.speed };

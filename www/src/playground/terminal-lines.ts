@@ -16,7 +16,7 @@ const COLUMNS = /\S {2,}\S.* {2,}\S/;
 const ROUTINE = /^(The consumer rebalance protocol|Processed a total|% (?!ERROR|Delivery))/;
 /** A row of `Label: value` cells between tabs, as kafka-topics describes a partition. */
 const LABELLED = /^\t?\w+: .*\t\w+: /;
-/** A table's cell may wrap if it is longer than the first length. From the second on, it is styled as an id. */
+/** A cell may wrap if it has more than `unwrapped` characters. With more than `name`, it is styled as an id. */
 const CELL_LENGTH = { unwrapped: 8, name: 36 };
 
 /** Draws a terminal's output. `run` is called with a command that the output offers, when the reader clicks it. */

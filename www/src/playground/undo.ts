@@ -1,4 +1,5 @@
-// What Undo removes. After a rewind that is more than one action, and the reader is offered those back.
+// The Undo button. It removes the last action before the position, and after a rewind also all later actions.
+// If it removes several, a notice offers to restore them.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -19,8 +20,8 @@ function removedByUndo({ journal, state }: LiveRun): JournalEntry[] {
 }
 
 /**
- * Saves the Java that Undo is about to remove, so call this before the run's `undo`. A program from a link or from
- * earlier saved work is only in the journal.
+ * Saves, as the editor's drafts, the Java programs that Undo is about to remove. Call this before the run's `undo`.
+ * A program that came from a link or from saved work exists only in the journal, and would be lost.
  */
 export function keepUndoneJava(run: LiveRun, saved: SavedTexts): void {
   const keep = (name: string, text = ""): void => saved.set(name, saved.get(name) ?? text);

@@ -71,6 +71,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @state() protected notice = "";
   @state() protected panel: Panel = "console";
   @state() protected shownTopic = "";
+  /** Whether the sequence diagram hides background traffic. */
   @state() protected fold = true;
   protected readonly panelSize = new PanelSize(this);
   protected readonly dialog = new Popover<Content>(this);
@@ -82,6 +83,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
    * the session has moved on.
    */
   protected readonly rendersFromSession: boolean = false;
+  /** Whether the run is this element's own, and is closed with it. A code block's picture only borrows its run. */
   protected readonly ownsRun: boolean = true;
   readonly #room = new Room(this);
   readonly #motion = new Motion();
@@ -145,6 +147,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     bar.value = fraction ?? 0;
   }
 
+  /** Renders after the run has moved. `continuous` is false after a jump. */
   protected moved(continuous: boolean): void {
     const { run } = this;
     this.#continuous = continuous;
@@ -291,6 +294,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
 
     const inner = card.getBoundingClientRect();
     const outer = picture.getBoundingClientRect();
+    // Scrolls down until the card's bottom is visible, but never so far that its top is hidden.
     picture.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
   }
 
@@ -298,7 +302,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     if (run.progress !== undefined) return;
     if (details.show !== "settings") run.pause();
 
-    // A record's details cover the panel.
+    // A record's details are shown over the panel, so a folded panel is unfolded until they are closed.
     const unfolds = details.show === "record" && this.panelSize.mode === "folded";
     if (unfolds) this.panelSize.setFolded(false);
 
@@ -397,7 +401,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   }
 
   #counters(run: Run, { totals }: Scene, shown: ShownPart, parts: Parts): unknown {
-    // The totals cover the whole cluster, so a part of it has none.
+    // The totals cover the whole cluster, so they are left out while only a part of it is shown.
     if (shown.scope) return nothing;
 
     const omitsTopics = shown.topics.length > 0 && shown.topics.length < run.controls.topics.length;
@@ -436,7 +440,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   }
 
   /**
-   * A key for measuring the room. Cards change with every refresh, so it changes only with their number and the panel.
+   * A key that changes whenever the room must be measured again. The cards' content changes with every refresh, so the
+   * key has only their number, the shown part of the cluster, and the panel's size.
    */
   #layoutKey(run: Run, shown: string): string {
     const { nodes, clients, topics } = run.controls;

@@ -6,7 +6,7 @@ import { stillOf, type Still } from "../engine/still.js";
 import type { RunNote } from "./summary.js";
 import type { Recording } from "./write.js";
 
-/** The most slices to replay, about a second. A test often saves a report within a timeout, so it cannot replay all. */
+/** The most slices to replay, which take about a second. Tests save reports under a timeout, so this must be short. */
 const SLICES_MAX = 80;
 /** The most bytes to replay, because the replay keeps a copy of what it reads. */
 const BYTES_MAX = 16 << 20;

@@ -1,8 +1,8 @@
-// Some copies of the site lack parts of it. An element that leads to such a part has a marker as its first attribute.
+// Removes links that would be dead in a partial copy of the site. Such an element has a marker as its first attribute.
 
 /**
- * Removes the elements with `data-book`, for the npm package, or with `data-beside`, which lead to the other files
- * beside a page, for a single HTML file.
+ * Removes the elements that have this marker. `data-book` marks links to the book, which the npm package lacks.
+ * `data-beside` marks links to other files of the site, which a single HTML file lacks.
  */
 export const withoutLinks = (page: string, marker: "book" | "beside"): string =>
   page.replace(new RegExp(String.raw`\s*<(\w+)\s+data-${marker}[\s>].*?</\1\s*>`, "gs"), "");

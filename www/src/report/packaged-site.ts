@@ -7,8 +7,8 @@ import { fileURLToPath } from "node:url";
 import type { ReadSiteFile } from "./single-file.js";
 
 /**
- * The site is beside the bundle in dist. A user's bundler would take `new URL("site", import.meta.url)` for a file to
- * copy.
+ * The site's directory, which is beside the bundle in dist. This avoids `new URL("site", import.meta.url)`, because a
+ * user's bundler would treat that as a file to copy.
  */
 export const packagedSite = join(dirname(fileURLToPath(import.meta.url)), "site");
 

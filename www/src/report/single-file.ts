@@ -65,7 +65,10 @@ export async function singleFile(read: ReadSiteFile, page: string, contents: Con
   });
 }
 
-/** A script that adds to a page what `singleFile` would. It is not a module, which a page from file:// cannot load. */
+/**
+ * A separate script that adds to a page the elements that `singleFile` would embed. It is a classic script, because a
+ * page opened from file:// cannot load a module.
+ */
 export async function sharedScript(read: ReadSiteFile): Promise<string> {
   const markup = JSON.stringify(await (await scriptElements(read, {})).text());
   return `document.body.append(document.createRange().createContextualFragment(${markup}));\n`;
@@ -109,7 +112,7 @@ async function toBase64(reader: ReadableStreamDefaultReader<Uint8Array>): Promis
   let rest = "";
   for (let part = await reader.read(); !part.done; part = await reader.read()) {
     const bytes = rest + binaryString(part.value);
-    // Only the last piece may have padding.
+    // Only the last piece may end in base64 padding, so the others encode a multiple of three bytes.
     const whole = bytes.length - (bytes.length % 3);
     pieces.push(new Blob([btoa(bytes.slice(0, whole))]));
     rest = bytes.slice(whole);

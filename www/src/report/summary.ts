@@ -20,7 +20,7 @@ export interface HistoryEntry {
   text: string;
 }
 
-/** What a sweep knows about a run beyond what its recording shows. */
+/** What `steplog sweep`, which runs an application once for each fault, adds to the report of one run. */
 export interface RunNote {
   title: string;
   text: string;

@@ -20,7 +20,7 @@ export const DEFAULT_PLAYGROUND = "playground";
 const SEED_MAX = 2n ** 64n - 1n;
 const TABS: readonly Tab[] = ["cluster", "sequence", "files", "code", "output", "chart"];
 
-/** What links call the experiment in a file. */
+/** The name by which links refer to an experiment's file. `a/b.toml` and `a/b/experiment.toml` both give `b`. */
 export const fileName = (url: URL): string =>
   /([^/]+?)(\/experiment)?(\.toml)?$/.exec(url.pathname)?.[1] ?? "experiment";
 
@@ -31,7 +31,7 @@ export function tabsOf({ hasOutput, hasChart }: LessonInfo): Tab[] {
   return [...tabs, "sequence", "files", "code"];
 }
 
-/** What a lab says of its experiment. */
+/** The attributes of a lab that select its experiment. */
 export interface WrittenLab {
   experiment: string;
   src: string;
@@ -44,7 +44,8 @@ export function builtInName(lab: WrittenLab, inline: string, text: LabMessages):
   const { src, mode } = lab;
   if (!["", "lesson", "playground"].includes(mode)) throw new Error(text.errors.mode(mode));
 
-  const experiment = lab.experiment || (mode === "playground" && !src && !inline ? DEFAULT_PLAYGROUND : "");
+  const needsDefault = mode === "playground" && !src && !inline;
+  const experiment = lab.experiment || (needsDefault ? DEFAULT_PLAYGROUND : "");
   const sources = [experiment, src, inline].filter(Boolean).length;
   if (sources === 0 && lab.getAttribute("playground") !== null) throw new Error(text.errors.playgroundAttribute);
   if (sources !== 1) throw new Error(text.errors.source);

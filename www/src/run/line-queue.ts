@@ -1,9 +1,14 @@
-// The lines that were typed or pasted while a command was busy, as a terminal buffers them.
+// Queues the lines that are typed or pasted into the console, until their terminal is ready to read them.
 
 import type { TerminalView, UserAction } from "../engine/index.js";
 import { endsInput, looksLikeCommand, readTranscript, withoutInputPrompt, type PastedLine } from "./transcript.js";
 
-/** A block is a page's code block, where nobody answers a question. An urgent line waits for nothing. */
+/**
+ * Where a line comes from:
+ * - "reader": typed or pasted. If the line does not suit the terminal's state, the reader is asked what to do.
+ * - "block": a page's code block. Nobody can be asked, so the queue decides.
+ * - "urgent": sent at once, whatever the terminal's state.
+ */
 export type Origin = "reader" | "block" | "urgent";
 
 interface Waiting extends PastedLine {
@@ -11,7 +16,12 @@ interface Waiting extends PastedLine {
   origin: Origin;
 }
 
-/** Why the first waiting line of a terminal is not sent. */
+/**
+ * Why the first waiting line of a terminal is not sent:
+ * - "running": a command or the file editor has not finished.
+ * - "producer": the line looks like a command, but a console producer would send it as a record.
+ * - "no-producer": the line is a record, but no producer is running.
+ */
 export type Obstacle = "running" | "producer" | "no-producer";
 
 function obstacleOf({ origin, kind }: Waiting, { state, editing }: TerminalView): Obstacle | undefined {
@@ -43,7 +53,10 @@ export class LineQueue {
     return first && obstacleOf(first, view);
   }
 
-  /** Queues lines. If the terminal can take them, they pass those that wait for the reader's decision. */
+  /**
+   * Queues lines, normally at the end. Urgent lines go to the front. So do lines that the terminal can take now, if the
+   * queue is blocked by a line that waits for the reader's decision.
+   */
   add(terminal: number, view: TerminalView, text: string | PastedLine[], origin: Origin): void {
     const lines = typeof text === "string" ? pastedLines(text, view, origin) : text;
     const added = lines.map((line) => ({ ...line, terminal, origin }));
@@ -51,8 +64,8 @@ export class LineQueue {
 
     const obstacle = this.obstacle(terminal, view);
     const awaitsDecision = obstacle === "producer" || obstacle === "no-producer";
-    const passes = origin === "urgent" || (awaitsDecision && added.every((waiting) => !obstacleOf(waiting, view)));
-    this.#waiting = passes ? [...added, ...this.#waiting] : [...this.#waiting, ...added];
+    const goesFirst = origin === "urgent" || (awaitsDecision && added.every((waiting) => !obstacleOf(waiting, view)));
+    this.#waiting = goesFirst ? [...added, ...this.#waiting] : [...this.#waiting, ...added];
   }
 
   /** Removes the lines of a terminal, and returns them. */
@@ -62,7 +75,7 @@ export class LineQueue {
     return lines;
   }
 
-  /** The lines for the producer that the terminal has just been given, with the key that ends them. */
+  /** The records at the front of a terminal's queue, including a key such as Ctrl-C that ends them. */
   records(terminal: number): string[] {
     const typed = this.#waiting.filter((waiting) => waiting.terminal === terminal && waiting.kind !== "output");
     const end = typed.findIndex(({ kind, line }) => kind !== "record" && !endsInput(line));
@@ -101,7 +114,7 @@ export class LineQueue {
     for (let first = this.#first(terminal); first; first = this.#first(terminal)) {
       const { line, origin, kind, hasPrompts } = first;
       const obstacle = obstacleOf(first, view);
-      // A block has no reader to decide. Its next command ends a producer, and a record without a producer is dropped.
+      // For a code block the queue decides: the next command ends a producer, and a record without one is dropped.
       if (origin === "block" && obstacle === "producer") return endOfInput;
       const isDropped = origin === "block" && obstacle === "no-producer";
       if (obstacle && !isDropped) return undefined;
@@ -110,9 +123,10 @@ export class LineQueue {
       if (endsInput(line) && view.running) return endOfInput;
       if (isDropped) continue;
 
-      // Any line can continue a command, even one that looks like output or a key.
+      // After a line that ends in `\`, the next line continues the command, even if it looks like output or a key.
       if (view.state === "continuing")
         return { kind: "console", terminal, line: hasPrompts ? withoutInputPrompt(line) : line };
+      // A key such as Ctrl-C has no effect when nothing is running.
       if (endsInput(line)) continue;
       if (kind !== "output")
         return { kind: "console", terminal, line: kind === "record" ? withoutInputPrompt(line) : line };

@@ -1,5 +1,7 @@
-// A run without an end: its clock, the reader's actions, and what is drawn at its position.
-// Moves are queued, so an action never meets a session that is still replaying.
+// A simulation that runs without an end, as in a playground: its clock, the reader's actions, and the state to draw.
+//
+// The engine's session computes ahead in short slices, and then seeks to a position. A "move" is any change of the
+// position or of the actions. Moves are queued, so that an action is never applied while the session is replaying.
 
 import type {
   Controls,
@@ -21,9 +23,11 @@ export const SPEEDS = [0.002, 0.01, 0.1, 1, 10, 60];
 const REFRESH_MS = 80;
 /** After a hidden tab or a slow frame, time continues instead of jumping ahead. */
 const ELAPSED_MS_MAX = 250;
-/** A run that needs more than this share of the time, or this long for one frame, falls behind the chosen speed. */
+/** Simulating may take this share of real time. A run that needs more falls behind the chosen speed. */
 const WORK_SHARE = 0.5;
+/** The longest that one animation frame simulates. */
 const FRAME_WORK_MS_MAX = 40;
+/** How long a move computes before it lets the page respond. */
 const SLICE_MS = 20;
 /** Time moves on by this much after an action, so that its first effect shows even while paused. */
 const SETTLE_US = 1000;
@@ -53,7 +57,7 @@ export interface Listener {
   progressed(fraction: number | undefined): void;
 }
 
-/** What shows the run besides its listener. Time passes while one of them is running, even off the screen. */
+/** A further user of the run, such as a code block. While one is running, time passes even if the lab is off screen. */
 export interface Watcher {
   isRunning(): boolean;
   /** The run has moved, paused or closed. */
@@ -62,11 +66,11 @@ export interface Watcher {
 
 export class LiveRun implements OpenRun {
   readonly session: Session;
-  /** These three are valid once the first `seek` has resolved. */
+  /** `state`, `controls` and `journal` are valid once the first `seek` has resolved. */
   state!: RunState;
   controls!: Controls;
   journal: JournalEntry[] = [];
-  /** The latest notable event. */
+  /** The marks of the latest notable event, from which the caption is written. */
   marks: MarkView[] = [];
   /** Actions of a link that have no counterpart in this run. */
   unapplied: string[] = [];
@@ -83,11 +87,15 @@ export class LiveRun implements OpenRun {
   readonly watchers = new Set<Watcher>();
   readonly #listener: Listener | undefined;
   #queue: Promise<unknown> = Promise.resolve();
+  /** The target of the latest `seek`, until a move has taken it. */
   #wantedUs: number | undefined;
   /** The session's position. While time runs, it is ahead of the picture until the next refresh. */
   protected us = 0;
+  /** The position that the picture shows. */
   #drawnUs: number | undefined;
+  /** The id of the requested animation frame. */
   #frame = 0;
+  /** When `skipUnseen` last let the page respond, by `performance.now()`. */
   #yieldedAt = 0;
   protected closed = false;
 
@@ -171,6 +179,7 @@ export class LiveRun implements OpenRun {
     this.#frame = requestAnimationFrame(frame);
   }
 
+  /** Stops time, and brings the picture up to the session's position. */
   pause(): void {
     if (!this.playing) return;
     this.halt();
@@ -180,16 +189,17 @@ export class LiveRun implements OpenRun {
     }
 
     this.#refresh(true);
-    // The views read the session when they render, and a move can make it unreadable.
+    // The views read the session when they render, and a move can make it unreadable. So the next move waits one task.
     void this.#enqueue(nextTask);
   }
 
+  /** Stops time, without drawing. */
   protected halt(): void {
     if (this.playing) cancelAnimationFrame(this.#frame);
     this.playing = false;
   }
 
-  /** A seek replaces one that waits or is being computed. */
+  /** Moves to an instant. If an earlier seek is still queued or being computed, this replaces its target. */
   seek(us: number): Promise<void> {
     this.#wantedUs = us;
     const take = (): number | undefined => {
@@ -229,9 +239,13 @@ export class LiveRun implements OpenRun {
     });
   }
 
-  /** Applies a reader's action. Rejects, and changes nothing, if the engine refuses it. */
+  /**
+   * Applies a reader's action. With `settles`, time then moves on by `SETTLE_US`. It rejects, and changes nothing, if
+   * the engine refuses the action.
+   */
   apply(action: UserAction, settles = true): Promise<void> {
     return this.#act(async () => {
+      // A Java program is prepared in slices first, so that the page stays responsive.
       while (action.kind === "run-java" && !this.session.prepare(action, SLICE_MS)) {
         await nextTask();
         if (this.closed) return;
@@ -247,8 +261,8 @@ export class LiveRun implements OpenRun {
   }
 
   /**
-   * Moves to a stop of a Java program.
-   * "first" is for one that was started at this instant, and may be at a line already.
+   * Moves to the next or previous "stop" of a Java program, which is an instant at which it is about to execute a line.
+   * "first" is like "next", but stays if the program, which has just been started, is at a line already.
    */
   stepProgram(program: string, direction: "first" | "next" | "previous"): Promise<void> {
     this.pause();
@@ -343,6 +357,7 @@ export class LiveRun implements OpenRun {
     }
   }
 
+  /** Moves forward to `us`. If a stepped program reaches a breakpoint before that, time stops there instead. */
   #seekUnlessBreakpoint(us: number): void {
     const stops = [...this.breakpoints].flatMap(
       ([program, breakpoints]) => this.session.findStop({ program, isBackward: false, breakpoints }) ?? [],
@@ -356,6 +371,7 @@ export class LiveRun implements OpenRun {
     }
   }
 
+  /** Simulates up to `us`, moves there, and draws. `continuous` is false for a jump, which is not animated. */
   async #reach(us: number, continuous: boolean, newTarget?: () => number | undefined): Promise<void> {
     const reached = await this.#compute(us, newTarget);
     if (reached === undefined) return;
@@ -363,7 +379,10 @@ export class LiveRun implements OpenRun {
     this.#refresh(continuous);
   }
 
-  /** Simulates up to an instant without moving. Resolves to the last target, unless the run was closed. */
+  /**
+   * Simulates up to `us` in slices, without moving there. Between slices, `newTarget` may give another target.
+   * Resolves to the target that was reached, or to undefined if the run was closed.
+   */
   async #compute(us: number, newTarget?: () => number | undefined): Promise<number | undefined> {
     const { session } = this;
     let from: number | undefined;
@@ -403,10 +422,12 @@ export class LiveRun implements OpenRun {
     this.problem = textsOf(error);
   }
 
+  /** Reads the state at the session's position, and tells the listener and the watchers to draw it. */
   #refresh(continuous: boolean): void {
     const { session } = this;
     const position = session.position();
     const previousUs = this.#drawnUs;
+    // After a rewind or an undo, the caption may describe an event that has not happened, so it is found anew.
     const isForward =
       previousUs !== undefined && previousUs <= position.us && this.journal.length <= session.journal().length;
 
@@ -430,7 +451,10 @@ export class LiveRun implements OpenRun {
     this.#notifyWatchers();
   }
 
-  /** Takes the latest notable event since `fromUs` for the caption. Without one, the caption stays until it is over. */
+  /**
+   * Takes the latest notable event since `fromUs` for the caption. If there is none, the previous caption stays, unless
+   * it describes a wait that has ended.
+   */
   #updateMarks(fromUs: number): void {
     const { timeline } = this.state;
     const marks = this.session.sequence(fromUs, true).marks.filter((mark) => mark.us >= fromUs);

@@ -23,12 +23,15 @@ const ROUTINE: ReadonlySet<MarkView["kind"]> = new Set([
 ] as const);
 
 export function isNotable({ kind, background, lane }: MarkView, { lanes }: TimelineInfo): boolean {
-  // No later event of a console tool would replace this caption.
+  // A console tool's wait for metadata is not shown. No notable event follows it, so its caption would never go away.
   const isToolWaiting = kind === "waiting-for-metadata" && lanes[lane]?.isTerminal;
   return !background && !ROUTINE.has(kind) && !isToolWaiting;
 }
 
-/** Whether `marks` show that a producer's wait has ended. Those events are routine, so none replaces its caption. */
+/**
+ * Whether the first mark is a producer's wait for metadata, and `marks` show that this wait has ended. The events that
+ * end it are routine, so they would not replace its caption.
+ */
 export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): boolean {
   if (kind !== "waiting-for-metadata") return false;
 
@@ -37,11 +40,12 @@ export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): bool
 }
 
 /**
- * Turns a cut link of an isolated node into its isolation, which cuts one link after another.
- * The caption would name only the last.
+ * If a mark is a cut link of an isolated node, relabels it as that node's isolation. Isolating a node cuts its links
+ * one by one, so the caption would otherwise name only the last link.
  */
 export function asIsolation(mark: MarkView, { lanes }: TimelineInfo, { nodes }: Controls): MarkView {
   const { what, lane } = mark;
+  // Only an isolated node accepts the command "reconnect".
   const isIsolated = nodes.some(
     ({ id, commands }) => String(id) === lanes[lane]?.name && commands.includes("reconnect"),
   );

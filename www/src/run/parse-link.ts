@@ -20,8 +20,8 @@ export interface Link {
   preset: string;
   file: string;
   /**
-   * The kinds of fault under which an exercise's program fails, or false if this is no run that a check has found.
-   * Links before 0.5.0 do not say.
+   * For an exercise: the kinds of fault under which a check has found the program to fail. It is false if the link is
+   * not to such a run, and undefined in links before 0.5.0, which do not say.
    */
   failure: string[] | false | undefined;
   /** Whether its end is missing. The parameter that was cut is left out. */
@@ -40,6 +40,8 @@ export const END = "end";
 export function parseLink(text: string): Link {
   const found = new URLSearchParams(text);
   const version = found.get("v") ?? "1";
+  // A chat or an email may cut a link short. A complete link ends with `end`, or in earlier versions with `at`.
+  // Without that, the last parameter may be incomplete, and is dropped.
   const truncated = !found.has(version === VERSION ? END : "at");
   const parameters = truncated ? new URLSearchParams([...found].slice(0, -1)) : found;
   return {
@@ -68,6 +70,7 @@ function failureOf(value: string | null): Link["failure"] {
 function destinationOf(parameters: URLSearchParams): Destination | undefined {
   const step = parameters.get("step") ?? "";
   const at = parameters.get("at") ?? "";
+  // A link counts steps from 1, and a `Destination` from 0.
   if (step === "0") return "first";
   if (/^[1-9]\d*$/.test(step)) return { step: Number(step) - 1 };
   if (/^\d+$/.test(at)) return { us: Number(at) };

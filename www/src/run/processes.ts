@@ -12,8 +12,8 @@ export const hasFiles = (process: JavaProcess | undefined, files: Source[]): boo
   JSON.stringify(process?.files) === JSON.stringify(files);
 
 /**
- * The action that starts a program, in place of an `earlier` one.
- * A restart keeps a second copy of the source out of the link.
+ * The action that starts a program, in place of an `earlier` process. If the files are unchanged it is a restart, so
+ * that the share link does not get a second copy of the source.
  */
 export const startAction = (name: string, files: Source[], earlier: JavaProcess | undefined): UserAction =>
   hasFiles(earlier, files) ? { kind: "client", name, command: "restart" } : { kind: "run-java", name, files };

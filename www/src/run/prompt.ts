@@ -9,18 +9,20 @@ export interface Prompted {
   isAmbiguous: boolean;
 }
 
+// A prompt may follow the name of a virtual environment, as in `(base) $`.
 const PROMPTS = LIST.map(({ pattern, isAmbiguous = false }) => ({
   pattern: new RegExp(String.raw`^\s*(?:\([\w.-]+\) )?(?:${pattern})`),
   isAmbiguous,
 }));
 
-/** Undefined if the line has no prompt. */
+/** Splits a line such as `$ ls` into its prompt and its command. Returns undefined if the line has no prompt. */
 export function splitAtPrompt(line: string): Prompted | undefined {
   for (const { pattern, isAmbiguous } of PROMPTS) {
-    const [match, after = ""] = pattern.exec(line) ?? [];
+    // A pattern's capture group is text that it had to match, but that belongs to the command.
+    const [match, commandStart = ""] = pattern.exec(line) ?? [];
     if (match === undefined) continue;
 
-    const end = match.length - after.length;
+    const end = match.length - commandStart.length;
     return { prompt: line.slice(0, end).trim(), command: line.slice(end).trimStart(), isAmbiguous };
   }
   return undefined;

@@ -2,7 +2,7 @@
 
 import type { BranchInfo, LessonInfo, Position, SequenceView, Session, Shot, TimelineInfo } from "../engine/index.js";
 
-/** `here` is where the engine stands after an action. */
+/** The target of a move. "here" is the session's current position, such as after an action. */
 export type Destination = "first" | "last" | "here" | { step: number } | { us: number } | { event: number };
 
 /** Before the first event. `{ us: 0 }` is after all events of that instant. */
@@ -39,7 +39,7 @@ export interface OpenRun extends ShownRun {
   readonly session: Session;
 }
 
-/** Where the reader's position lies on another branch. */
+/** The destination that corresponds to the reader's position after a switch to another branch. */
 export function counterpart({ lesson, position, step, opening }: RunState): Destination {
   if (position.atEnd || step === lesson.stepCount - 1) return "last";
   if (opening) return "first";

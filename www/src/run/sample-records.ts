@@ -12,7 +12,10 @@ import type {
 const RECORDS_PER_TOPIC = 3;
 const SERIALIZATION = /^org\.apache\.kafka\.common\.serialization\.(\w+)Deserializer$/;
 
-/** The Java expression of the `i`-th key or value, given that of a text, by the prefix of Kafka's serializer. */
+/**
+ * For each of Kafka's serializers, by its prefix: the Java expression for a sample key or value. `text` is a Java
+ * expression for a string, such as `"key-" + i`, and `i` is the generated program's loop variable.
+ */
 const SAMPLES: Partial<Record<string, (text: string) => string>> = {
   String: (text) => text,
   ByteArray: (text) => `(${text}).getBytes()`,
@@ -28,9 +31,10 @@ const SAMPLES: Partial<Record<string, (text: string) => string>> = {
   Void: () => "null",
 };
 
+/** The prefix of one of Kafka's deserializers, such as `String`. It is empty for any other class. */
 const typeOf = (deserializer: string): string => SERIALIZATION.exec(deserializer)?.[1] ?? "";
 
-/** A deserializer of the program's own, whose format is unknown. */
+/** The name of a deserializer for which no sample can be written because its format is unknown, if there is one. */
 export const customDeserializer = ({ key, value }: Deserializers): string | undefined =>
   [value, key].find((name) => !SAMPLES[typeOf(name)]);
 
@@ -42,29 +46,37 @@ function sampleOfAtom(atom: string, quantifier: string): string {
   return atom.replace(/[\\^$?]/, "");
 }
 
-/** A topic's name that matches a subscription's pattern. Undefined unless the pattern is simple enough. */
+/**
+ * Makes up a topic name that matches a subscription's pattern. For example, `(orders|bills)-.*` gives `orders-samples`.
+ * Returns undefined if the pattern is too complex for that.
+ */
 function matchingName(pattern: string): string | undefined {
   const source = pattern.replace("(?i)", "");
   const name = source
-    // The first alternative of each group, and then of the whole pattern.
+    // Keeps only the first alternative of each group, and then of the whole pattern.
     .replace(/\((?:\?:)?([^|()]*)[^()]*\)/g, "$1")
     .replace(/\|.*/, "")
-    // The first character of each class.
+    // Replaces each character class with its first character.
     .replace(/\[(\\?.)[^\]]*\]/g, "$1")
     .replace(/(\\?.)([*+]?)/g, (_, atom: string, quantifier: string) => sampleOfAtom(atom, quantifier));
 
   try {
     return /^[\w.-]+$/.test(name) && new RegExp(`^(?:${source})$`).test(name) ? name : undefined;
   } catch {
-    // Java's syntax is not JavaScript's.
+    // A pattern that is valid in Java may be invalid in JavaScript.
     return undefined;
   }
 }
 
 /** The topics that get sample records, each with the partitions that the consumer has. */
 function topicsOf({ topics, pattern }: Subscription): Subscription["topics"] {
-  const name = topics.length === 0 && pattern !== undefined ? matchingName(pattern) : undefined;
-  return name === undefined ? topics.filter(([topic]) => !topic.startsWith("__")) : [[name, []]];
+  if (topics.length === 0 && pattern !== undefined) {
+    const name = matchingName(pattern);
+    if (name !== undefined) return [[name, []]];
+  }
+
+  // Internal topics, such as `__consumer_offsets`, get no samples.
+  return topics.filter(([topic]) => !topic.startsWith("__"));
 }
 
 export const takesSamples = ({ subscription, deserializers }: WaitingConsumer): boolean =>
@@ -80,6 +92,7 @@ export function topicActions(subscription: Subscription, existing: TopicSummary[
   });
 }
 
+/** A Java program that sends sample records which this consumer can read, to the partitions that it has. */
 export function samplesProgram({ subscription, deserializers }: WaitingConsumer): Source {
   const key = typeOf(deserializers.key);
   const value = typeOf(deserializers.value);

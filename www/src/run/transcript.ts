@@ -1,38 +1,59 @@
-// Reads pasted text as a transcript: which of its lines were typed, and which were printed.
+// Reads pasted text as a terminal session, and decides which of its lines were typed and which were printed:
+//
+//   $ kafka-console-producer.sh --topic t     a command
+//   >hello                                    a record for the producer
+//   >^C                                       a key that ends the input
+//   Processed a total of 1 messages           output, which must not be entered
+//
+// The lines are read from first to last. After a command that starts a producer, they are records, up to a key or the
+// next command. All of this is heuristic, since tutorials write sessions in many ways.
 
 import { hasKafkaCommand } from "./kafka-command.js";
 import { splitAtPrompt, withoutShellPrompt } from "./prompt.js";
 
-/** A line break that ends a command. It is not continued, nor before an option that a narrow page has moved down. */
+/**
+ * A line break that ends a command. It does not follow a continuation character, and the next line does not begin with
+ * an option such as `--topic`, which a narrow page may have wrapped. A file mode such as `-rw-r--r--` is no option.
+ */
 const LINE_BREAK = /(?<![\\^`][ \t]*)\n(?![ \t]*\p{Dash}{1,2}(?!r[w-][x-])[a-z])/u;
-/** A producer that has neither a pipe nor a file for its input. `<topic>` is a placeholder. */
+/**
+ * A `kafka-console-producer` or `kcat -P` that reads from the terminal, and not from a pipe or a file.
+ * A placeholder such as `<topic>` does not count as a redirection.
+ */
 const PRODUCER =
   /^[^|]*(kafka.console.producer(?=[^]*\s\p{Dash})|\b(kcat|kafkacat)\b(?![^]*\s\p{Dash}l\b)[^|<]*\s\p{Dash}P\b)([^<]|<[^\s<>]+>)*$/u;
 /** A `#` before a call of one of Kafka's tools. */
 const ROOT_PROMPT = /^\s*#\s*(?=[\w$./{}-]*kafka-[a-z.-]+\s+(-|\\|\S+\.properties))/;
 /** The prompt of a producer, and of a continued command. */
 const INPUT_PROMPT = /^\s*> ?/;
-/** kcat prints its messages after `% `. */
+/** A capital letter that does not begin `NAME=value`. It tells kcat's message `% Reached end` from a `%` prompt. */
 const SENTENCE = /^[A-Z](?!\w*=)/;
+/** A line of a producer's log, such as `[2024-01-01 10:00:00,000] WARN [Producer clientId=…`. */
 const LOG_LINE =
   /^>*\[\d{4}-[\d :,-]+\] (WARN|ERROR|INFO) (\[Producer clientId=|.*\((org\.apache\.)?kafka\.[\w.$]+\)\s*$)/;
 /** What a tool or its JVM prints before it reads. */
 const STARTUP_LINE =
   /^(Warning: --|SLF4J(\(\w\))?: |log4j:WARN |(OpenJDK|Java HotSpot).* VM warning: |Picked up \w+_OPTIONS: )/;
+/** The line that opens or closes a code block in Markdown. */
 const FENCE = /^[ \t]*```[\w-]*[ \t]*$/m;
 /** What Kafka's tools print, and no command looks like: a sentence, a heading, a log line, offsets or a table's row. */
 const PRINTED =
   /^\s*((?!(SET|REM|CD|ECHO) )(\^C)?[A-Z][A-Za-z]+[: \t]|\[\d{4}-|__\w+$|[\w.-]+:\d+:\d+$|[\w.-]+ {2,}\S+ +\d+ {2,})/;
 /** A comment in the syntax of a shell, or of another language that the author is used to. */
 const COMMENT = /^\s*([#＃]|\/[/*]|<!--|(::|--|REM|rem)\s)/;
+/** A line of hashtags, such as `#kafka #news`. It looks like a comment, but is a record. */
 const HASHTAG = /^\s*#\w+(\s+#\w+)*\s*$/;
-/** A step's title without a comment sign. */
+/** A step's title without a comment sign, such as `2) Read them` or `Start a consumer:`. */
 const HEADING = /^\s*[(（]?\d+([)）、]|\.\D)|^[^>].*[:：]\s*$/;
 /** A common command of the shell. A record can look the same, so it counts only below a comment or a blank line. */
 const OTHER_COMMAND =
   /^\s*((docker(.compose)?|podman|kubectl|sudo|cd|ls|ps|echo|printf|curl|vim?) |(seq|sleep|kill) [-\d$%`]|export \w+=|(cat|tail) .*[./<>]|for \w+ in |(jps|ls|exit)\s*$|\S+\.(sh|bat)\b)/;
-/** Keys such as `^C` as a terminal echoes them, and what follows. zsh prints only `%`. Ctrl-Z is Windows' Ctrl-D. */
+/**
+ * A key as a terminal echoes it, such as `^C`. The group captures the rest of the line. For Ctrl-D, zsh prints only
+ * `%`, and Windows uses Ctrl-Z.
+ */
 const ECHOED_KEY = /^(?:>* ?(?:\^[CDZ])+\s*(.*)|>+%)$/;
+/** The start of an author's remark after a key, as in `^C (stop the producer)`. */
 const REMARK = /^([#(（←]|\/\/|<-)/;
 /** Keys as an author writes them: `Ctrl-D`, `<CTRL+C>`, `(press Ctrl+C to exit)`. */
 const NAMED_KEY =
@@ -43,8 +64,10 @@ export interface PastedLine {
   /** The line in the text, if a placeholder has been replaced since. */
   written?: string;
   /**
-   * Input is for whatever reads the terminal, and a command only for the shell.
-   * Output is not entered, unless it turns out to continue a command. Blank lines count as output.
+   * - "command": a line for the shell, which must not go to a running producer.
+   * - "record": a line for a console producer.
+   * - "input": a line for whatever reads the terminal, be it the shell or a producer.
+   * - "output": a printed or blank line. It is not entered, unless it turns out to continue a command.
    */
   kind: "input" | "command" | "record" | "output";
   /** Whether the commands above it have prompts, so that a continued line may have one too. */
@@ -57,8 +80,8 @@ export const callsKafka = (line: string): boolean => hasKafkaCommand(line) || ha
 type PromptTest = (line: string) => boolean;
 
 /**
- * An ambiguous prompt counts if one of the lines has it before a known command.
- * `>` alone never does, because it is also the producer's.
+ * Makes the test for whether a line of this text has a shell prompt. An ambiguous prompt, such as `%`, counts only if
+ * some line has it before a known command. `>` alone never counts, because it is also the producer's prompt.
  */
 function promptTestFor(lines: string[]): PromptTest {
   const used = new Set<string>();
@@ -99,13 +122,14 @@ function fencedCode(text: string): string {
   const hasPrompt = promptTestFor(text.split("\n"));
   const hasCommand = (part: string): boolean => part.split("\n").some((line) => isCommand(line, hasPrompt));
 
-  // The copy may have begun inside a block.
+  // Code and prose alternate between the fences. If the copy began inside a block, the first part is code too.
   const all = hasCommand(before) ? [before, ...parts] : parts;
   const code = all
     .filter((_, index) => index % 2 === 0)
     .join("")
     .replace(/^\n/, "");
 
+  // After `<<`, the fences are the content of a here-document.
   const isMarkdown = parts.length > 0 && hasCommand(code) && !before.includes("<<");
   return isMarkdown ? code : text;
 }
@@ -115,14 +139,19 @@ function linesOf(text: string): string[] {
   const rest = text.replace(/\n+$/, "").split(LINE_BREAK);
   const lines = [];
   while (rest.length > 0) {
+    // For `cat <<EOF`, the marker is `EOF`. If no later line has the marker, the command is taken alone.
     const marker = /<<-?\s*['"]?(\w+)/.exec(rest[0] ?? "")?.[1];
-    const last = marker ? rest.findIndex((line) => line.trim() === marker) : 0;
-    lines.push(rest.splice(0, Math.max(0, last) + 1).join("\n"));
+    const markerIndex = marker ? rest.findIndex((line) => line.trim() === marker) : -1;
+    const lineCount = markerIndex < 0 ? 1 : markerIndex + 1;
+    lines.push(rest.splice(0, lineCount).join("\n"));
   }
   return lines;
 }
 
-/** A terminal echoes a key without a line break, so it can share its line with the last record or the next command. */
+/**
+ * Gives an echoed key a line of its own. A terminal echoes a key without a line break, so `>last^C$ ls` is a record,
+ * a key and a command.
+ */
 function splitAtKey(line: string, hasPrompt: PromptTest): string[] {
   const [, before = "", key = "", after = ""] = /^(.*?)((?:\^[CDZ])+)([^]*)$/.exec(line) ?? [];
   const isAtPrompt = after.trim() === "" || hasPrompt(after);
@@ -147,8 +176,8 @@ function beginsCommand(lines: string[], index: number, hasPrompt: PromptTest): b
 }
 
 /**
- * Tells records from output in the lines below a producer. If the first record has its prompt, the lines without one
- * were printed. Comments before the first record and after the last are the author's.
+ * Tells records from output in the lines below a producer. If the first record has the prompt `>`, then lines without
+ * that prompt are output. Comments before the first record and after the last are the author's, and are not sent.
  */
 function records(lines: string[]): Omit<PastedLine, "hasPrompts">[] {
   const isPrinted = (line: string): boolean => /^[\s>]*$/.test(line) || LOG_LINE.test(line) || STARTUP_LINE.test(line);
@@ -172,13 +201,14 @@ class TranscriptReader {
   readonly #hasShellPrompt: PromptTest;
   /** Whether the shell's prompt is `>`, like the producer's. */
   readonly #sharesInputPrompt: boolean;
-  /** Whether any line so far has had a prompt, and whether any has called a tool. */
+  /** Whether any line so far has had a prompt. From then on, a line without a prompt is probably output. */
   #hasPrompts = false;
+  /** Whether any line so far has called one of Kafka's tools. */
   #isBelowTool = false;
 
   constructor(lines: string[]) {
     this.#lines = lines;
-    // The next command can share its line with a key.
+    // A prompt may follow a key on the same line, as in `^C$ ls`, so the text up to the key is removed.
     this.#hasShellPrompt = promptTestFor(lines.map((line) => line.replace(/^.*\^[CDZ]/, "")));
     this.#sharesInputPrompt = lines.some((line) => INPUT_PROMPT.test(line) && hasKafkaCommand(line));
   }
@@ -208,7 +238,7 @@ class TranscriptReader {
     const line = this.#lines[index] ?? "";
     if (endsInput(line) || beginsCommand(this.#lines, index, this.#hasShellPrompt)) return true;
 
-    // Where `>` is the shell's prompt and the records have none, it shows that the shell is reading again.
+    // If the shell's prompt is `>` and the records have no prompt, a line such as `> ls` is the next command.
     const recordsHavePrompts = INPUT_PROMPT.test(this.#lines[start] ?? "");
     if (!this.#sharesInputPrompt || recordsHavePrompts) return false;
     return INPUT_PROMPT.test(line) && OTHER_COMMAND.test(withoutInputPrompt(line));
@@ -227,7 +257,7 @@ class TranscriptReader {
     const index = this.#read.length;
     const line = this.#lines[index] ?? "";
     const hasPrompt = this.#hasShellPrompt(line) || (this.#sharesInputPrompt && INPUT_PROMPT.test(line));
-    // `ls bin` prints the names of tools too, but no arguments.
+    // A call needs an option or a properties file, because `ls bin` also prints the names of tools.
     const isTool = callsKafka(line) && /\s\p{Dash}|\.properties/u.test(line) && !PRINTED.test(line);
 
     const looksPrinted = this.#hasPrompts || line.trim() === "" || (this.#isBelowTool && PRINTED.test(line));
@@ -252,13 +282,14 @@ export function readTranscript(text: string, isProducing: boolean): PastedLine[]
   if (text.trim() === "") return [{ line: lines[0] ?? "", kind: "input", hasPrompts: false }];
 
   const reader = new TranscriptReader(lines);
-  // Without a prompt or a key, the text is the reader's own data.
+  // Text with a `>` prompt or a key is a copied session that begins with records. Other text is sent as it is.
   if (isProducing && (reader.hasKey || INPUT_PROMPT.test(text))) reader.readRecords();
   return reader.readToEnd();
 }
 
 /**
- * Reads a text in which each of Kafka's commands follows a `#`, which is then root's prompt. Undefined for any other.
+ * Reads a text in which every Kafka command follows a `#`. That sign is then root's prompt, and not a comment.
+ * Returns undefined for any other text.
  */
 export function rootTranscript(text: string): PastedLine[] | undefined {
   const lines = text.split("\n");

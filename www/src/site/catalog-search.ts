@@ -39,7 +39,7 @@ export class CatalogSearch {
     const indexes = [this.#index(`experiments/search-${language}.json`)];
     if (hasBook) {
       const book = this.#index(`book/${language}/search.json`);
-      // The experiments are found even without the book, which `npm start` builds later.
+      // The book's index may be missing, since `npm start` builds it last. The experiments are then searched alone.
       if (!(book instanceof Error)) indexes.push(book);
     }
 
@@ -48,6 +48,7 @@ export class CatalogSearch {
     if (!indexes.every((index) => index instanceof Search)) return undefined;
 
     const [experiments = [], pages = []] = indexes.map((index) => index.find(this.#query));
+    // The book's pages about experiments would repeat the first list.
     const sections = pages.filter(({ id }) => !id.startsWith("experiments/"));
     const lessons = lessonsOf(catalog);
     const experiment = (match: Match): TemplateResult => {

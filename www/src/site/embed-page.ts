@@ -10,7 +10,7 @@ import { LAB_ATTRIBUTES } from "../run/attributes.js";
 import { watchFile } from "./watch-file.js";
 
 const EVENTS = ["step-ready", "step-change", "step-answer", "step-error"];
-/** Replaces the details of an error, which can quote a file that the parent's origin may have no right to read. */
+/** The error that the parent gets for a lab with `src`. The real one could quote a file that it may not read. */
 const FILE_ERROR = { message: "The file in src cannot be shown. The frame says why." };
 
 keepLabToken();

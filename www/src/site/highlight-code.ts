@@ -87,7 +87,7 @@ const CLASSES = tagHighlighter([
   { tag: [tags.keyword, tags.tagName], class: "keyword" },
 ]);
 
-/** Numbers are not highlighted, because an element with a number at the start of each line is read as a line number. */
+/** Numbers are not highlighted, because dom/code-block.ts could mistake one at a line's start for a line number. */
 const IDENTIFIERS = tagHighlighter([
   {
     tag: [

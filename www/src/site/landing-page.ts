@@ -1,5 +1,5 @@
-// index.html: the language switch, the title, the URL and the reader's progress. An element must not change these in a
-// host page.
+// The script of index.html. It handles the language switch, the page's title, the address bar and the reader's
+// progress. The elements leave these alone, because they are also embedded in other people's pages.
 
 import { loadCatalog } from "../catalog/catalog.js";
 import { experimentUrl, isPlayground, requestedExperiment, requestedLanguage } from "../catalog/location.js";
@@ -16,7 +16,7 @@ import type { StepIndex } from "./step-index.js";
 const MIRROR_INTERVAL_MS = 400;
 
 keepLabToken();
-// A single file has everything in it.
+// A single HTML file, which sets `steplogFiles`, has nothing to prefetch.
 if (!globalThis.steplogFiles && !isPlayground(requestedExperiment() ?? "")) prefetchPlayground(preparePlayground);
 
 const page = document.documentElement;
@@ -54,12 +54,13 @@ for (const link of document.querySelectorAll<HTMLAnchorElement>("a[hreflang]"))
     event.preventDefault();
     changeUrl((url) => url.searchParams.set("lang", link.hreflang));
     void showLanguage();
-    // The link that had the focus is now hidden.
+    // The clicked link is now hidden, so the focus goes to the link that replaces it.
     document.querySelector<HTMLElement>(`a[hreflang].${link.hreflang}`)?.focus();
   });
 
 document.addEventListener("step-error", () => globalThis.steplogOpening?.picture.remove());
 
+/** The link that waits to be written into the address bar. */
 let pendingLink: string | undefined;
 
 /** Writes the lab's latest link into the address bar. */
@@ -74,7 +75,10 @@ function mirror(): void {
 document.addEventListener("step-change", (event) => {
   const { changed, link, mode } = event.detail;
   // The playground saves its work in the browser, and its links can be too long for the address bar.
-  if (mode === "playground" || (!changed && !requestedExperiment())) return;
+  if (mode === "playground") return;
+  // The lesson that plays by itself on the front page leaves the address alone, until the reader changes it.
+  if (!changed && !requestedExperiment()) return;
+
   if (pendingLink === undefined) setTimeout(mirror, MIRROR_INTERVAL_MS);
   pendingLink = link;
 });

@@ -10,7 +10,7 @@ function prerender({ href }: HTMLAnchorElement): void {
   rules.textContent = JSON.stringify({ prerender: [{ urls: [href] }] });
   document.head.append(rules);
 
-  // That page has read the reader's saved work, and must not open once another playground has changed it.
+  // The prerendered page has already read the saved work. If a playground changes that work, the page is discarded.
   addEventListener("storage", () => rules.remove());
   document.addEventListener("step-change", ({ detail }) => {
     if (detail.mode === "playground") rules.remove();

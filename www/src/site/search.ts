@@ -1,5 +1,8 @@
 // Full-text search, for the landing page and for the book. An index is the text itself: it is small enough to scan for
 // each query, and Chinese then needs no dictionary.
+//
+// A query is split into words. Each word with its synonyms becomes one "term", which is a regular expression. A
+// document scores for each term in its title, keywords and text, and rare terms weigh more.
 
 import { escapeRegExp } from "../basics/escape-regexp.js";
 import { sum } from "../basics/sum.js";
@@ -30,8 +33,8 @@ export interface Match extends Pick<SearchDocument, "id" | "title" | "context"> 
 }
 
 /**
- * What a term adds to the score.
- * `text` is reached with many occurrences; `wholeQuery` is for a title or keyword that is the query.
+ * What a term adds to a document's score, by where it occurs. The score for the text approaches `text` as the term
+ * occurs more often. `wholeQuery` is a bonus if the title or a keyword is exactly the query.
  */
 const SCORE = { title: 3, keyword: 3, text: 2, wholeQuery: 4 };
 /** A document that lacks some terms is listed if it has this share of the best score. */
@@ -74,7 +77,10 @@ const occurrences = (text: string, term: RegExp): number => text.match(term)?.le
 
 export class Search {
   readonly #index: SearchIndex;
-  /** Splits a query into listed words, which it captures, other English words, and single Chinese characters. */
+  /**
+   * Matches the next token of a query: a listed word (an ignored word or a synonym), which it captures, another English
+   * word, or one Chinese character.
+   */
   readonly #token: RegExp;
   readonly #allText: string;
 
@@ -130,7 +136,8 @@ export class Search {
   }
 
   /**
-   * Splits Chinese into the longest pieces that some document has. Single characters that are left over say too little.
+   * Splits a run of Chinese characters into words: from the left, the longest pieces that occur in some document.
+   * Pieces of one character are dropped, because they match too much. If nothing is left, the whole run is the word.
    */
   #chineseWords(run: string): string[] {
     const words: string[] = [];
@@ -164,7 +171,7 @@ interface Rating {
 function rate(documents: SearchDocument[], query: string, terms: RegExp[]): Rating[] {
   const scoresByDocument = documents.map((document) => terms.map((term) => termScore(document, term)));
 
-  // A term that few documents have says more.
+  // A term that few documents have weighs more (inverse document frequency).
   const rarities = terms.map((_, term) => {
     const documentsWithTerm = scoresByDocument.filter((scores) => scores[term]).length;
     return Math.log(1 + documents.length / (1 + documentsWithTerm));
@@ -174,6 +181,7 @@ function rate(documents: SearchDocument[], query: string, terms: RegExp[]): Rati
   return documents.map((document, index) => {
     const scores = scoresByDocument[index] ?? [];
     const average = sum(scores.map((score, term) => score * (rarities[term] ?? 0))) / totalRarity;
+    // The share of the terms that the document has, weighted by rarity.
     const coverage = sum(rarities.filter((_, term) => scores[term])) / totalRarity;
     const hasAll = scores.every(Boolean);
     const bonus = hasAll && isNamedBy(document, query, terms) ? SCORE.wholeQuery : 0;
@@ -193,12 +201,13 @@ function consistsOf(name: string, terms: RegExp[]): boolean {
 }
 
 function termScore({ title, keywords, text }: SearchDocument, term: RegExp): number {
+  const titleScore = occurrences(title, term) > 0 ? SCORE.title : 0;
+  const keywordScore = occurrences(keywords.join("\n"), term) > 0 ? SCORE.keyword : 0;
+
+  // As in BM25, each further occurrence adds less, and a long text needs more occurrences for the same score.
   const count = occurrences(text, term);
-  return (
-    (occurrences(title, term) > 0 ? SCORE.title : 0) +
-    (occurrences(keywords.join("\n"), term) > 0 ? SCORE.keyword : 0) +
-    (SCORE.text * count) / (count + 0.5 + (0.5 * text.length) / USUAL_TEXT_LENGTH)
-  );
+  const textScore = (SCORE.text * count) / (count + 0.5 + (0.5 * text.length) / USUAL_TEXT_LENGTH);
+  return titleScore + keywordScore + textScore;
 }
 
 function excerpt(text: string, terms: RegExp[]): Match["excerpt"] {

@@ -1,6 +1,7 @@
 // Reads the site's files from the page itself, where each is gzipped and in base64. It fetches nothing, not even a
 // data: or blob: URL, which `connect-src 'self'` forbids.
 
+/** Base64 is decoded in pieces of this length, which must be a multiple of four. */
 const CHARACTERS_PER_PIECE = 4 << 20;
 
 function decode(base64: string): Blob {

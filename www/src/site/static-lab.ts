@@ -28,7 +28,7 @@ import { windowWide } from "./step-index.css.js";
 
 export { Facts } from "../elements/facts.js";
 
-/** The inner HTML of two shadow roots, and the narration as plain HTML. */
+/** A prerendered lab. `opening` and `end` are its first and last pictures, each as the HTML of a shadow root. */
 export interface StaticLab {
   opening: string;
   narration: string;
@@ -36,8 +36,8 @@ export interface StaticLab {
 }
 
 /**
- * The live lab measures the brokers' room. These are its usual results in the book, in a 720 px column and on a
- * 390 px phone, by the number of client columns beside the brokers.
+ * The room for the brokers, which a live lab would measure. These are its usual sizes in the book: wide in a 720 px
+ * column, and narrow on a 390 px phone. The key is the number of client columns beside the brokers.
  */
 const SPACES: Record<0 | 1 | 2, [wide: Space, narrow: Space]> = {
   0: [
@@ -165,8 +165,8 @@ async function openRun(
 }
 
 /**
- * The attributes that are removed from a picture. It is inert, and they are a fourth of its size. Under Node, a link
- * would also name a file on the builder's disk.
+ * The attributes that are removed from a picture. A static picture does not use them, and they are a quarter of its
+ * size. Under Node, a link's `href` would also name a file on the builder's disk.
  */
 const UNUSED_ATTRIBUTES = /\s((?<=<a\s)href|title|aria-(label|hidden)|data-(shape|part|record|place|hop))="[^"]*"/g;
 
@@ -181,11 +181,12 @@ const producersOf = ({ clients }: Scene): string =>
  * Draws the player's position at both widths. The pictures reserve the room that the live lab will reserve for `shots`.
  */
 function pictures(player: Player, shots?: Shot[]): Record<Language, string> {
-  // The other views need script.
+  // Any other view needs a script to draw it, so the cluster is shown instead.
   const hasStoredSequence = player.view === "sequence" && player.run.state.sequence;
   if (!isSceneView(player.view) && !hasStoredSequence) player.chosenView = "cluster";
 
   const [wideSpace, narrowSpace] = SPACES[clientColumns(player)];
+  // A sequence diagram has the full width, as the brokers have when there are no clients.
   const [wideSequence, narrowSequence] = SPACES[0];
   const wide = picture(player, wideSpace, wideSequence.width);
   // On a phone the producers are above the brokers, so their later heights matter.

@@ -26,7 +26,7 @@ export class StepCatalog extends LitElement {
 
   /** Scrolls to the section that `selector` selects, or else to the top of the catalog, and focuses its first link. */
   reveal(selector?: string): void {
-    // Estimated heights would move the section after the scroll.
+    // Until the catalog is revealed, off-screen sections have estimated heights, which would make the scroll miss.
     this.toggleAttribute("revealed", true);
     const section = selector === undefined ? null : this.renderRoot.querySelector(selector);
     (section ?? this.renderRoot).querySelector("a")?.focus({ preventScroll: true });
@@ -63,6 +63,7 @@ export class StepCatalog extends LitElement {
   }
 }
 
+/** The beginner's route: the lessons to take first. While its last lesson is open, its recap is shown instead. */
 function route(lessons: ListedLesson[], listing: Listing): TemplateResult | typeof nothing {
   const onRoute = lessons.slice(0, listing.catalog.route.length);
   if (onRoute.length === 0) return nothing;

@@ -22,7 +22,9 @@ import type { Listing } from "./lesson-link.js";
 import type { StepCatalog } from "./step-catalog.js";
 import { indexStyles, windowWide } from "./step-index.css.js";
 
+/** The lesson that plays by itself when the URL names no experiment. */
 const FEATURED = "acks-and-failover";
+/** The time that a playground gets for its first frames, before the lists are rendered. */
 const FIRST_FRAMES_MS = 200;
 /** The longest wait for a playground, which does not start while it is off screen or its download hangs. */
 const PLAYGROUND_WAIT_MS = 8000;
@@ -92,10 +94,10 @@ export class StepIndex extends LitElement {
     const text = siteMessages[language];
     const lessons = this.catalog ? lessonsOf(this.catalog) : [];
 
-    const open = lessonToResume(lessons, this.finished);
+    const nextLesson = lessonToResume(lessons, this.finished);
     const name = experimentNames.includes(FEATURED) ? FEATURED : lessons[0]?.name;
-    const start = open ? experimentUrl(open.name, language) : nothing;
-    const startLabel = open && open.number > 1 ? text.resume(open.number) : text.start;
+    const start = nextLesson ? experimentUrl(nextLesson.name, language) : nothing;
+    const startLabel = nextLesson && nextLesson.number > 1 ? text.resume(nextLesson.number) : text.start;
 
     return html`<div class="featured ${this.mode}">
       <div class="introduction">
@@ -151,7 +153,10 @@ function lessonToResume(lessons: ListedLesson[], finished: string[]): ListedLess
   return fromLast.find(({ name }) => !finished.includes(name)) ?? lessons[0];
 }
 
-/** The route goes on with its next lesson or its recap. Any other lesson leads to its challenge or exercise first. */
+/**
+ * The link at a lesson's end. On the beginner's route it leads to the next lesson, or to the recap after the last.
+ * Elsewhere it leads to the lesson's challenge or exercise, if it has one, and otherwise to the next lesson.
+ */
 function nextLink(name: string, { catalog, language }: Listing, showRecap: () => void): TemplateResult {
   const text = siteMessages[language];
   if (recapAfter(catalog, name)) return html`<button slot="next" @click=${showRecap}>${text.recap}</button>`;

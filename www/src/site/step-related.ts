@@ -65,11 +65,13 @@ export class StepRelated extends LitElement {
     const text = catalogMessages[language];
     const lessons = lessonsOf(catalog);
     const entry = catalog.experiments.find(({ name }) => name === opened);
+    // A twin is a variant that a lesson offers through a knob. It gets that lesson's links.
     const lesson = lessons.find(({ name }) => name === (entry?.twinOf ?? opened));
+    // The lesson to which a full-size run or an exercise belongs.
     const parentLesson = lessons.find(({ name }) => name === entry?.lesson || catalog.exercises[name] === opened);
     const section = entry && this.sections?.[language][entry.name];
 
-    // Numbers count from 1, and indexes from 0.
+    // A lesson's number is its index plus 1.
     const previous = lesson && lessons[lesson.number - 2];
     const next = lesson && lessons[lesson.number];
 

@@ -7,8 +7,9 @@ const INTERVAL_MS = 500;
 export async function watchFile(lab: StepLabElement, src: string): Promise<void> {
   const url = new URL(src, location.href);
   let step: number | undefined;
+  /** The knobs' values that the lab showed last. */
   let shown: Record<string, string> = {};
-  /** The knobs that the author has changed. The others are not kept, so that an edited default applies. */
+  /** The knobs that the author has changed in the lab. Only these survive a reload, so an edited default applies. */
   let chosen: [name: string, value: string][] = [];
   let failed = false;
 
@@ -18,7 +19,7 @@ export async function watchFile(lab: StepLabElement, src: string): Promise<void>
   });
   lab.addEventListener("step-change", ({ detail }) => {
     chosen = Object.entries(detail.knobs).filter(
-      ([name, value]) => value !== shown[name] || chosen.some(([known]) => known === name),
+      ([name, value]) => value !== shown[name] || chosen.some(([chosenName]) => chosenName === name),
     );
     step = detail.step;
     shown = detail.knobs;
@@ -29,19 +30,22 @@ export async function watchFile(lab: StepLabElement, src: string): Promise<void>
     if (lab.knobs) lab.knobs = "";
   });
 
-  let known: string | undefined;
+  let previousText: string | undefined;
   let version = 1;
   for (;;) {
     // An editor may remove the file for a moment while it saves.
-    const text = (await fetchText(url)) ?? known;
-    // The first text is the one that the lab has loaded already, unless that has failed.
-    if (text !== known && (known !== undefined || failed)) {
+    const text = (await fetchText(url)) ?? previousText;
+
+    // The first text is the one that the lab has loaded already, so it causes a reload only if that load has failed.
+    const isFirstText = previousText === undefined;
+    if (text !== previousText && (!isFirstText || failed)) {
+      // A lab reloads when its `src` changes.
       url.searchParams.set("version", String(version++));
       const knobs = chosen.map((pair) => pair.join("=")).join(",");
       Object.assign(lab, { step: String(step ?? ""), knobs, src: url.href });
     }
 
-    known = text;
+    previousText = text;
     await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS));
   }
 }

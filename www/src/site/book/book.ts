@@ -46,8 +46,10 @@ const SHORTCUTS: Record<string, string> = { "/": "button.search", ArrowLeft: "[r
 document.addEventListener("keydown", (event) => {
   const { key, target, ctrlKey, metaKey, altKey, shiftKey } = event;
   const control = SHORTCUTS[key];
-  // Some keyboards need Shift for the slash. With an arrow key it selects text.
-  if (!control || ctrlKey || metaKey || altKey || (shiftKey && key !== "/")) return;
+  // Some keyboards need Shift for the slash. With an arrow key, Shift selects text.
+  const hasModifier = ctrlKey || metaKey || altKey || (shiftKey && key !== "/");
+  if (!control || hasModifier) return;
+  // These elements use the keys themselves.
   if (target instanceof Element && target.closest("step-lab, dialog, pre, .table-wrapper")) return;
 
   event.preventDefault();

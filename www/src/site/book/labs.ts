@@ -1,9 +1,10 @@
-// Adds the pictures of the book's labs as they come near, and the labs of misconceptions as they are opened.
+// Defers the work for the book's labs. A lab gets its prerendered picture when it nears the viewport, and a lab in a
+// collapsed "misconception" section is created when the reader opens that section.
 
 /** How near a lab must come to get its picture. That happens before the lab itself starts to load. */
 const PICTURE_MARGIN = "400px";
 
-/** The content of the first picture in this element, which scripts/prerender.ts has written. */
+/** Parses the prerendered picture that scripts/prerender.ts has written into a `<noscript>`. */
 export function pictureIn(noscript: Element): DocumentFragment | undefined {
   const fallback = document.createElement("template");
   fallback.innerHTML = noscript.textContent;

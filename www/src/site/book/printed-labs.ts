@@ -1,4 +1,5 @@
-// On paper, the text around a lab describes its result. So a lab prints as its last picture, with all its steps.
+// Prepares the labs for printing. The text around a lab describes its result, so a lab is printed as its last picture,
+// with all its steps.
 
 import type { CSSResult } from "lit";
 
@@ -7,7 +8,7 @@ import { pictureIn } from "./labs.js";
 export function printResults(): void {
   addEventListener("beforeprint", () => {
     const lab = customElements.get("step-lab") as { elementStyles?: CSSResult[] } | undefined;
-    // A link to a stylesheet would not load in time.
+    // The picture uses the lab's own styles, because a linked stylesheet would not load before the page is printed.
     const sheets = lab?.elementStyles?.flatMap(({ styleSheet }) => styleSheet ?? []);
     if (!sheets) return;
 

@@ -62,12 +62,13 @@ function createDialog(directory: URL, hint: string, language: Language): HTMLDia
     // An input method uses these keys to choose characters.
     if (event.isComposing) return;
 
-    const stops = [input, ...list.querySelectorAll("a")];
-    const at = stops.findIndex((stop) => stop === event.target);
+    // The arrow keys move between the field and the results. Enter in the field opens the first result.
+    const focusable = [input, ...list.querySelectorAll("a")];
+    const index = focusable.findIndex((element) => element === event.target);
     if (event.key === "Escape") dialog.close();
-    else if (event.key === "Enter" && at === 0) stops[1]?.click();
-    else if (event.key === "ArrowDown") stops[at + 1]?.focus();
-    else if (event.key === "ArrowUp") stops[at - 1]?.focus();
+    else if (event.key === "Enter" && event.target === input) list.querySelector("a")?.click();
+    else if (event.key === "ArrowDown") focusable[index + 1]?.focus();
+    else if (event.key === "ArrowUp") focusable[index - 1]?.focus();
     else return;
     event.preventDefault();
   });
