@@ -7,8 +7,8 @@ const START_OF_1971 = 365 * 86_400_000;
 export const CLOCK_TOLERANCE_MS = 1_000;
 
 export class WallClock {
-  /** The reading at elapsed time 0, in milliseconds since the Unix epoch. A jump changes it. */
   /** This clock's reading at elapsed time 0, in milliseconds since the Unix epoch. It changes when the clock jumps. */
+  startTime: number;
 
   readonly #systemTime: () => number;
   /** Whether `startTime` was left to its default. */

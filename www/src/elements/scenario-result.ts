@@ -17,7 +17,7 @@ export class ScenarioResult extends LitElement {
   @property({ attribute: false }) checks: Checks | undefined;
   /** Whether the listing still has the text that has run. */
   @property({ attribute: false }) isCurrent = true;
-  /** Whether the reader has edited the listing. A fact that differs from the author's expectation is then no failure. */
+  /** Whether the reader has edited the listing. A fact that differs from the expected value is then no failure. */
   @property({ attribute: false }) isEdited = false;
   @property() language: Language = "en";
 

@@ -212,8 +212,8 @@ export class StepFigure extends LitElement {
   }
 
   /**
-   * Captures the moving parts, once for each frame. A shot interval is the animation between two scenes, and `fractions`
-   * are the frames' positions in it, from 0 to 1.
+   * Captures the moving parts, once for each frame. A shot interval is the animation between two scenes, and
+   * `fractions` are the frames' positions in it, from 0 to 1.
    */
   motion(fractions: number[]): Mark[][] {
     const { shotInterval } = this.player.playback;

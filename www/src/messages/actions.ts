@@ -1,9 +1,9 @@
-// What the reader does to begin a step: on the button, and while the step plays.
+// The names of the actions with which a lesson's step begins, such as crashing a broker.
 
 import type { Verb } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 
-/** The two texts of an action. `_` stands for the records, the broker or the client. */
+/** An action's label on the button, and while its step plays. `_` is replaced by the records, broker or client. */
 type Action = [button: string, playing: string];
 
 interface ActionMessages {

@@ -1,4 +1,5 @@
-// One complete sentence for each kind of mark. The sentences for faults are in faults.ts.
+// The captions below the picture: one sentence for each kind of mark, which is an event on the run's timeline.
+// In each entry, `m` has the mark's fields and its `MarkFacts`. The sentences for faults are in faults.ts.
 
 import type { RecordSpan } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";

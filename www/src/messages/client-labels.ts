@@ -3,7 +3,7 @@
 import type { LessonInfo } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 
-/** A lesson's client, or a lane. */
+/** Anything that has a client's name and label: a lesson's client, or a lane of the timeline. */
 type Named = Pick<LessonInfo["clients"][number], "name" | "label">;
 
 export type LabelOf = (name: string) => string;
@@ -48,7 +48,10 @@ export function labelWithName(name: string, labelOf: LabelOf): string {
   return labelOf(name) === name ? name : `${labelOf(name)} (${name})`;
 }
 
-/** Chinese messages put spaces around a name, which a Chinese label does not need. Quoted values stay as they are. */
+/**
+ * Removes each space between two Chinese characters, except inside quotes. Chinese messages put spaces around a name,
+ * which suits `c1` but not a Chinese label.
+ */
 export function fixSpacing(sentence: string): string {
   return sentence.replace(/(“[^”]*”)|(?<=\p{sc=Han}) (?=\p{sc=Han})/gu, "$1");
 }

@@ -1,4 +1,4 @@
-// The text around an exercise. The engine has its verdicts.
+// The text of an exercise's banner, buttons and results. The verdicts themselves come from the engine.
 
 import type { ExerciseFault } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";

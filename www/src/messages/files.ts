@@ -4,7 +4,7 @@ import type { DamageKind } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 import { counted } from "./plural.js";
 
-/** The only partition that a controller has too, so its node is not called a broker. */
+/** The metadata log is also on controllers, so its host is called a "node", and not a "broker". */
 const METADATA_LOG = "__cluster_metadata-0";
 
 const en = {

@@ -1,4 +1,5 @@
-// The text of a finding, for the page and for Node. It is plain text, because it contains names that clients chose.
+// The text of a finding, which is a problem that was detected in real clients' traffic. The page and Node both use it.
+// It is plain text without markup, because it contains names that the clients chose.
 
 import type { Finding } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
@@ -21,7 +22,7 @@ interface FindingMessages {
   space: string;
 }
 
-/** The limit that made the findings incomplete. */
+/** Describes the limit that has made the findings incomplete. */
 type LimitText = (cause: Facts["cause"]) => { evidence: string; advice: string };
 
 const limitEn: LimitText = (cause) => {
@@ -299,9 +300,11 @@ export const findingMessages: Record<Language, FindingMessages> = {
   zh: { texts: zh, unnamed: "（无 client.id）", space: "" },
 };
 
+/** The name of the lesson that explains a finding. */
 function lessonOf({ kind, cause }: Finding): string {
   if (cause === "new-sequence" || cause === "other-headers") return "idempotence-limits";
   return {
+    // A loss has a `cause` if it is due to acks=0 or acks=1.
     lost: cause ? "acks-and-failover" : "unclean-leader-election",
     duplicate: "idempotent-producer",
     reordered: "retries-and-ordering",

@@ -1,4 +1,4 @@
-// What goes with a mention of a `steplog` command.
+// The link that tells a reader how to get steplog. It is shown wherever a page mentions a `steplog` command.
 
 import type { Language } from "./language.js";
 

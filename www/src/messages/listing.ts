@@ -1,4 +1,4 @@
-// The text about what a listing was supplied with, and about its settings.
+// The text that lists the declarations which the compiler has supplied for a Java listing, and its settings.
 
 import type { Language } from "./language.js";
 

@@ -1,4 +1,5 @@
-// Turns the marks of one event into a caption. It loads with the engine: the first load must not import it.
+// Turns the marks of one event into a caption. A mark is something that happened, on the "lane" of a node or a client.
+// This module loads with the engine, so the page's first script must not import it.
 
 import type { MarkEvent, MarkView, TimelineInfo } from "../../pkg/steplog.js";
 import { captionMessages } from "./captions.js";
@@ -14,7 +15,7 @@ export interface MarkRun {
   count: number;
 }
 
-/** What a message about a run is built from, besides the fields of its first mark's event. */
+/** What a message about a `MarkRun` is built from, besides the fields of its first mark's event. */
 export interface MarkFacts {
   /** The end of the run's range of offsets. */
   runLastOffset: number | undefined;
@@ -95,14 +96,16 @@ function lastOffsetOf({ what }: MarkView): number | undefined {
   return what.type === "ok" ? what.offset : undefined;
 }
 
+/** Whether a mark is of the same kind as `last` and follows on from it, so that one sentence can describe both. */
 function continues(last: MarkView, { what, lane, partition }: MarkView): boolean {
   if (last.what.type !== what.type || last.lane !== lane || last.partition !== partition) return false;
   switch (what.type) {
     case "appended":
     case "ok": {
-      // With acks=0, neither mark has an offset.
+      // The offsets must be consecutive. With acks=0, neither mark has one.
       const previous = lastOffsetOf(last);
-      return what.offset === (previous === undefined ? undefined : previous + 1);
+      const expectedOffset = previous === undefined ? undefined : previous + 1;
+      return what.offset === expectedOffset;
     }
     case "failed":
       return (
@@ -132,7 +135,7 @@ function markFacts({ first, last, count }: MarkRun, timeline: TimelineInfo, lang
   };
 }
 
-/** Describes a run of marks with `texts`. A fault has its own texts, among which `form` chooses. */
+/** Describes a run of marks with `texts`. A fault instead gets its caption or label from faults.ts, as `form` says. */
 export function markText(
   run: MarkRun,
   texts: MarkTexts,

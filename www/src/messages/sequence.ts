@@ -1,4 +1,5 @@
 // The sequence diagram's text. Labels are a few words; their tooltips are the sentences of captions.ts.
+// In each entry of `mark`, `m` has the mark's fields and its `MarkFacts`.
 
 import type { RecordSpan } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";

@@ -1,4 +1,5 @@
-// The text of messages and waits between two scenes. A wait's text is followed by its duration.
+// The labels in a step's animation: of the requests and responses that move, and of waits.
+// The view appends a wait's duration to its label.
 
 import type { WaitKind } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";

@@ -1,4 +1,4 @@
-// Why a chapter's block has failed, and what its pass does not show.
+// The verdicts on a chapter's code blocks: why a block has failed, and remarks on what a pass does not prove.
 
 import type { Repair } from "../../pkg/steplog.js";
 import { grouped } from "../basics/format.js";

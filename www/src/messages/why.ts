@@ -1,9 +1,11 @@
-// The text of a "why": a sentence for each reason, and a clause for each link of the chain below it.
+// The text that explains why a record was lost, duplicated or the like. An explanation has one sentence that gives the
+// reason. Below it is the chain of events that led there, with a clause for each event, which is called a "link".
 
 import type { LinkEvent, WhyReason, WhyStep } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 import { durationOf, type TextsByType } from "./marks.js";
 
+/** What the clause for a link is built from, besides the fields of its event. */
 export interface Link extends Pick<WhyStep, "kind"> {
   /** The partition that an append went to. */
   partition: string;
@@ -19,7 +21,7 @@ export interface Link extends Pick<WhyStep, "kind"> {
 
 /** What every sentence is built from, besides its reason. */
 export interface Facts extends Pick<Link, "value"> {
-  /** The clause of the link that is the fault. */
+  /** The clause that describes the fault, such as "Broker 1 crashed". */
   fault: string;
   faultKind: WhyStep["kind"];
 }
@@ -27,9 +29,9 @@ export interface Facts extends Pick<Link, "value"> {
 interface WhyMessages {
   /** The sentence for each reason. Backticks mark code, as in a narration. */
   cause: { [Reason in WhyReason as Reason["kind"]]: (facts: Facts & Reason) => string };
-  /** The toggle for the links that are only a frame on its way. */
+  /** The label of the toggle that shows the links which only report a request or a response in transit. */
   requests: string;
-  /** The clause for a fault that cuts after a frame. Its event precedes both the frame's arrival and the cut. */
+  /** The clause for the injection of a "cut-after" fault, which precedes the frame's arrival and the cut. */
   cutScheduled: string;
   link: TextsByType<LinkEvent, Link>;
   /** Replaces `link` for a real client, of which only the frames are known. */
@@ -46,6 +48,7 @@ function settingsAgainstEligibility({ isMinIsr1, isElrOff }: { isMinIsr1: boolea
 
 const frameEn = ({ isClient }: Link): string => (isClient ? "the response" : "the request");
 const recordEn = ({ value }: Pick<Link, "value">): string => value || "the record";
+/** Makes the start of a sentence, such as `“a” is lost because Broker 1 crashed`. */
 const becauseEn =
   (outcome: string) =>
   ({ value, fault }: Facts): string =>
