@@ -59,6 +59,7 @@ impl NativeClient {
         let deadline = Instant::now() + timeout;
         loop {
             match self.next_reply(deadline.saturating_duration_since(Instant::now()))? {
+                // `Returned` only says that the call has returned. The result of a send follows in a later reply.
                 (call, reply) if call == submitted && reply != Reply::Returned => return Some(reply),
                 _ => {}
             }

@@ -33,6 +33,7 @@ impl BoundPort {
         let mut first_error = None;
         for address in addresses {
             match BoundPort::bind_both(address) {
+                // If the port is in use, fail at once. After any other error, try the name's next address.
                 Err(error) if error.kind() != io::ErrorKind::AddrInUse => _ = first_error.get_or_insert(error),
                 result => return result,
             }
@@ -40,6 +41,7 @@ impl BoundPort {
         Err(first_error.unwrap_or_else(|| io::Error::new(io::ErrorKind::NotFound, "the host name does not resolve")))
     }
 
+    /// Binds `address` and, if it is a loopback address, the same port on the other loopback address.
     fn bind_both(address: SocketAddr) -> io::Result<BoundPort> {
         let other: Option<IpAddr> = match address.ip() {
             IpAddr::V4(Ipv4Addr::LOCALHOST) => Some(Ipv6Addr::LOCALHOST.into()),
@@ -47,14 +49,16 @@ impl BoundPort {
             _ => None,
         };
 
-        // These sockets stay bound, so that the kernel selects another port.
+        // With port 0, the kernel may select a port that is in use in the other family. Then try again. The rejected
+        // sockets stay bound meanwhile, so that the kernel selects another port.
         let mut unsuitable = Vec::new();
         loop {
             let socket = bind_socket(address)?;
             let port = socket.local_addr()?.port();
             let other_family = other.map(|ip| bind_socket((ip, port).into()));
             let is_in_use = matches!(&other_family, Some(Err(error)) if error.kind() == io::ErrorKind::AddrInUse);
-            if !is_in_use || address.port() != 0 || unsuitable.len() == ATTEMPTS_MAX {
+            let can_try_another_port = address.port() == 0 && unsuitable.len() < ATTEMPTS_MAX;
+            if !is_in_use || !can_try_another_port {
                 return Ok(BoundPort { port, socket, other_family });
             }
             unsuitable.push(socket);

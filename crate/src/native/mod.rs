@@ -2,12 +2,14 @@
 //!
 //! The only module that uses tokio and the operating system. The determinism rules do not apply here.
 //!
-//! `shell` drives one node and `file_disk` is its storage; `power_cut` tracks what a power cut would lose. `nodes` runs nodes
-//! as child processes, and `proxy` injects faults between them. `client` wraps our clients for Rust programs, `run_mode` runs
-//! an experiment in real time, and [`experiment`] reads experiment files. `cli` is the command line, `server_settings`
-//! loads a server's configuration, `quorum_discovery` completes it, and `logging` writes its log. `probe` sends single
-//! requests to a cluster. [`testing`] runs a cluster inside a test.
-//! `os` holds what differs between Unix and Windows.
+//! - `shell` drives one node, and `file_disk` is its storage. `power_cut` tracks what a power cut would lose.
+//! - `nodes` runs nodes as child processes, and `proxy` injects faults between them.
+//! - `client` wraps our clients for Rust programs, and `probe` sends single requests to a cluster.
+//! - [`experiment`] reads experiment files, and `run_mode` runs an experiment in real time.
+//! - `cli` is the command line, and `lab` is the server of `steplog lab`.
+//! - `server_settings` loads a server's configuration, `quorum_discovery` completes it, and `logging` writes its log.
+//! - `simulation` runs random workloads under random faults, and [`testing`] runs a cluster inside a test.
+//! - `os` holds what differs between Unix and Windows.
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)]
 

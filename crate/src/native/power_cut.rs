@@ -12,7 +12,8 @@ use super::os::{FileExt, file_identity};
 use crate::log::LOG_SUFFIX;
 use crate::record::without_last_batches;
 
-/// An entry holds a file's inode, which survives renames, and its flushed length.
+/// An entry of the flush log has two little-endian u64s: a file's inode, which survives renames, and its flushed
+/// length.
 const ENTRY_BYTES: usize = 16;
 
 #[derive(Debug)]
@@ -52,23 +53,24 @@ pub fn cut(directory: &Path, flushes: &Path, batches: Option<u32>) -> io::Result
     cut_below(directory, &FlushLog::read(flushes)?, batches)
 }
 
-fn cut_below(directory: &Path, flushed: &BTreeMap<u64, u64>, batches: Option<u32>) -> io::Result<()> {
+fn cut_below(directory: &Path, flushed_lengths: &BTreeMap<u64, u64>, batches: Option<u32>) -> io::Result<()> {
     for entry in std::fs::read_dir(directory)? {
         let entry = entry?;
         let path = entry.path();
         if entry.file_type()?.is_dir() {
-            cut_below(&path, flushed, batches)?;
+            cut_below(&path, flushed_lengths, batches)?;
             continue;
         }
 
         let file = OpenOptions::new().read(true).write(true).open(&path)?;
         let metadata = file.metadata()?;
-        let flushed = flushed.get(&file_identity(&file)?).copied().unwrap_or(0);
+        let flushed = flushed_lengths.get(&file_identity(&file)?).copied().unwrap_or(0);
         let unflushed = metadata.len().saturating_sub(flushed);
         if unflushed == 0 {
             continue;
         }
 
+        // How many of the unflushed bytes survive.
         let kept_bytes = match batches {
             None => 0,
             Some(batches) if path.to_string_lossy().ends_with(LOG_SUFFIX) => {

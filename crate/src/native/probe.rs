@@ -18,7 +18,7 @@ use crate::wire::messages::metadata::{
 };
 use crate::wire::{ErrorCode, Message, RequestHeader, decode_response, encode_request};
 
-/// Served by every Kafka from 2.4 on.
+// Every Kafka from 2.4 on serves these two versions.
 const METADATA_VERSION: i16 = 9;
 const LIST_OFFSETS_VERSION: i16 = 5;
 /// The first version that includes features.
@@ -103,6 +103,7 @@ fn partitions_led_by(broker: i32, topics: &[MetadataResponseTopic]) -> Vec<Topic
     partitions
 }
 
+/// Requests the metadata of `topics`. `None` means all topics, and an empty list means only the brokers.
 async fn metadata(bootstrap: &str, topics: Option<Vec<MetadataRequestTopic>>) -> io::Result<MetadataResponse> {
     let request = MetadataRequest { topics, allow_auto_topic_creation: false, ..MetadataRequest::default() };
     send_request(bootstrap, METADATA_VERSION, &request).await

@@ -21,11 +21,13 @@ use crate::wire::messages::describe_quorum::{
 };
 
 const RETRY_BACKOFF: Duration = Duration::from_millis(200);
-/// The attempt at which a warning is logged. A controller that is started at the same time needs none.
+/// The attempt at which a warning is logged. It is late enough that a controller which is started together with the
+/// broker causes no warning.
 const WARN_AFTER_ATTEMPTS: u32 = 10;
 
-/// `EndpointType.CONTROLLER`, and the first version of DescribeCluster that has it.
+/// `EndpointType.CONTROLLER`
 const CONTROLLERS: i8 = 2;
+/// The first version with an endpoint type.
 const DESCRIBE_CLUSTER_VERSION: i16 = 1;
 /// The first version with the voters' endpoints.
 const DESCRIBE_QUORUM_VERSION: i16 = 2;
@@ -86,7 +88,8 @@ async fn wait_for_quorum(servers: &[String]) -> Quorum {
     }
 }
 
-/// Asks `server` for the active controller, and then that controller for the quorum, which only it describes.
+/// Asks `server` which controller is active, and then asks that controller for the voters. Only the active controller
+/// describes the quorum.
 async fn describe_quorum(server: &str) -> io::Result<Quorum> {
     let request = DescribeClusterRequest { endpoint_type: CONTROLLERS, ..Default::default() };
     let cluster: DescribeClusterResponse = probe::send_request(server, DESCRIBE_CLUSTER_VERSION, &request).await?;

@@ -17,6 +17,7 @@ pub fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
         .iter()
         .filter(|path| **path != config.metadata_log_dir)
     {
+        // Only a lock that another process holds prevents the start.
         if let Err(error @ DiskError::Locked { .. }) = disk.hold(Path::new(path)) {
             return Err(error);
         }

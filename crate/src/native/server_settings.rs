@@ -20,7 +20,8 @@ use crate::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of};
 use crate::node::Address;
 use crate::pasted::Pasted;
 
-/// A file that was pasted as a whole may have such characters in every line.
+/// The most notes about pasted characters in one error. These are characters such as a full-width `＝`, and a file that
+/// was pasted as a whole may have them in every line.
 const NOTES_MAX: usize = 5;
 
 /// Why the configuration cannot be used. The text says where, and how to fix it.
@@ -190,6 +191,8 @@ impl Sources<'_> {
         let mut given = all.clone();
         let unknown = remove_unknown(&mut given)?;
         let mut config = validate(&given).map_err(|error| {
+            // Find where the offending key was set. An `Origin` goes into the public error, and any other source into
+            // the `SourceError` around it.
             let source = key_of(&error)
                 .and_then(|key| given.remove(key))
                 .map(|(_, source)| source);
@@ -280,7 +283,7 @@ fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
 
 fn validate(given: &Given) -> Result<ServerConfig, ConfigError> {
     let mut keys = with_defaults(given);
-    let of_listeners = keys.extract_if(.., |key, _| is_listener_limit(key)).collect();
+    let listener_limits = keys.extract_if(.., |key, _| is_listener_limit(key)).collect();
 
     security::reject_unsupported(&keys)?;
     if cfg!(windows) {
@@ -288,8 +291,9 @@ fn validate(given: &Given) -> Result<ServerConfig, ConfigError> {
     }
 
     let mut config = ServerConfig::from_properties(&keys)?;
-    limits::check_and_store(&mut config, of_listeners)?;
-    listeners::check_protocols(&config, given.contains_key("controller.listener.names"))?;
+    limits::check_and_store(&mut config, listener_limits)?;
+    let has_user_controller_names = given.contains_key("controller.listener.names");
+    listeners::check_protocols(&config, has_user_controller_names)?;
     listeners::check_routable(&config, &keys)?;
     listeners::advertise_host_name(&mut config, &gethostname::gethostname().to_string_lossy());
     Ok(config)
@@ -318,7 +322,7 @@ fn with_defaults(given: &Given) -> BTreeMap<String, String> {
     }
 
     keys.extend(given.iter().map(|(key, (value, _))| (key.clone(), value.clone())));
-    // Setting only the client listener keeps the default controller listener.
+    // If the user has set only the client listener, add the default controller listener back.
     if let Some(listeners) = keys.get_mut("listeners")
         && is_controller
         && value("controller.listener.names").is_none()

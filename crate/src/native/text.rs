@@ -1,4 +1,4 @@
-//! Text from files and pipes whose encoding nobody declared.
+//! Decodes text from files and pipes whose encoding is unknown, and splits it into lines.
 
 use std::io::{self, BufReader, Read};
 

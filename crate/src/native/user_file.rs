@@ -9,13 +9,13 @@ use super::{os, random_seed};
 /// The most symbolic links to follow, as on Linux.
 const LINKS_MAX: usize = 40;
 
-/// Writes a complete new file beside `path`, and then renames it. A symbolic link stays, and an existing file keeps its
-/// mode. The error says what has become of the file, and the caller names it.
+/// Writes a complete new file in the same directory, and then renames it to `path`. If `path` is a symbolic link, its
+/// target is replaced. An existing file keeps its mode. An error says what has become of the file, but not its name.
 pub(super) fn write(path: &Path, contents: &[u8]) -> io::Result<()> {
     write_and_rename(path, contents).map_err(|error| with_outcome(&error, path))
 }
 
-/// Fails with `AlreadyExists` rather than replace anything. A failure leaves no part of the new file.
+/// Creates a new file, and fails with `AlreadyExists` if the path exists. A failure leaves no part of the new file.
 pub(super) fn create(path: &Path, contents: &[u8]) -> io::Result<()> {
     let file = File::create_new(path)?;
     fill(file, contents, None).map_err(|error| {
@@ -40,7 +40,7 @@ fn write_and_rename(path: &Path, contents: &[u8]) -> io::Result<()> {
         .inspect_err(|_| discard(&temporary))
 }
 
-/// Removes a new file that is incomplete. The error that has left it so is the one to report.
+/// Removes a new file that is incomplete. A failure to do so is ignored, so that the caller reports the original error.
 fn discard(path: &Path) {
     let _ = fs::remove_file(path);
 }
@@ -67,7 +67,7 @@ fn permissions_to_keep(path: &Path) -> io::Result<Option<Permissions>> {
     if !path.is_file() {
         return Err(io::Error::other("it is not a regular file"));
     }
-    // A rename would replace even a file that the user may not write.
+    // A rename would replace even a file that the user may not write. Opening it for writing fails in that case.
     let file = File::options().write(true).open(path)?;
     Ok(Some(file.metadata()?.permissions()))
 }

@@ -96,7 +96,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     os::raise_open_file_limit();
     make_paths_absolute(&mut config).map_err(|error| Outcome::failed("cannot resolve log.dirs", error))?;
 
-    // A broker registers its ports before it listens on them.
+    // A broker registers its ports before it listens on them, so a port 0 is replaced by a free port now.
     let listeners = config.listeners.iter_mut().chain(&mut config.controller_listeners);
     let _reservations: Vec<_> = listeners.map(|listener| choose_port(&mut listener.address)).collect();
     advertise_chosen_ports(&mut config);
@@ -112,9 +112,11 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let routes: Routes = arguments.routes.into_iter().collect();
     let seed = super::random_seed();
     if arguments.memory {
-        log_start(&config, true);
+        log_start(&config, arguments.memory);
         let server = Server::new(config, MemoryDisk::new(), seed);
-        return serve(server, shell::no_flusher(), Server::apply_memory_limit, None, routes, arguments.topics);
+        let flusher = shell::no_flusher();
+        let write_buffer = None;
+        return serve(server, flusher, Server::apply_memory_limit, write_buffer, routes, arguments.topics);
     }
 
     let mut disk = open_disk(&config).map_err(|error| match error {
@@ -128,7 +130,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
         disk = disk.with_flush_log(FlushLog::open(&file).map_err(failed)?);
     }
 
-    log_start(&config, false);
+    log_start(&config, arguments.memory);
     let write_buffer = Some(disk.buffer_appends());
     serve(Server::new(config, disk, seed), Box::new(flush_on_file), |_| {}, write_buffer, routes, arguments.topics)
 }
@@ -192,6 +194,7 @@ fn log_start(config: &ServerConfig, is_in_memory: bool) {
     }
 }
 
+/// Makes this process exit when the process `parent` does. Fails if that is not the parent of this process.
 fn exit_with_parent(parent: i32) -> Result<(), String> {
     match u32::try_from(parent).ok().map(os::exit_with_parent) {
         Some(Ok(true)) => Ok(()),
@@ -234,13 +237,13 @@ fn serve<D: Disk + 'static>(
             .map_err(|error| format!("cannot install signal handlers: {error}"))?;
         tokio::spawn(shut_down_on(signals, orders));
 
-        let (serving, served) = oneshot::channel();
-        let report = Box::new(report_serving(serving));
+        let (address_sender, address_receiver) = oneshot::channel();
+        let report = Box::new(report_serving(address_sender));
         let parts = Parts { node: LoggedServer::new(server), flusher, clock: Clock::starting_now(), routes, report };
         tokio::select! {
-            end = shell::drive_within(Some(limits), write_buffer, parts, receiver) => Ok(end),
-            Err(message) = announce_ready(served, topics) => Err(message),
-        }
+                    end = shell::drive_within(Some(limits), write_buffer, parts, receiver) => Ok(end),
+        Err(message) = announce_ready(address_receiver, topics) => Err(message),
+                }
     });
 
     // A running fsync must not delay the exit: the kernel finishes it.
@@ -283,8 +286,8 @@ fn report_serving(serving: oneshot::Sender<Address>) -> impl FnMut(Report) {
 }
 
 /// Creates the requested topics, then prints an address that a client on this machine can bootstrap from.
-async fn announce_ready(served: oneshot::Receiver<Address>, topics: Vec<NewTopic>) -> Result<(), String> {
-    let Ok(mut address) = served.await else { return Ok(()) };
+async fn announce_ready(serving_address: oneshot::Receiver<Address>, topics: Vec<NewTopic>) -> Result<(), String> {
+    let Ok(mut address) = serving_address.await else { return Ok(()) };
     if is_wildcard(&address) {
         "localhost".clone_into(&mut address.host);
     }

@@ -73,10 +73,12 @@ fn decode(arguments: &Arguments) -> Result<(), String> {
     }
 }
 
-/// The tree leaves the field at which decoding failed as null, although its bytes do not encode null.
+/// Whether decoding failed at this field. The tree shows such a field as null, although its bytes do not encode null.
 fn is_unread(frame: &Bytes, field: &Field) -> bool {
     let bytes = frame.get(field.start..field.end).unwrap_or_default();
-    field.value == "null" && !matches!(bytes, [0] | [0xff] | [0xff, 0xff] | [0xff, 0xff, 0xff, 0xff])
+    // On the wire, null is a compact length of 0, or -1 in one, two or four bytes.
+    let encodes_null = matches!(bytes, [0] | [0xff] | [0xff, 0xff] | [0xff, 0xff, 0xff, 0xff]);
+    field.value == "null" && !encodes_null
 }
 
 fn read_input(argument: &str) -> Result<String, String> {
@@ -181,7 +183,7 @@ fn tree_json(fields: &[Field]) -> String {
     format!("{}\n", Json::from(all.collect::<Vec<Json>>()))
 }
 
-/// Longer fields are truncated with an ellipsis.
+/// How many bytes of a field are shown. Longer fields are truncated with an ellipsis.
 const BYTES_SHOWN: usize = 8;
 
 /// One line per field: its byte range, its bytes, its name indented by depth, and its value.
@@ -212,6 +214,7 @@ fn tree_text(frame: &Bytes, fields: &[Field]) -> String {
             _ => format!("{:>offset_width$}–{}", field.start, field.end - 1),
         };
 
+        // The bytes of a structure or an array are shown on the lines of its children.
         let hex = if is_parent { "" } else { hex.as_str() };
         let name = format!("{:indent$}{}", "", field.name, indent = 2 * usize::from(field.depth));
         let line = format!(

@@ -30,6 +30,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
         if write_error.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     });
 
+    // The reader may close the pipe early, as `head` does. That is no error.
     match write_error.filter(|error| error.kind() != ErrorKind::BrokenPipe) {
         Some(error) => Err(Outcome::failed("cannot write the output", error)),
         None if code == 0 => Ok(()),

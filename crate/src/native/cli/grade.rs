@@ -45,7 +45,8 @@ pub fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Ar
     print_output(grade.check(submitted.collect()))
 }
 
-/// Every entry below a folder. Any other path is read as Java, and so is a folder that cannot be listed.
+/// One submission for every entry below the folder `path`, at any depth. If `path` is not a folder that can be listed,
+/// it is read as a Java file.
 fn submissions(path: &Path, language: Language) -> Vec<Submission> {
     let listed: std::io::Result<Vec<DirEntry>> = path.read_dir().and_then(Iterator::collect);
     let Ok(mut entries) = listed else { return vec![submission(path, read_java(path, language))] };

@@ -15,7 +15,7 @@ use crate::native::user_file;
 use crate::ordered::BTreeMap;
 use crate::spelling::did_you_mean;
 
-/// Begins the last line of a written file.
+/// The start of the last line of a written file.
 const CHECKSUM: &str = "// Checksum, by which steplog detects edits: ";
 
 #[derive(Debug, clap::Args)]
@@ -79,7 +79,7 @@ fn client_programs(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
     select(&experiment, arguments.client.as_deref()).map_err(Outcome::Wrong)
 }
 
-/// A script's translation, or the complete files of a Java program.
+/// The Java files of a client: its program if that is written in Java, and otherwise the translation of its script.
 fn files_of(experiment: &Experiment, client: &Client) -> Option<Vec<Source>> {
     experiment.jvm_files(&client.name).or_else(|| {
         let listing = experiment.java(&client.name)?;
@@ -131,6 +131,7 @@ fn write(directory: &Path, files: &[Source]) -> Result<(), Outcome> {
     Ok(())
 }
 
+/// Writes `program` with a checksum. If that replaces a file that may have been edited, a backup is kept.
 fn write_program(path: &Path, program: &str) -> io::Result<()> {
     let backup = copy_if_edited(path, program)
         .map_err(|error| io::Error::other(format!("cannot keep a copy of it: {error}. The file is unchanged.")))?;
@@ -140,7 +141,7 @@ fn write_program(path: &Path, program: &str) -> io::Result<()> {
         (Some(backup), Ok(())) => {
             remark(&format!("{} may have been edited, so it is kept as {}", path.display(), backup.display()));
         }
-        // The file still has the edits.
+        // The write has failed, so the file still has the edits, and the backup is not needed.
         (Some(backup), Err(_)) => _ = std::fs::remove_file(backup),
         (None, _) => {}
     }

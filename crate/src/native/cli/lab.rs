@@ -104,6 +104,7 @@ async fn serve_brokers(host: Option<Host>) -> Option<Infallible> {
     Some(host.run().await)
 }
 
+/// The directory of the built site: the one given with `--site`, or else the one in the source tree of this build.
 fn find_site(given: Option<PathBuf>) -> Result<PathBuf, String> {
     let is_built = |site: &PathBuf| site.join("index.html").is_file();
     match given {

@@ -22,13 +22,17 @@ impl ValueEnum for Language {
     }
 }
 
-/// The language of a command's errors. It is needed even if the arguments cannot be parsed.
+/// The language of a command's errors, from the last `--lang zh` or `--lang=zh`. This searches the raw arguments,
+/// because the language is needed even if clap cannot parse them.
 pub fn of_errors(arguments: &[String]) -> Language {
     let mut pairs = arguments.windows(2).rev();
-    let last = pairs.find_map(|pair| match pair[1].strip_prefix("--lang=") {
-        Some(value) => Some(value),
-        None if pair[0] == "--lang" => Some(pair[1].as_str()),
-        None => None,
+    let last = pairs.find_map(|pair| {
+        let previous = &pair[0];
+        let word = &pair[1];
+        if let Some(value) = word.strip_prefix("--lang=") {
+            return Some(value);
+        }
+        (previous == "--lang").then_some(word.as_str())
     });
     if last == Some("zh") { Language::Chinese } else { Language::English }
 }
@@ -36,7 +40,7 @@ pub fn of_errors(arguments: &[String]) -> Language {
 /// Converts an error of clap, whose own texts are only in English, to a message that can be translated.
 pub fn parse_error(error: &clap::Error) -> Option<Message> {
     let context = |kind| error.get(kind).map(ToString::to_string);
-    // Clap names an option together with its placeholder.
+    // Clap names an option together with its placeholder, as in `--seed <N>`. Only the first word is wanted.
     let name = |kind| context(kind)?.split(' ').next().map(str::to_owned);
     let argument = name(ContextKind::InvalidArg)?;
     let value = context(ContextKind::InvalidValue).unwrap_or_default();

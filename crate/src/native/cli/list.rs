@@ -12,6 +12,7 @@ use crate::experiment::{Client, Experiment, Knob, Role, ServerNode, Topic};
 use crate::message::{Argument, Language, Message};
 use crate::native::experiment;
 
+/// The words that a search understands.
 const WORDS_FILE: &str = include_str!("../../../../book/search.toml");
 
 #[derive(Debug, clap::Args)]

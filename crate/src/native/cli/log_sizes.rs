@@ -64,6 +64,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 
     if arguments.json {
         print(&format!("{}\n", to_json(&batches)));
+    // Otherwise print the tables, unless reading has failed before the first batch.
     } else if !batches.is_empty() || failure.is_none() {
         if batches.is_empty() {
             print("The log is empty.\n\n");
@@ -115,7 +116,7 @@ fn read_file(path: &PathBuf) -> Result<Contents, String> {
     Ok(Contents { batches, failure })
 }
 
-/// Half of what the int32 length field allows.
+/// The largest batch that the options may describe: half of what the int32 length field allows.
 const BATCH_BYTES_MAX: usize = 1 << 30;
 
 /// Builds the batch that the options describe.
@@ -306,9 +307,9 @@ fn size_range(field: &FieldSize) -> String {
     if field.least == field.most { field.most.to_string() } else { format!("{}–{}", field.least, field.most) }
 }
 
-/// A quotient with one decimal, rounded.
-fn tenths(number: u64, by: u64) -> String {
-    let tenths = (number * 10 + by / 2) / by;
+/// The quotient, rounded to one decimal. For example, 20 and 3 give "6.7".
+fn tenths(dividend: u64, divisor: u64) -> String {
+    let tenths = (dividend * 10 + divisor / 2) / divisor;
     format!("{}.{}", tenths / 10, tenths % 10)
 }
 

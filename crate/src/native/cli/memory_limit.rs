@@ -15,6 +15,7 @@ impl Options {
     }
 }
 
+/// Parses a size such as `512M` into bytes. The units are powers of 1024.
 fn parse_size(text: &str) -> Result<i64, String> {
     let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
     let shift = match unit.trim().to_ascii_uppercase().as_str() {

@@ -148,6 +148,7 @@ enum Command {
 /// The subcommand for a tool's name, which may be spelt as Kafka's script.
 fn tool_subcommand(word: &OsString) -> Option<OsString> {
     let word = word.to_str()?;
+    // `steplog cluster` runs a local cluster. It is not Kafka's tool kafka-cluster.
     if word == "cluster" {
         return None;
     }
@@ -177,7 +178,7 @@ fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
                 *second = "--help".into();
             }
         }
-        // Kafka's kafka-cluster, which has nothing to do with our `cluster`.
+        // A command such as `steplog cluster cluster-id` means Kafka's tool kafka-cluster, and not our `cluster`.
         [_, first, second, ..] if *first == "cluster" && is_verb_of_kafka_cluster(second) => {
             *first = tools::subcommand(ToolKind::Cluster).into();
         }
@@ -193,7 +194,8 @@ fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
 
 /// Parses the command line and runs what it asks for.
 pub fn main() -> ExitCode {
-    // The npm command cannot forward SIGKILL. If it cannot be watched, the command still runs.
+    // The npm command that may have launched this process cannot forward SIGKILL, so this process watches it and exits
+    // with it. `Ok(false)` means that the launcher has already exited. If watching fails, the command still runs.
     if let Some(Ok(false)) = os::launcher().map(os::exit_with_parent) {
         return ExitCode::FAILURE;
     }

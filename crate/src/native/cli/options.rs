@@ -1,6 +1,7 @@
-//! Applies the table of options, which [`crate::commands`] describes, to the parser.
+//! Applies the table of options, `options.json`, to clap's parser. [`crate::commands`] describes the table.
 //!
-//! The fields of a shared command's `Arguments` only give each option a type.
+//! A shared command is one that the npm package has too. The help, defaults and conflicts of its options come from the
+//! table, so the fields of its `Arguments` only give each option a type.
 
 use std::ffi::OsString;
 use std::sync::LazyLock;
@@ -47,6 +48,7 @@ impl Entry {
     }
 }
 
+/// The command's part of the table. It is null for a command that is not shared.
 fn table_of(command: &Command) -> &'static Value {
     &TABLE["commands"][if command.get_name() == "server-start" { "broker" } else { command.get_name() }]
 }
@@ -62,8 +64,8 @@ pub fn is_only_in_npm(command: &str, option: &str) -> bool {
         .is_some_and(|name| Entry::of(&TABLE["commands"][command], name).text("only") == Some("npm"))
 }
 
-/// Completes every argument that has no help of its own. In a command of the binary alone, those are the common ones.
-/// A command that `args` do not name is left as it is.
+/// Completes, from the table, every argument that has no help of its own. In a command that is not shared, these are
+/// only the common options. A subcommand that the command line `args` does not name is left as it is.
 pub fn apply(parser: Command, args: &[OsString]) -> Command {
     parser.mut_subcommands(|command| {
         let is_named = command
@@ -74,9 +76,10 @@ pub fn apply(parser: Command, args: &[OsString]) -> Command {
             return command;
         }
 
-        let bare = command.clone();
-        let command = command.args_override_self(!table_of(&bare).is_null());
-        command.mut_args(|arg| if arg.get_help().is_none() { complete(arg, &bare) } else { arg })
+        let original = command.clone();
+        let is_shared = !table_of(&original).is_null();
+        let command = command.args_override_self(is_shared);
+        command.mut_args(|arg| if arg.get_help().is_none() { complete(arg, &original) } else { arg })
     })
 }
 
@@ -94,7 +97,8 @@ fn complete(mut arg: Arg, command: &Command) -> Arg {
 
     let mut conflicts = entry.conflicts();
     if let Some(required) = entry.text("requires") {
-        // Clap does not ask for a required option that conflicts with a given one.
+        // Clap does not ask for a required option that conflicts with a given one. So this option must also conflict
+        // with everything that its required option conflicts with.
         conflicts.extend(Entry::of(table, required).conflicts());
         arg = arg.requires(named(required).get_id());
         if let Some(long) = named(required).get_long() {
@@ -106,11 +110,13 @@ fn complete(mut arg: Arg, command: &Command) -> Arg {
         help += ". Can be repeated";
     }
     if let Some(value) = entry.text("value") {
+        // A placeholder such as `en|zh` already lists the possible values.
         arg = arg
             .value_name(value)
             .default_value(entry.text("default"))
             .hide_possible_values(value.contains('|'));
     }
+    // The option may be given without a value, and then has the implied one.
     if let Some(implied) = entry.text("implied") {
         arg = arg.num_args(0..=1).default_missing_value(implied);
     }

@@ -177,9 +177,9 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
         RunError::CannotDo(why) => Outcome::CannotDo(why.text(language)),
         error => Outcome::Failed(error.to_message().text(language)),
     })?;
-    let head = Ran { seed, place: mode, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended };
+    let summary = Ran { seed, place: mode, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended };
     let results = RunResults {
-        report: Report::of(&experiment, &ran.measures, head),
+        report: Report::of(&experiment, &ran.measures, summary),
         measures: &ran.measures,
         ended: ran.ended,
         unfinished: &unfinished,

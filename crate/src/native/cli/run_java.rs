@@ -1,4 +1,4 @@
-//! `steplog run` for Java files. Standard output is only the programs'.
+//! `steplog run` for Java files. Only the output of the Java programs goes to standard output.
 
 use std::io::Write;
 use std::path::Path;
@@ -73,6 +73,7 @@ fn options(arguments: &Arguments) -> JavaOptions {
         return JavaOptions::simulated(brokers, topics, seed, until, language);
     }
 
+    // With `--bootstrap` the cluster exists already, so no brokers are started.
     let brokers = arguments.bootstrap.is_none().then_some(brokers);
     JavaOptions { brokers, topics, seed: seed.unwrap_or_else(random_seed), until, language }
 }

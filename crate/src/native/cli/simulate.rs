@@ -154,16 +154,16 @@ fn open_command(arguments: &str) -> String {
 /// The lowest seed that violates the rule's invariant when the rule is disabled.
 fn first_violation(rule: &RuleText, seeds: RangeInclusive<u64>) -> Option<(u64, Failure)> {
     let first: Mutex<Option<(u64, Failure)>> = Mutex::new(None);
-    let end = AtomicU64::new(*seeds.end());
+    let last_seed_to_try = AtomicU64::new(*seeds.end());
     let progress = progress_bar(seeds.end() - seeds.start() + 1, format!("without {}", rule.name));
 
     on_all_cores(seeds, |seed| {
-        // Lower seeds that are still running may yet replace the first violation.
-        if seed <= end.load(Ordering::Relaxed)
+        // After a violation, higher seeds are skipped. A lower seed that is still running may yet replace it.
+        if seed <= last_seed_to_try.load(Ordering::Relaxed)
             && let Err(failure) = run(seed, Some(rule.rule)).inspect(|_| progress.inc(1))
             && failure.breaks() == Some(rule.breaks)
         {
-            end.fetch_min(seed, Ordering::Relaxed);
+            last_seed_to_try.fetch_min(seed, Ordering::Relaxed);
             let mut first = first.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
             if first.as_ref().is_none_or(|(lowest, _)| seed < *lowest) {
                 *first = Some((seed, failure));

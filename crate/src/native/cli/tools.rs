@@ -17,7 +17,7 @@ use crate::native::text;
 use crate::node::{CallId, Command, ConsoleInput, ConsoleOutput, Reply};
 use crate::tools::{Environment, Tool, ToolKind};
 
-/// How far reading may be ahead of the producer.
+/// How many lines of standard input may be read before the console producer has taken them.
 const UNCONSUMED_LINES_MAX: usize = 1024;
 /// A process that a signal ends exits with this plus the signal's number.
 const SIGNALLED: i32 = 128;
@@ -114,11 +114,13 @@ impl ToolInput {
     }
 }
 
+/// Runs the tool with its input and output threads, and returns its exit code.
 async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
     let (orders, order_receiver) = mpsc::unbounded_channel();
     let input = ToolInput(orders);
     let (output, output_receiver) = channel();
     let (exit_sender, exit) = oneshot::channel();
+    // This bounded channel is a semaphore. It holds one item for each line that the producer has not taken yet.
     let (reserve_line, unconsumed_lines) = sync_channel(UNCONSUMED_LINES_MAX);
     let mut signals = StopSignals::install()?;
 
@@ -147,14 +149,15 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
         }
 
         tokio::pin!(exit);
-        let mut signalled = None;
+        let mut signal_exit_code = None;
         loop {
             let received = tokio::select! {
-                code = &mut exit => return Ok(signalled.unwrap_or(code.unwrap_or(1))),
-                signal = signals.next() => signal,
-            };
-            // A second signal waits neither for the cluster nor for a full pipe.
-            if let Some(code) = signalled.replace(SIGNALLED + received.number) {
+            code = &mut exit => return Ok(signal_exit_code.unwrap_or(code.unwrap_or(1))),
+                            signal = signals.next() => signal,
+                        };
+            // The first signal interrupts the tool, which then closes cleanly. A second signal exits at once, without
+            // waiting for the cluster or for a full pipe.
+            if let Some(code) = signal_exit_code.replace(SIGNALLED + received.number) {
                 return Ok(code);
             }
             input.send(ConsoleInput::Interrupt);
@@ -169,7 +172,7 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
     }
 }
 
-/// Returns the tool's exit code once everything before it is written.
+/// Writes the tool's output until the tool exits, and returns its exit code. That is 1 if the tool has sent none.
 fn write_output(output: &Receiver<ConsoleOutput>, input: &ToolInput) -> i32 {
     let mut stdout = io::stdout().lock();
     // A Windows console rejects bytes that are not UTF-8.

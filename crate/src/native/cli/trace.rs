@@ -87,6 +87,7 @@ impl Describer<'_> {
     fn describe(&self, event: &Event) -> Map<String, Json> {
         let mut object = Map::new();
         object.insert("event".into(), event.id.ordinal.into());
+        // Times count from the end of the warm-up, so the events of the warm-up have negative times.
         let begun = self.lab.begun().unwrap_or(Instant::ZERO);
         object.insert("us".into(), (event.at.0.cast_signed() - begun.0.cast_signed()).into());
         object.insert("node".into(), event.process().map_or(Json::Null, |process| self.name(process)));

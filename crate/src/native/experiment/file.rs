@@ -9,7 +9,7 @@ use super::{FindError, catalog};
 use crate::experiment::reader::{Catalog, ReadError, editor};
 use crate::message::{Argument, Language, Message, message};
 
-/// Far above any real experiment; it stops a data file or a device from being read into memory.
+/// The largest file that is read. It is far above any real experiment, and keeps a data file or a device out of memory.
 const SIZE_MAX_MIB: usize = 4;
 
 pub(crate) struct File {
@@ -27,7 +27,8 @@ impl File {
         }
 
         let file = file_at(name);
-        if !name.contains(['/', '\\', '.']) && !file.exists() {
+        let looks_like_path = name.contains(['/', '\\', '.']);
+        if !looks_like_path && !file.exists() {
             return Err(FindError::Unknown(name.to_string()));
         }
 
@@ -91,7 +92,7 @@ fn experiment_name(file: &Path) -> Option<String> {
     file.file_stem().map(|stem| stem.to_string_lossy().into_owned())
 }
 
-/// A directory stands for its experiment.toml.
+/// The experiment file that `path` means: the path itself, or the experiment.toml in it if it is a directory.
 pub(crate) fn file_at(path: &str) -> PathBuf {
     let path = Path::new(path);
     if path.is_dir() { path.join("experiment.toml") } else { path.to_path_buf() }
@@ -106,6 +107,7 @@ fn invalid(message: Message) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, message)
 }
 
+/// Reads a whole file. Fails with `too_large` if it exceeds `SIZE_MAX_MIB`, which one extra byte is read to detect.
 fn read(path: &Path, too_large: Message) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     std::fs::File::open(path)?

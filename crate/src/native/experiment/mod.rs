@@ -1,7 +1,7 @@
 //! Experiments as files: finds one by name or path and gives its text to the reader.
 //!
-//! In: `book/experiments/<name>/experiment.toml`. Out: a [`Lesson`], or the [`Experiment`] of its default variant.
-//! The project's own are part of the binary, so `steplog run NAME` works anywhere.
+//! It reads `book/experiments/<name>/experiment.toml` into a [`Lesson`], or the [`Experiment`] of its default variant.
+//! The project's experiments are part of the binary, so `steplog run NAME` works anywhere.
 
 mod catalog;
 mod file;

@@ -14,13 +14,16 @@ use crate::native::logging::STORAGE;
 
 #[derive(Debug)]
 pub(super) enum Job {
+    /// Flush the deferred files of this directory.
     Finish(Arc<Directory>),
+    /// Remove the file or the directory tree at this path.
     Remove(String),
 }
 
 /// The handle of the background thread. Dropping it abandons the queued jobs, as a crash would.
 #[derive(Debug)]
 pub(super) struct Background {
+    /// The job queue and the thread. It is `None` only during `drop`.
     running: Option<(Sender<Job>, AssertUnwindSafe<JoinHandle<()>>)>,
     is_stopping: Arc<AtomicBool>,
 }
@@ -54,6 +57,7 @@ impl Drop for Background {
     }
 }
 
+/// Carries out the jobs in rounds. A round takes all queued jobs, so that many directories can share one sync.
 fn run(environment: &Environment, jobs: &Receiver<Job>, is_stopping: &AtomicBool) {
     let is_running = || !is_stopping.load(Ordering::Relaxed);
     while let Ok(first) = jobs.recv()

@@ -1,7 +1,8 @@
 //! Keeps the disk within its share of the process's file descriptors.
 //!
-//! Most of the share is a cache of open files. Unsent file ranges may pin up to half of that. The rest is for files that
-//! are opened for one operation.
+//! Most of the share is a cache of open files. A fetch response that is not yet sent refers to a range of a file, and
+//! pins that file's descriptor: it stays open even if the cache evicts it. At most half of the open descriptors are
+//! pinned in this way. The rest of the share is for flushes, and for files that are opened for one operation.
 
 use std::fs::File;
 use std::io;
@@ -17,15 +18,18 @@ use crate::native::os;
 /// The descriptors for single operations. The node's thread and the background thread each need two to remove a
 /// directory.
 const TEMPORARY: usize = 4;
+/// The most queued flushes that may run at once. Each needs a descriptor.
 const FLUSHES_MAX: usize = 16;
-/// If the process is out of descriptors and the cache is empty, only another thread can release one.
+/// How long to wait if the process is out of descriptors and the cache is empty. Only another thread can release one
+/// then.
 const RETRY_DELAY: Duration = Duration::from_millis(10);
 const RETRIES: usize = 500;
 
 #[derive(Debug, Default)]
 struct Counts {
-    /// Includes evicted descriptors that are still in use.
+    /// How many descriptors are open, including evicted ones that are still in use.
     open: AtomicUsize,
+    /// How many descriptors have at least one pin.
     pinned: AtomicUsize,
 }
 
@@ -41,7 +45,8 @@ impl Descriptor {
     /// if the process allows fewer than the capacity.
     pub fn can_pin(&self) -> bool {
         let Counts { open, pinned } = &*self.counts;
-        self.pins.load(Ordering::Relaxed) > 0 || 2 * pinned.load(Ordering::Relaxed) < open.load(Ordering::Relaxed)
+        let is_already_pinned = self.pins.load(Ordering::Relaxed) > 0;
+        is_already_pinned || 2 * pinned.load(Ordering::Relaxed) < open.load(Ordering::Relaxed)
     }
 }
 
@@ -89,6 +94,7 @@ pub(super) struct Descriptors {
 }
 
 impl Descriptors {
+    /// `share` is the number of descriptors that the disk may use. Up to a sixteenth of them are kept for flushes.
     pub fn new(share: usize) -> Descriptors {
         let flushes = (share / 16).clamp(1, FLUSHES_MAX);
         Descriptors {
@@ -124,7 +130,7 @@ impl Descriptors {
         let _closed_outside_the_lock = locked(&self.cache).remove(file);
     }
 
-    /// Returns false if the cache is empty.
+    /// Evicts the least recently used descriptor. Returns false if the cache is empty.
     fn evict_oldest(&self) -> bool {
         let evicted = locked(&self.cache).remove_oldest();
         evicted.is_some()

@@ -1,5 +1,9 @@
 //! Tracks what in a directory is not yet on stable storage, and puts it there from any thread.
 //!
+//! A file is *deferred* if it has been written and its fsync is still to come. To *finish* it is to do that fsync. A
+//! deferred file is *staged* if its new content is in `NAME.tmp`, which is renamed to `NAME` after the fsync. The
+//! *names* of a directory are its entries, which need an fsync of the directory itself.
+//!
 //! The node may rename the directory, or replace a file again, while another thread flushes. So every operation on a path
 //! holds the directory's lock, and no fsync does.
 
@@ -96,12 +100,14 @@ struct State {
     changes: u64,
     /// The value of `changes` before the latest sync.
     synced: u64,
-    /// The change of the parent that gave this directory its name.
+    /// The value of the parent's `changes` when this directory was created in it.
     named_by: u64,
+    /// The files that wait for their fsync, by name.
     deferred: BTreeMap<String, Deferred>,
     next_version: u64,
-    /// Counts the deferred flushes of the whole directory, and how many of them are complete.
+    /// How many deferred flushes of the whole directory have been requested.
     flushes_requested: u64,
+    /// How many of `flushes_requested` are complete.
     flushes_done: u64,
     /// A failed fsync may succeed when it is repeated, although the data is lost. So the error is permanent.
     failure: Option<DiskError>,
@@ -118,6 +124,7 @@ pub(super) enum WriteMode {
 /// A file that is waiting for its fsync.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Deferred {
+    /// Changes with each write, which shows whether the file was written again during an fsync.
     version: u64,
     /// The content is in a `.tmp` file, which is renamed after the fsync.
     is_staged: bool,
@@ -172,8 +179,9 @@ impl Directory {
         state.changes
     }
 
-    /// Runs an operation that creates a file, and creates the directory for it if necessary. A log directory that is gone
-    /// must not come back empty.
+    /// Runs an operation that creates a file. If that fails because this directory does not exist, creates the
+    /// directory and runs the operation again. A log directory, which has no parent, is never created here: if it is
+    /// gone, it must not come back empty.
     pub fn creating<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
         let result = match (operation(), &self.parent) {
             (Err(error), Some(parent)) if error.kind() == ErrorKind::NotFound => {
@@ -244,6 +252,8 @@ impl Directory {
         state.defer(name, is_staged);
     }
 
+    /// Requests a deferred flush of the whole directory. It is carried out before the next flush of a file in one of
+    /// its subdirectories.
     pub fn request_flush(&self) {
         locked(&self.state).flushes_requested += 1;
     }
@@ -319,6 +329,8 @@ impl Directory {
         })
     }
 
+    /// Flushes files until `name` is no longer deferred. That takes several rounds if `name` has to wait for other
+    /// files, or is written again during its fsync.
     fn try_finish(&self, name: &str) -> io::Result<()> {
         loop {
             let state = locked(&self.state);
@@ -344,7 +356,8 @@ impl Directory {
     /// Completes a deferred file after its fsync. Returns false if the file has been written again since, or has to
     /// wait for another.
     fn commit(&self, name: &str, deferred: Deferred) -> io::Result<bool> {
-        // Freeing a file's blocks can be slow. If it is open, that happens when it is closed, after the lock is released.
+        // Freeing the blocks of the replaced file can be slow. Keeping that file open delays this until it is closed.
+        // The variable is declared before the lock, so it is dropped after the lock is released.
         let _replaced;
         let mut state = locked(&self.state);
         let is_rewritten = state.deferred.get(name) != Some(&deferred);
@@ -406,7 +419,9 @@ impl Directory {
         if directories.len() <= SYNC_TOGETHER_MIN {
             return;
         }
-        let environment = &directories[SYNC_TOGETHER_MIN].environment;
+        // All directories of a disk share one environment. A flush log needs the fsync of each file, to record its
+        // length.
+        let environment = &directories[0].environment;
         if environment.flush_log.get().is_some() {
             return;
         }
@@ -426,6 +441,7 @@ impl Directory {
         }
 
         for (directory, (changes, deferred)) in directories.iter().zip(before) {
+            // A staged file is committed only after all unstaged files are.
             let (staged, unstaged): (Vec<_>, Vec<_>) = deferred.into_iter().partition(|(_, file)| file.is_staged);
             for (name, deferred) in unstaged.into_iter().chain(staged) {
                 let _ = directory.commit(&name, deferred);

@@ -1,16 +1,20 @@
 //! A map that knows its least recently used entry. Every operation takes constant time.
+//!
+//! The entries form a circular doubly linked list, whose links are stored in a vector and refer to each other by index.
 
 use std::collections::HashMap;
 
 use crate::disk::FileId;
 
-/// The link without an entry, which joins the newest and the oldest in a ring.
+/// The index of the sentinel link, which has no entry. Its `newer` is the oldest entry, and its `older` is the newest.
 const HEAD: usize = 0;
 
 #[derive(Debug)]
 pub(super) struct Lru<T> {
+    /// The index of each file's link.
     positions: HashMap<FileId, usize>,
     links: Vec<Link<T>>,
+    /// The indexes of the links that are free for reuse.
     vacant: Vec<usize>,
 }
 
@@ -30,7 +34,7 @@ impl<T> Lru<T> {
         Lru { positions: HashMap::new(), links: vec![Link::VACANT], vacant: Vec::new() }
     }
 
-    /// Makes the entry the newest.
+    /// Returns the value for `file`, and makes its entry the newest.
     pub fn get(&mut self, file: FileId) -> Option<&T> {
         let at = *self.positions.get(&file)?;
         self.unlink(at);
@@ -57,7 +61,8 @@ impl<T> Lru<T> {
     }
 
     pub fn remove_oldest(&mut self) -> Option<T> {
-        let (file, _) = self.links[self.links[HEAD].newer].entry.as_ref()?;
+        let oldest = self.links[HEAD].newer;
+        let (file, _) = self.links[oldest].entry.as_ref()?;
         self.remove(*file)
     }
 

@@ -135,6 +135,7 @@ impl FileDisk {
         Ok((open, descriptor))
     }
 
+    /// The `Directory` for a path. It is registered, together with its parents, when it is first used.
     fn directory(&mut self, path: &str) -> Arc<Directory> {
         if let Some(used) = self.directories.get(path) {
             return Arc::clone(&used.directory);
@@ -172,7 +173,7 @@ impl FileDisk {
 
     /// The used directories at and below a path.
     fn tree(&self, path: &str) -> impl Iterator<Item = &UsedDirectory> {
-        // '0' is the character after '/'.
+        // '0' is the character after '/', so this range has exactly the paths that start with `path/`.
         let below = self.directories.range(format!("{path}/")..format!("{path}0"));
         self.directories
             .get(path)
@@ -198,12 +199,14 @@ impl FileDisk {
             .collect()
     }
 
-    /// Lets the open files at and below a path outlive their names.
+    /// Prepares the open files at and below a path for the removal of their names. They cannot be reopened afterwards,
+    /// so each keeps its descriptor.
     fn detach(&mut self, path: &str) -> Result<(), DiskError> {
         self.write_buffered()?;
         for file in [self.open_at(path), self.open_below(path)].concat() {
             let (open, descriptor) = self.handle_mut(file)?;
             open.removed = Some(descriptor);
+            // The file stays open under its id, but is no longer listed in its directory or held by the cache.
             if let Some(open) = self.unregister(file) {
                 self.open.insert(file, open);
             }
@@ -318,13 +321,15 @@ impl Disk for FileDisk {
         self.write_buffered()?;
         let (open, descriptor) = self.handle_mut(file)?;
         open.append(&descriptor.file, parts).map_err(|error| {
-            // What was written before the error must not look like a batch.
+            // Remove what was written before the error, so that it is not later read as a batch.
             let truncation = descriptor.file.set_len(open.len);
             open.location.error(truncation.err().unwrap_or(error))
         })
     }
 
     fn append_buffered(&mut self, file: FileId, header: &[u8], records: Bytes) -> Result<(), DiskError> {
+        // An append is buffered only if its descriptor can stay open and its space is allocated, so that the later
+        // write cannot fail for lack of either.
         if let Some(buffer) = self.write_buffer.clone().filter(|buffer| !buffer.is_full()) {
             let (open, descriptor) = self.handle_mut(file)?;
             let bytes = (header.len() + records.len()) as u64;
@@ -337,7 +342,8 @@ impl Disk for FileDisk {
         self.append(file, &[header, &records])
     }
 
-    /// This write does not wait for buffered appends: after a crash, recovery rebuilds the indexes that it writes.
+    /// Unlike the other operations, this does not write the buffered appends first. It is used for indexes, which
+    /// recovery rebuilds after a crash.
     fn write_at(&mut self, file: FileId, position: u64, bytes: &[u8]) -> Result<(), DiskError> {
         let (open, descriptor) = self.handle_mut(file)?;
         descriptor
@@ -366,6 +372,7 @@ impl Disk for FileDisk {
         self.write_buffered()?;
         let open = self.handle(file)?;
         let descriptor = descriptor(&self.environment, file, open)?;
+        // If too many descriptors are pinned already, copy the bytes instead of referring to the file.
         if !descriptor.can_pin() {
             return self.read(file, position, len).map(Slice::Bytes);
         }
@@ -462,7 +469,8 @@ impl Disk for FileDisk {
         true
     }
 
-    /// Journaling file systems keep the changes to one directory in order, as Kafka assumes too.
+    /// Only records the request. That is safe because journaling file systems keep the changes to one directory in
+    /// order, as Kafka assumes too.
     fn flush_directory_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
         self.directory(directory).request_flush();
         Ok(())
@@ -509,6 +517,7 @@ impl Disk for FileDisk {
     }
 
     fn finish_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
+        // Collect the directory and its direct subdirectories.
         let top = self.directory(directory);
         let is_child = |child: &&Arc<Directory>| child.parent.as_ref().is_some_and(|parent| Arc::ptr_eq(parent, &top));
         let with_prefix = self
@@ -522,7 +531,7 @@ impl Disk for FileDisk {
             .collect();
         all.push(top);
 
-        // The second round syncs the renames of the first.
+        // The first call syncs the files' contents and renames the staged ones. The second call syncs those renames.
         Directory::finish_together(&all);
         Directory::finish_together(&all);
         all.iter()

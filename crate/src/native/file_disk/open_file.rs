@@ -33,7 +33,7 @@ pub(super) struct OpenFile {
     pub location: Location,
     pub len: u64,
     pub preallocated: Preallocated,
-    /// A file that was removed cannot be reopened, so it keeps its descriptor.
+    /// The descriptor of a file that was removed. Such a file cannot be reopened, so it keeps its descriptor here.
     pub removed: Option<Arc<Descriptor>>,
 }
 
@@ -57,7 +57,8 @@ impl OpenFile {
         Ok(())
     }
 
-    /// Returns whether blocks are allocated for `bytes` more bytes.
+    /// Allocates more blocks if the file is large and `bytes` more bytes would not fit. Returns whether the blocks for
+    /// these bytes are allocated.
     pub fn preallocate(&mut self, file: &File, bytes: u64) -> bool {
         let needed = self.len + bytes;
         if needed > self.preallocated.end.max(PREALLOCATE_FROM_BYTES) {

@@ -1,8 +1,8 @@
 //! Collects appends, so that the requests which a server has read together cost one write for each file.
 //!
-//! The shell writes the buffer before it sends anything, and the disk before any operation that could observe it. So
-//! acknowledged records still survive a process crash. Appends are buffered only within preallocated space, where the
-//! disk cannot be full.
+//! The shell writes the buffer out before it sends anything. The disk writes it out before any operation that could
+//! observe the appends. So acknowledged records still survive a process crash. Appends are buffered only within
+//! preallocated space, where the write cannot fail because the disk is full.
 
 use std::sync::{Arc, Mutex};
 
@@ -11,7 +11,8 @@ use bytes::Bytes;
 use super::{SharedFile, locked};
 use crate::disk::{DiskError, FileId};
 
-/// Further files are written at once. Each holds a descriptor, and they are searched one by one.
+/// The most files that can have buffered appends. Beyond that, appends are written at once. The limit is low because
+/// each file holds a descriptor, and the files are searched one by one.
 const FILES_MAX: usize = 64;
 
 #[derive(Debug, Default)]

@@ -11,7 +11,8 @@ const EMBEDDED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/java_libra
 /// Set by the build script in debug builds.
 const SOURCE_DIRECTORY: Option<&str> = option_env!("STEPLOG_JAVA_SOURCES");
 
-/// The name and text of each file. Only the page can be without them.
+/// The name and text of each file. This always returns `Some`: only the page's version of this function can lack the
+/// files.
 pub(crate) fn files() -> Option<Vec<(String, String)>> {
     if let Some(directory) = SOURCE_DIRECTORY
         && let Ok(files) = sources::read_directory(Path::new(directory))

@@ -13,6 +13,7 @@ use super::{Response, response, text};
 static MEDIA_TYPES: LazyLock<BTreeMap<&str, &str>> =
     LazyLock::new(|| serde_json::from_str(include_str!("media-types.json")).expect("the table is valid JSON"));
 
+/// Responds with the file of the site that `uri` names. A directory is served by its index.html.
 pub(super) fn of_site(site: &Path, uri: &Uri) -> Response {
     let not_found = || text(StatusCode::NOT_FOUND, "The site has no such file.");
     let path = uri.path().trim_start_matches('/');

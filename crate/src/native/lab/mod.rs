@@ -36,7 +36,8 @@ type Response = hyper::Response<Full<Bytes>>;
 /// The watched file's path in URLs. Its last part names the experiment in share links.
 const WATCHED: &str = "watched/experiment.toml";
 
-/// A browser opens six. Further connections wait, and hyper closes one that sends no request for 30 seconds.
+/// The most HTTP connections at a time; a browser opens six. Further connections wait, and hyper closes one that sends
+/// no request for 30 seconds.
 const CONNECTIONS_MAX: usize = 256;
 
 pub(super) struct LabServer {

@@ -24,9 +24,10 @@ const FILE: &str = "experiment.toml";
 const FILE_BYTES_MAX: usize = 1 << 20;
 const NODES_MAX: usize = 12;
 const RUN_MAX: Duration = Duration::from_secs(600);
+/// How long a run may take to stop after SIGTERM, before it is killed.
 const STOP_MAX: Duration = Duration::from_secs(10);
 
-/// A broker key with one of these words names a path or an address.
+/// A broker key with one of these words names a path or an address, which a page must not choose.
 const REFUSED_WORDS: [&str; 8] = ["dir", "dirs", "path", "location", "listener", "listeners", "servers", "voters"];
 
 pub(super) struct Runs {

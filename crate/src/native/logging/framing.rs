@@ -2,7 +2,7 @@
 
 use crate::wire::ApiKey;
 
-/// The API key, version, correlation id and the length of the client id.
+/// The size of the shortest request header: the API key, version, correlation id and the length of the client id.
 const HEADER_BYTES_MIN: i32 = 10;
 
 #[derive(Debug, Default)]
@@ -10,7 +10,7 @@ pub(super) struct Framing {
     /// The size and API key of the next frame, as far as they have arrived.
     head: [u8; 6],
     head_length: usize,
-    /// What is left of the current frame.
+    /// How many bytes of the current frame are still to be skipped.
     remaining: usize,
     /// What is wrong with the first invalid frame.
     pub problem: Option<String>,
@@ -27,6 +27,7 @@ impl Framing {
             self.head[self.head_length] = *byte;
             self.head_length += 1;
 
+            // The size is checked as soon as its four bytes have arrived, and the API key after two more.
             let [size @ .., key_high, key_low] = self.head;
             if self.head_length == size.len() {
                 self.problem = size_problem(size, frame_bytes_max);
@@ -34,6 +35,7 @@ impl Framing {
                 let key = i16::from_be_bytes([key_high, key_low]);
                 self.problem = ApiKey(key).api().is_none().then(|| format!("unknown API key {key}"));
                 self.head_length = 0;
+                // The size includes the two bytes of the API key, which have been read already.
                 self.remaining = i32::from_be_bytes(size) as usize - size_of::<i16>();
             }
         }

@@ -9,7 +9,7 @@ use crate::config::{BROKER_KEYS, GROUP_KEYS, TOPIC_KEYS};
 use crate::metadata::{BROKER_RESOURCE, GROUP_RESOURCE, MetadataImage, TOPIC_RESOURCE};
 use crate::native::server_settings::is_listener_limit;
 
-/// Kafka applies these at once. Here they are read only from the static configuration.
+/// Kafka applies a dynamic change of these keys at once. Here they are read only from the static configuration.
 const STATIC_ONLY: [&str; 2] = ["listeners", "listener.security.protocol.map"];
 
 /// The metadata as of the previous inspection.
@@ -17,6 +17,7 @@ const STATIC_ONLY: [&str; 2] = ["listeners", "listener.security.protocol.map"];
 pub(super) struct MetadataLog {
     end_offset: i64,
     is_fenced: BTreeMap<i32, bool>,
+    /// The dynamic configuration of each resource, by the resource's type and name.
     configs: BTreeMap<(i8, String), BTreeMap<String, String>>,
 }
 
@@ -44,6 +45,7 @@ impl MetadataLog {
 
     /// Warns about changed keys that have no effect, with one line per key, however many resources set it.
     fn warn_about_new_keys(&self, image: &MetadataImage) {
+        // The names of the resources, by the kind of resource and the key.
         let mut ignored: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
         for (resource @ (kind, name), configs) in &image.configs {
             let (label, table) = match *kind {
@@ -62,7 +64,9 @@ impl MetadataLog {
                     continue;
                 }
 
-                if STATIC_ONLY.contains(&key.as_str()) || !table.find(key).is_some_and(|key| key.is_acted_on()) {
+                let has_effect =
+                    !STATIC_ONLY.contains(&key.as_str()) && table.find(key).is_some_and(|entry| entry.is_acted_on());
+                if !has_effect {
                     let shown_name = if name.is_empty() { "<default>" } else { name };
                     ignored.entry((label, key)).or_default().push(shown_name);
                 }
@@ -70,6 +74,7 @@ impl MetadataLog {
         }
 
         for ((label, key), names) in ignored {
+            // The line names the first resource, and counts the others.
             let name = names.first().copied();
             let others = Some(names.len() - 1).filter(|count| *count > 0);
             warn!(target: CONFIG, key, name, others, "This {label} configuration key is stored but has no effect in steplog");

@@ -85,6 +85,7 @@ impl Options {
         let parsed = directives.parse::<Targets>();
         let targets = parsed.as_ref().cloned().unwrap_or_default();
         let default = targets.default_level().unwrap_or(LevelFilter::INFO);
+        // The node's span is at the error level. It is always enabled, so that every line names the node.
         let targets = targets.with_default(default).with_target(NODE, LevelFilter::ERROR);
 
         let layer = tracing_subscriber::fmt::layer().with_writer(writer::start);

@@ -1,4 +1,4 @@
-//! Log lines for the server's notes.
+//! Log lines for the server's notes. A [`Note`] is an effect by which the core reports what has happened in it.
 
 use std::collections::HashMap;
 
@@ -18,8 +18,8 @@ macro_rules! info_if {
     };
 }
 
-/// Whether a topic is internal. The fifty partitions of such a topic change together, which would bury the lines about
-/// the user's topics.
+/// Whether a topic is internal. Changes to such a topic are logged only at debug, because its fifty partitions change
+/// together and would hide the lines about the user's topics.
 pub(super) fn is_internal(topic: &str) -> bool {
     matches!(topic, "__consumer_offsets" | "__transaction_state" | "__share_group_state")
 }
@@ -43,6 +43,7 @@ impl NoteLog {
         NoteLog { node_id, is_shutting_down: false, led: HashMap::new(), prune_at: 0 }
     }
 
+    /// Removes deleted topics from `led`. To keep the cost low, this is done only when the map has doubled in size.
     pub fn forget_deleted_topics(&mut self, image: &MetadataImage) {
         if self.led.len() > self.prune_at {
             self.led
@@ -61,7 +62,8 @@ impl NoteLog {
             }
             Note::TopicCreated { topic, partitions } => info!(target: REPLICATION, topic, partitions, "Topic created"),
             Note::PartitionChanged { partition, leader, leader_epoch, partition_epoch, in_sync_replicas, .. } => {
-                self.partition_changed(partition, *leader, *leader_epoch, *partition_epoch == 0, in_sync_replicas);
+                let is_new = *partition_epoch == 0;
+                self.partition_changed(partition, *leader, *leader_epoch, is_new, in_sync_replicas);
             }
             Note::BecameFollower { partition, leader, leader_epoch } if *leader != NO_LEADER => info_if!(
                 *leader_epoch > 0 && !is_internal(&partition.topic),
@@ -153,7 +155,8 @@ impl NoteLog {
         }
     }
 
-    /// The leader reports elections and ISR changes, so that a cluster logs each once.
+    /// Logs an election or an ISR change. Only the partition's leader does, so that a cluster logs each change once. If
+    /// the partition is left without a leader, its previous leader logs that.
     fn partition_changed(
         &mut self,
         partition: &TopicPartition,
@@ -164,7 +167,8 @@ impl NoteLog {
     ) {
         let is_notable = !is_new && !is_internal(&partition.topic);
         if leader != self.node_id {
-            if self.led.remove(partition).is_some() && leader == NO_LEADER && !self.is_shutting_down {
+            let was_leader = self.led.remove(partition).is_some();
+            if was_leader && leader == NO_LEADER && !self.is_shutting_down {
                 warn!(target: REPLICATION, partition = name(partition), leader_epoch, "Partition has no leader");
             }
             return;

@@ -8,12 +8,15 @@ use crate::config::{ServerConfig, broker_key};
 use crate::metadata::MetadataImage;
 use crate::node::{Duration, Instant, Note};
 
+/// How long a node is without a controller before it warns.
 const NO_CONTROLLER_AFTER: Duration = Duration::from_ms(10_000);
-/// Longer than an ordinary registration takes.
+/// How long a broker tries to register before it logs that it waits for its previous session to expire. This is longer
+/// than an ordinary registration takes.
 const OLD_SESSION_AFTER: Duration = Duration::from_ms(3_000);
 /// Added to two session timeouts, after which the session of a crashed process has certainly expired.
 const DUPLICATE_MARGIN: Duration = Duration::from_ms(5_000);
 
+/// What keeps a node from making progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Obstacle {
     NoController,
@@ -27,6 +30,7 @@ pub(super) struct ProgressLog {
     pub is_serving: bool,
     controller: Option<i32>,
     obstacle: Option<Obstacle>,
+    /// When the obstacle began, or a controller was last elected.
     since: Instant,
     /// How long the obstacle had lasted at the previous check.
     lasted: Duration,

@@ -1,6 +1,6 @@
 //! Log lines for inbound connections and requests: why one was closed or rejected and, at debug, every request.
 //!
-//! Above debug, requests on the data path are not decoded, timed or stored.
+//! Unless the level is debug or trace, requests on the data path are not decoded, timed or stored.
 
 use std::collections::BTreeMap;
 
@@ -70,11 +70,13 @@ impl Request {
 
 #[derive(Debug)]
 pub(super) struct RequestLog {
+    /// The number of the broker's listeners. The controller's listeners are numbered after them.
     client_listeners: usize,
     frame_bytes_max: i32,
     logs_every_request: bool,
     connections: BTreeMap<ConnId, Connection>,
     pending: BTreeMap<ConnId, Request>,
+    // Each kind of line has its own rate limit.
     closed: Throttle,
     rejected: Throttle,
     memory_full: Throttle,
@@ -128,7 +130,7 @@ impl RequestLog {
         }
     }
 
-    /// Takes the effects of one input.
+    /// Logs what the effects of one input show: requests, responses, rejections and closed connections.
     pub fn observe_effects(&mut self, effects: &[Effect], now: Instant) {
         for (index, effect) in effects.iter().enumerate() {
             match &effect.kind {
@@ -176,6 +178,7 @@ impl RequestLog {
         });
     }
 
+    /// Keeps a request until its response is sent. A request that gets no response is logged at once.
     fn begin(&mut self, conn: ConnId, mut request: Request) {
         if let Some(Connection { frames: Some(frames), .. }) = self.connections.get_mut(&conn)
             && let Ok(Some(bytes)) = frames.next_frame()
@@ -192,6 +195,7 @@ impl RequestLog {
         }
     }
 
+    /// Logs the connection's pending request. `response` is `None` if the request ends without one.
     fn complete(&mut self, conn: ConnId, response: Option<&[Slice]>, now: Instant) {
         let Some(request) = self.pending.remove(&conn) else { return };
         let Some(Connection { peer, .. }) = self.connections.get(&conn) else { return };
@@ -200,19 +204,20 @@ impl RequestLog {
         let detail = detail.flatten();
 
         debug!(
-            target: REQUEST,
-            api,
-            version = request.version,
-            correlation_id = request.correlation_id,
-            client_id = request.frame.as_ref().map(RequestFrame::client_id),
-            %peer,
-            request_bytes = request.frame.as_ref().map(|frame| frame.bytes().len()),
-            response_bytes = response.map(|chunks| Slice::total_size(chunks).saturating_sub(4)),
-            duration_us = now.since(request.received).0,
-            error = error.map(ErrorCode::name),
-            detail,
-            "Request"
-        );
+                    target: REQUEST,
+                    api,
+                    version = request.version,
+                    correlation_id = request.correlation_id,
+                    client_id = request.frame.as_ref().map(RequestFrame::client_id),
+                    %peer,
+                    request_bytes = request.frame.as_ref().map(|frame| frame.bytes().len()),
+        // The response's size is logged without its 4-byte length prefix.
+        response_bytes = response.map(|chunks| Slice::total_size(chunks).saturating_sub(4)),
+                    duration_us = now.since(request.received).0,
+                    error = error.map(ErrorCode::name),
+                    detail,
+                    "Request"
+                );
 
         if let Some(error) = error
             && !error.is_retriable()
@@ -225,10 +230,14 @@ impl RequestLog {
         }
     }
 
-    /// Logs why the server closes a connection. `after` starts with that effect, and `before` has the earlier ones.
+    /// Logs why the server closes a connection. `after` starts with the `Close` effect, and `before` has the earlier
+    /// effects of the same input.
     fn close(&mut self, conn: ConnId, (before, after): (&[Effect], &[Effect]), now: Instant) {
         let Some(connection) = self.remove(conn, now) else { return };
         let peer = &connection.peer;
+
+        // If the server refuses a request, a note directly follows the `Close`. Otherwise it closes a connection only
+        // when it exits, or when the connection is idle.
         let is_refused = after
             .get(1)
             .is_some_and(|next| next.kind == EffectKind::Note(Note::ConnectionRefused { conn }));
@@ -284,12 +293,12 @@ fn refusal_reason(conn: ConnId, connection: &Connection, before: &[Effect]) -> S
         }
     }
 
-    let problem = connection.framing.problem.clone();
+    let framing_problem = connection.framing.problem.clone();
     if let Some(error) = produce_error {
         return format!("a Produce request with acks=0 failed with {}", error.name());
     }
     let Some((api, version)) = unanswered else {
-        return problem
+        return framing_problem
             .unwrap_or_else(|| "malformed request header, or a request that cannot get a response".to_owned());
     };
 
@@ -299,7 +308,7 @@ fn refusal_reason(conn: ConnId, connection: &Connection, before: &[Effect]) -> S
             format!("{} v{version} is not supported; use v{} to v{}", api.name, versions.start(), versions.end())
         }
         // A valid Produce request with acks=0 is also unanswered, so an invalid frame after it takes precedence.
-        Some(_) => problem.unwrap_or_else(|| {
+        Some(_) => framing_problem.unwrap_or_else(|| {
             format!(
                 "malformed {} v{version} request, or one with more than {REQUEST_ELEMENTS_MAX} array elements",
                 api.name

@@ -11,7 +11,7 @@ use crate::server::Server;
 /// How often the metadata is inspected, at most. The quorum's timers provide enough inputs to need no timer for this.
 const INSPECT_EVERY: Duration = Duration::from_ms(250);
 
-/// Passes inputs and effects through unchanged.
+/// Wraps a server, and derives log lines from its inputs and effects. Both pass through unchanged.
 pub(crate) struct LoggedServer<D: Disk> {
     pub server: Server<D>,
     requests: RequestLog,
@@ -33,6 +33,7 @@ impl<D: Disk> LoggedServer<D> {
         }
     }
 
+    /// Logs what has changed in the metadata, and what keeps the node from making progress.
     fn inspect(&mut self, now: Instant) {
         self.next_inspection = now + INSPECT_EVERY;
         let Some(image) = self.server.metadata() else { return };

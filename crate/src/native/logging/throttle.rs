@@ -10,7 +10,9 @@ pub(in crate::native) struct Throttle {
     lines_max: u32,
     window: Duration,
     window_start: Instant,
+    /// The lines logged in the current window.
     lines: u32,
+    /// The lines dropped since the last one that was logged.
     suppressed: u64,
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tracing::warn;
 
-/// Lines are dropped while this much is waiting.
+/// New lines are dropped while this many bytes wait to be written.
 const BACKLOG_BYTES_MAX: usize = 4 << 20;
 
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
@@ -25,7 +25,7 @@ fn backlog() -> MutexGuard<'static, Backlog> {
     BACKLOG.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Takes one whole line per write.
+/// Adds lines to the backlog. Each call of `write` must pass one whole line.
 pub(super) struct Writer;
 
 /// Starts the thread, unless it is running.

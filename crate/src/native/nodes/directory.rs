@@ -29,7 +29,7 @@ impl TemporaryDirectory {
         check_data_directory(&parent)
             .map_err(|error| io::Error::new(error.kind(), format!("{error}. Set {variable} to another directory.")))?;
 
-        // An experiment may be named by a path.
+        // The name may be an experiment's path, so keep only characters that are safe in a file name.
         let name: String = name
             .chars()
             .filter(|c| c.is_alphanumeric() || *c == '-')

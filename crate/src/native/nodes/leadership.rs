@@ -39,7 +39,8 @@ pub fn leader(brokers: &impl Brokers, partition: &TopicPartition) -> Result<Part
     wait_for(brokers, partition, &format!("a leader of {topic}-{index}"), |_| true)
 }
 
-/// Makes `broker` the preferred replica and elects it. If it has no replica, it takes over the leader's.
+/// Makes `broker` the preferred replica and elects it. If `broker` has no replica of the partition yet, it replaces the
+/// current leader in the assignment.
 pub fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i32) -> Result<(), String> {
     let name = format!("{}-{}", partition.topic, partition.partition);
     let failed = |cause: String| format!("cannot move the leader of {name} to broker {broker}: {cause}");
@@ -58,6 +59,7 @@ pub fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i
         _ => Err(brokers.timeout_message("the controller")),
     };
 
+    // The preferred replica is the first in the assignment.
     let replaced = if before.replicas.contains(&broker) { broker } else { before.leader };
     let others = before.replicas.into_iter().filter(|id| *id != replaced);
     let replicas: Vec<i32> = [broker].into_iter().chain(others).collect();

@@ -18,10 +18,12 @@ const CAN_BIND_RESERVED_PORT: bool = cfg!(target_os = "linux");
 /// is down, for example as a client's ephemeral port, which would prevent the restart.
 #[derive(Debug)]
 pub struct Ports {
+    /// The port of each listener, by node id and role.
     numbers: BTreeMap<(i32, Role), u16>,
     clients: ClientAddresses,
-    /// Where the brokers listen if a proxy has the ports for clients.
+    /// The ports on which the brokers themselves listen, if a proxy has taken their ports for clients.
     behind_proxy: Option<Box<Ports>>,
+    /// The sockets that keep the ports reserved.
     _held: Vec<BoundPort>,
 }
 
@@ -44,7 +46,11 @@ impl Ports {
         for (offset, listener) in (0..).zip(listeners) {
             let host = bound_host(&clients, listener.1);
             let failed = |port, error: io::Error| (Address { host: host.clone(), port }, error);
-            let wanted = clients.first_port.map_or(Some(0), |first| first.checked_add(offset));
+            let wanted = match clients.first_port {
+                Some(first) => first.checked_add(offset),
+                // Port 0 selects a free port.
+                None => Some(0),
+            };
             let wanted = wanted.ok_or_else(|| failed(u16::MAX, io::Error::other("more ports are needed after it")))?;
             let bound = BoundPort::bind(&host, wanted).map_err(|error| failed(wanted, error))?;
             numbers.insert(*listener, bound.port);

@@ -20,6 +20,7 @@ pub enum ProcessEvent {
     /// The node is ready. Holds the HOST:PORT of its first listener.
     Ready(String),
     Exited {
+        /// The exit status, as text.
         how: String,
         /// Whether it was killed or terminated through its [`NodeProcess`].
         is_requested: bool,
@@ -90,7 +91,8 @@ impl NodeProcess {
         self.running.pid.get()
     }
 
-    /// Sends the signal of a fault. The caller damages the files after a power cut or a lost disk.
+    /// Sends the signal of a fault. A power cut and a lost disk only kill the process here; the caller then damages the
+    /// files.
     pub fn inject(&self, verb: Verb) {
         self.signal(match verb {
             Verb::Kill | Verb::PowerCut | Verb::DiskLost => Signal::Kill,

@@ -37,18 +37,19 @@ pub type Roles = BTreeMap<i32, Vec<Role>>;
 
 /// Brokers 1, 2, … and dedicated controllers. If `controllers` is `None`, every broker is also a controller.
 pub fn roles(brokers: u16, controllers: Option<u16>) -> Roles {
-    let broker = if controllers.is_some() { vec![Role::Broker] } else { vec![Role::Broker, Role::Controller] };
-    let brokers = (1..).take(brokers.into()).map(|id| (id, broker.clone()));
+    let broker_roles = if controllers.is_some() { vec![Role::Broker] } else { vec![Role::Broker, Role::Controller] };
+    let brokers = (1..).take(brokers.into()).map(|id| (id, broker_roles.clone()));
     let controllers = (FIRST_CONTROLLER..).take(controllers.unwrap_or(0).into());
     brokers
         .chain(controllers.map(|id| (id, vec![Role::Controller])))
         .collect()
 }
 
+/// The ids of the nodes that have `role`.
 pub fn with_role(roles: &Roles, role: Role) -> impl Iterator<Item = i32> {
     roles
         .iter()
-        .filter(move |(_, roles)| roles.contains(&role))
+        .filter(move |(_, node_roles)| node_roles.contains(&role))
         .map(|(id, _)| *id)
 }
 
@@ -83,7 +84,8 @@ pub fn keys(roles: &Roles, ports: &Ports, id: i32, directory: &Path) -> BTreeMap
         keys.push(("advertised.listeners", format!("PLAINTEXT://{advertised}")));
     }
 
-    // The internal topics default to three replicas.
+    // By default the internal topics need three replicas, two of them in sync. A smaller cluster gets a replica on each
+    // broker, and accepts writes with one in sync.
     let brokers = with_role(roles, Role::Broker).count();
     if brokers < 3 {
         keys.extend([

@@ -22,7 +22,8 @@ pub const CAN_PAUSE_PROCESSES: bool = cfg!(unix);
 /// The descriptors kept for standard streams, listeners, locks, the runtime, and files that are open for a moment.
 const RESERVED_DESCRIPTORS: u64 = 32;
 
-/// How many files this process may keep open, and how many sockets: each get half of the unreserved descriptors.
+/// How many files this process may keep open. It may keep as many sockets open, because files and sockets each get half
+/// of the unreserved descriptors.
 pub fn descriptor_share() -> usize {
     let half = open_file_limit().map(|limit| limit.saturating_sub(RESERVED_DESCRIPTORS) / 2);
     half.and_then(|half| half.try_into().ok()).unwrap_or(usize::MAX)

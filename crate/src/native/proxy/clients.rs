@@ -44,6 +44,7 @@ pub struct Listening {
     orders: mpsc::UnboundedSender<Order>,
 }
 
+/// A request to the proxy's thread. Each sender carries the result back to the caller, which waits for it.
 enum Order {
     Listen(BrokerPort, Sender<io::Result<tokio::task::JoinHandle<()>>>),
     Close(tokio::task::JoinHandle<()>, Sender<()>),

@@ -56,7 +56,8 @@ pub(super) struct Target {
 struct Connection<H> {
     hooks: H,
     target: Target,
-    /// Whether the first response to a duplicated request has been forwarded, by correlation id.
+    /// The requests that were sent twice, by correlation id. The value says whether the first response has been
+    /// forwarded.
     duplicated: RefCell<BTreeMap<i32, bool>>,
     injector: RefCell<ErrorInjector>,
     stop: StopFlag,
@@ -83,7 +84,8 @@ impl StopFlag {
     }
 }
 
-/// Why forwarding ended in one direction. The greater of the two values decides how the connection is closed.
+/// Why forwarding ended in one direction. If the two directions end differently, the variant that is declared later
+/// decides how the connection is closed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum End {
     /// The sender closed the connection normally.
@@ -155,10 +157,10 @@ impl<H: Hooks> Connection<H> {
         let (mut from_server, mut to_server) = server.into_split();
         let requests = self.forward(Direction::Request, &mut from_client, &mut to_server);
         let responses = self.forward(Direction::Response, &mut from_server, &mut to_client);
-        let (requests, responses) = tokio::join!(requests, responses);
+        let (requests_end, responses_end) = tokio::join!(requests, responses);
         self.hooks.on_close();
 
-        let delay = match requests.max(responses) {
+        let delay = match requests_end.max(responses_end) {
             End::Finished | End::Stopped => return,
             End::Reset => {
                 reset(to_client.as_ref());
@@ -167,10 +169,12 @@ impl<H: Hooks> Connection<H> {
             End::Cut(delay) => delay,
         };
 
-        // Forward nothing, and close both ends normally after the delay. Keep reading: with unread data the kernel
-        // would send a reset instead, which can discard data that was already delivered.
+        // A fault has cut the connection. Forward nothing more, and close both ends normally after the delay. Keep
+        // reading meanwhile: with unread data the kernel would send a reset instead, which can discard data that was
+        // already delivered.
         let _ = tokio::time::timeout(delay, async {
             tokio::join!(discard(&mut from_client), discard(&mut from_server));
+            // Wait out the whole delay, even if both peers have closed.
             std::future::pending::<()>().await;
         })
         .await;
@@ -197,6 +201,7 @@ impl<H: Hooks> Connection<H> {
 
             let forwarded = match frame {
                 Ok(Some(frame)) => self.forward_frame(direction, frame, to).await,
+                // The sender has closed the connection.
                 Ok(None) => {
                     if direction == Direction::Response {
                         self.hooks.on_close();
@@ -217,6 +222,9 @@ impl<H: Hooks> Connection<H> {
     async fn forward_frame(&self, direction: Direction, mut frame: Bytes, to: &mut OwnedWriteHalf) -> Result<(), End> {
         let is_response = direction == Direction::Response;
         let correlation_id = correlation_id(direction, &frame);
+
+        // To inject an error, the injector sends the broker a substitute request. Here it turns the response to that
+        // into the response that the client expects.
         if is_response && correlation_id == Some(SUBSTITUTE_CORRELATION_ID) {
             frame = self
                 .injector
@@ -256,6 +264,7 @@ impl<H: Hooks> Connection<H> {
                 }
                 write_frame(to, &frame).await?;
             }
+            // The client has sent its request once, so it gets only the first of the two responses.
             None if is_response && correlation_id.is_some_and(|id| self.is_duplicate_response(id)) => return Ok(()),
             None | Some(FrameAction::Error(_)) => {}
         }
@@ -263,7 +272,7 @@ impl<H: Hooks> Connection<H> {
         write_frame(to, &frame).await
     }
 
-    /// Whether this is the second response to a duplicated request.
+    /// Records a response, and returns whether it is the second response to a duplicated request.
     fn is_duplicate_response(&self, correlation_id: i32) -> bool {
         let mut duplicated = self.duplicated.borrow_mut();
         match duplicated.get_mut(&correlation_id) {
@@ -281,7 +290,7 @@ impl<H: Hooks> Connection<H> {
 }
 
 pub(super) fn correlation_id(direction: Direction, frame: &[u8]) -> Option<i32> {
-    // A request starts with its API key and version.
+    // In a request, the correlation id follows the API key and version, which take 4 bytes. A response starts with it.
     let at = if direction == Direction::Request { 4 } else { 0 };
     frame.get(at..)?.first_chunk().map(|bytes| i32::from_be_bytes(*bytes))
 }

@@ -2,7 +2,8 @@
 
 use std::collections::VecDeque;
 
-/// A connection that only produces with acks=0 gets no response at all. This is far more than a client has in flight.
+/// The most requests that are remembered; this is far more than a client has in flight. A limit is needed because a
+/// connection that only produces with acks=0 gets no response at all.
 const REQUESTS_MAX: usize = 65_536;
 
 /// Correlation ids and API keys, oldest first.

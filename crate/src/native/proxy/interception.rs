@@ -14,6 +14,7 @@ use crate::native::shell::Clock;
 use crate::wire::messages::metadata::MetadataResponse;
 use crate::wire::{ApiKey, RequestFrame, Uuid, decode_response};
 
+/// A shared handle to the faults and the request log.
 #[derive(Clone)]
 pub struct Interception(Arc<Mutex<State>>);
 
@@ -23,6 +24,7 @@ struct State {
     brokers: Vec<i32>,
     /// The topics' names by id. They come from Metadata responses, which is where the clients get the ids too.
     topic_names: BTreeMap<Uuid, String>,
+    /// The number of the latest connection. Connections are numbered from 1.
     last_conn: u64,
 }
 
@@ -31,7 +33,7 @@ impl Interception {
         Interception(Arc::new(Mutex::new(State { brokers, ..State::default() })))
     }
 
-    /// Returns the fault's id.
+    /// Adds a fault, and returns its id.
     pub fn inject(&self, fault: RequestFault) -> Result<u32, String> {
         let State { interceptor, brokers, .. } = &mut *self.lock();
         interceptor.inject(fault, brokers).map_err(|error| error.to_string())
@@ -96,6 +98,7 @@ impl Hooks for ClientHooks {
     fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<Action> {
         let State { interceptor, topic_names, .. } = &mut *self.interception.lock();
         if direction == Direction::Response {
+            // No fault starts at a response. Only learn the topics' names, and pass the response to the interceptor.
             let topics = self.metadata_response(frame).map(|response| response.topics);
             for topic in topics.unwrap_or_default() {
                 if topic.error_code == 0

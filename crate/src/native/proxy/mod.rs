@@ -1,8 +1,9 @@
 //! TCP proxies that apply frame faults and cut links between real processes.
 //!
-//! `connection` forwards frames for two kinds of listener. [`ClientProxy`] is in front of the brokers, for any client.
-//! [`Proxies`] is between our own clients and nodes: every pair has its own listener, which identifies the connecting side.
-//! It takes the pairs, the frame faults and the nodes' addresses, and returns each side's [`Routes`] and which faults have fired.
+//! There are two kinds of proxy, and `connection` forwards the frames of both. [`ClientProxy`] is in front of the
+//! brokers, for any client. [`Proxies`] is between our own clients and nodes. It has a listener for each pair of a
+//! connecting party and a target, so the listener identifies who connects. Each party gets [`Routes`], which make it
+//! connect to its listeners in place of the nodes.
 
 mod clients;
 mod connection;
@@ -58,9 +59,12 @@ struct FaultInjector {
 }
 
 struct FaultState {
+    /// The fault's index in the experiment.
     index: usize,
     fault: FrameFault,
+    /// Whether the fault counts frames yet.
     armed: bool,
+    /// How many matching frames it has counted.
     seen: u64,
 }
 
@@ -213,7 +217,8 @@ impl Hooks for LinkHooks {
 }
 
 impl FaultInjector {
-    /// Counts a frame for every armed fault that matches it. Returns the action of one whose `nth` frame it is.
+    /// Counts a frame for every armed fault that matches it. If this is a fault's `nth` frame, reports that the fault
+    /// has triggered, and returns its action.
     fn count(&self, is_match: impl Fn(&FrameFault) -> bool) -> Option<Action> {
         let mut faults = self.faults.borrow_mut();
         let mut action = None;

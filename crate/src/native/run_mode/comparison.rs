@@ -43,6 +43,7 @@ pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Resul
 
 fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<(), RunError> {
     let known = BROKER_KEYS.find(key);
+    // Both values are compared in the form in which DescribeConfigs reports them.
     let as_shown = |value: &str| {
         known
             .as_ref()
@@ -65,12 +66,15 @@ fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<
 async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunError> {
     let describe = Command::Admin(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) });
     let entries = with_admin(bootstrap.to_owned(), Routes::default(), move |mut admin| {
-        Ok(match admin.call(describe, RESPONSE_TIMEOUT) {
+        let result = match admin.call(describe, RESPONSE_TIMEOUT) {
             Some(Reply::Configs(entries)) => Ok(entries),
             Some(Reply::Failed(exception)) => Err(Message::verbatim(exception)),
             _ => Err(message!("probe-no-response", seconds = 10)),
-        })
+        };
+        Ok(result)
     });
+
+    // The outer error is a failure to run the admin client, and the inner one a failure of its call.
     let entries = entries.await.map_err(Message::verbatim).flatten();
     entries.map_err(|why| RunError::failed(message!("run-mode-cannot-read-config", node), why))
 }

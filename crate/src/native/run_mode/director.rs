@@ -20,7 +20,8 @@ use crate::ordered::BTreeMap;
 use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
 use crate::sim::{Fault, ProcessId};
 
-/// A shorter wait uses no timer, because tokio rounds those up to 1 ms. A Java program has one after every call.
+/// A wait that is shorter than this uses no timer, because tokio rounds timers up to 1 ms. That matters because a Java
+/// program has such a short wait after every call.
 const TIMER_MIN: Duration = Duration::from_us(200);
 
 pub struct Director {
@@ -29,10 +30,13 @@ pub struct Director {
     clock: Clock,
     /// The party of each [`ProcessId`]: the nodes, then the clients.
     parties: Vec<Party>,
+    /// The process id of each node, by node id.
     servers: BTreeMap<i32, ProcessId>,
+    /// The process id of each client, in the experiment's order.
     clients: Vec<ProcessId>,
     /// The fault steps that are still to come, ordered by time.
     schedule: VecDeque<FaultStep>,
+    /// The programs' commands that are not yet submitted to their clients.
     orders: Vec<Order>,
 }
 
@@ -52,6 +56,7 @@ impl Director {
         Director { programs, seed, clock, parties, servers, clients, schedule: VecDeque::new(), orders: Vec::new() }
     }
 
+    /// Adds the fault steps that `steps` returns to the schedule.
     fn schedule_faults(&mut self, steps: impl FnOnce(&mut Programs, ProcessIds<'_>) -> Vec<FaultStep>) {
         for step in steps(&mut self.programs, ProcessIds { servers: &self.servers, clients: &self.clients }) {
             let index = self.schedule.partition_point(|earlier| earlier.at <= step.at);
@@ -127,7 +132,7 @@ impl Director {
         }
     }
 
-    /// Starts the declared clients, and runs to t = 0.
+    /// Starts the declared clients, and runs until the experiment can begin: its topics exist, and their leaders serve.
     async fn warm_up(
         &mut self,
         cluster: &mut impl RealNodes,
@@ -155,7 +160,8 @@ impl Director {
             }
         }
 
-        // A first request that is refused and retried would shift every fault that counts requests.
+        // Wait until the leaders serve the new topics. If a first request were refused and retried, every fault that
+        // counts requests would affect a different one.
         let servers = cluster.bootstrap_servers();
         while !topics.is_empty() && !probe::leaders_serve(&servers, &topics).await.unwrap_or(false) {
             if self.clock.now().mono >= warm_up_limit {
@@ -220,10 +226,12 @@ impl Director {
             match kind {
                 FaultStepKind::Start => self.schedule_faults(|programs, ids| programs.start_fault(index, at, ids)),
                 FaultStepKind::Arm => proxies.arm(index),
+                // Emulate the boot time by scheduling the start again, that much later.
                 FaultStepKind::Inject(Fault::Start { process, boot }) if C::DELAYS_BOOT && boot > Duration::ZERO => {
                     self.schedule_faults(|_, _| later(boot, Fault::Start { process, boot: Duration::ZERO }));
                 }
                 FaultStepKind::Inject(fault) => {
+                    // A process that dies slowly is killed when its time is up.
                     if let Fault::Die { process, dying } = fault {
                         self.schedule_faults(|_, _| later(dying, Fault::Kill(process)));
                     }
@@ -256,7 +264,7 @@ fn created_topics(orders: &[Order]) -> Vec<String> {
     topics.map(|topic| topic.name.clone()).collect()
 }
 
-/// Waits until `at`. It may return early.
+/// Waits until `at`. If that is less than `TIMER_MIN` away, it only yields, and so may return early.
 async fn wait_until(at: Instant, clock: Clock) {
     if at.since(clock.now().mono) < TIMER_MIN {
         tokio::task::yield_now().await;

@@ -37,6 +37,7 @@ impl RunError {
         RunError::Failed(what.to_message().with_detail(&error.to_message()))
     }
 
+    /// Appends lines to the error's text. An interruption has no text of its own to extend, so it becomes a failure.
     pub(super) fn with_lines(self, lines: Message) -> RunError {
         let message = Message::joined(vec![self.to_message(), lines], "\n");
         match self {

@@ -43,7 +43,7 @@ impl Hooks {
     pub fn parse(arguments: &[String]) -> Result<Hooks, BadHook> {
         let parse = |argument: &str| {
             let (event, command) = argument.split_once('=')?;
-            // `stop` is the released name of `pause`, after SIGSTOP.
+            // `stop`, after SIGSTOP, is the name under which `pause` was first released.
             let verb = if event == "stop" { Verb::Pause } else { Verb::named(event)? };
             (REAL_TIME_VERBS.contains(&verb) && !command.trim().is_empty()).then(|| (verb, command.to_owned()))
         };
@@ -73,6 +73,7 @@ impl Hooks {
     }
 }
 
+/// The placeholder in a power cut's hook for the number of batches to lose.
 const BATCHES: &str = "{batches}";
 
 /// One execution of a hook, with its start and end.
@@ -100,6 +101,7 @@ impl ExternalCluster {
         bootstrap: &str,
         hooks: Hooks,
     ) -> Result<(ExternalCluster, mpsc::UnboundedReceiver<NodeEvent>), RunError> {
+        // Check that every node fault has a hook. The node id makes no difference to that.
         for (_, fault) in node_faults(experiment) {
             hooks.command(fault, 0).map_err(RunError::CannotDo)?;
         }
@@ -112,6 +114,7 @@ impl ExternalCluster {
         comparison::compare_keys(experiment, bootstrap).await?;
         comparison::compare_features(experiment, bootstrap).await?;
 
+        // A Java program names its topics in its own code, so they get no suffix, and must not exist yet.
         if experiment.has_java() {
             let topics = declared_topics(bootstrap, experiment).await?;
             if !topics.is_empty() {
@@ -168,6 +171,8 @@ impl RealNodes for ExternalCluster {
         self.bootstrap.clone()
     }
 
+    /// Runs the fault's hook in the background. After a restart, it also waits in the background for the broker to
+    /// serve.
     fn inject(&mut self, node: i32, fault: Fault) {
         let Ok(command) = self.hooks.command(fault, node) else { return };
 
@@ -211,7 +216,7 @@ impl RealNodes for ExternalCluster {
     }
 }
 
-/// The experiment's topics that the cluster has under their plain names.
+/// The experiment's topics that exist on the cluster under their declared names, without a run's suffix.
 async fn declared_topics(bootstrap: &str, experiment: &Experiment) -> Result<Vec<String>, RunError> {
     let unreachable = |error| RunError::Failed(message!("run-mode-unreachable", bootstrap, error));
     let existing = probe::topics(bootstrap).await.map_err(unreachable)?;
@@ -230,6 +235,7 @@ pub async fn leftovers(bootstrap: &str, experiment: &Experiment, suffix: &str) -
         message!("run-mode-delete-topics", command)
     };
 
+    // A run with Java programs has no suffix, so its topics are found by their declared names.
     if suffix.is_empty() {
         let topics = declared_topics(bootstrap, experiment).await.ok()?;
         if topics.is_empty() {

@@ -1,4 +1,5 @@
-//! Java programs in real time. They use any cluster as it is: no setting is compared, and no name gets a suffix.
+//! Runs Java programs in real time. Unlike an experiment, they use any cluster as it is: its settings are not compared
+//! with expected ones, and topic names get no suffix.
 
 use std::path::Path;
 

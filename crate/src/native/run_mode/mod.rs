@@ -74,7 +74,8 @@ struct NodeEvent {
 
 /// The nodes of a run.
 trait RealNodes {
-    /// Whether a restart waits for `boot_ms`. Kafka has a start-up time of its own.
+    /// Whether the director delays a restart by its `boot_ms`. It does not for an external cluster, because Kafka has a
+    /// start-up time of its own.
     const DELAYS_BOOT: bool;
     fn bootstrap_servers(&self) -> String;
     /// Injects one of [`REAL_TIME_VERBS`] without blocking. The result arrives as a [`NodeEvent`].
@@ -146,7 +147,7 @@ pub(crate) fn run_on_cluster(
 ) -> Result<Outcome, RunError> {
     reject_simulator_faults(&experiment)?;
     let progress = Progress::start("connecting to the cluster");
-    // A Java program names its topics in its own code.
+    // A Java program names its topics in its own code, so they cannot get a suffix.
     let suffix = if experiment.has_java() { String::new() } else { run_suffix() };
 
     block_on(async {
@@ -192,7 +193,8 @@ async fn proxies(
     Proxies::for_faults(experiment, address, clock).await.map_err(failed)
 }
 
-/// The node faults that a run can inject, each with the number of its `[[fault]]`. Their processes are placeholders.
+/// The node faults that a run can inject, each with the number of its `[[fault]]`, from 1. The caller may use only the
+/// kind of each fault, because its process id is a placeholder.
 fn node_faults(experiment: &Experiment) -> impl Iterator<Item = (usize, Fault)> {
     (1..).zip(&experiment.faults).flat_map(|(number, fault)| {
         let (start, end) = fault.what.start_and_end(|_| Some(ProcessId(0)), |_| None).unzip();
@@ -242,7 +244,8 @@ fn block_on<T>(run: impl Future<Output = Result<T, RunError>>) -> Result<T, RunE
     tokio::task::LocalSet::new().block_on(&runtime, run)
 }
 
-/// Separates a run's topics from those of other runs on the same cluster.
+/// A suffix for topic names, made from the current time. It separates a run's topics from those of other runs on the
+/// same cluster.
 fn run_suffix() -> String {
     format!(".{:x}", Clock::starting_now().now().wall_ms)
 }

@@ -43,6 +43,7 @@ struct Node {
     log_dir: PathBuf,
     /// The file in which the node records its flushes.
     flushes: PathBuf,
+    /// The address for clients, if the node is a broker.
     broker: Option<Address>,
     /// The damage to apply to the node's files once the process has exited.
     disk_loss: Option<DiskLoss>,
@@ -152,7 +153,7 @@ impl RealNodes for Processes {
     fn inject(&mut self, id: i32, fault: Fault) {
         let Some(node) = self.nodes.get_mut(&id) else { return };
         match fault.verb() {
-            // The running process still holds the directory lock.
+            // The old process still holds the directory lock, so the new one starts only after it has exited.
             Verb::Restart if node.process.pid().is_some() => node.restarts = true,
             Verb::Restart => self.launch(id),
             verb => {
@@ -186,7 +187,8 @@ impl RealNodes for Processes {
         }
     }
 
-    /// Compares what was fetched with the files.
+    /// The remarks on emulated faults, and one for each partition that says which nodes have the fetched batches in
+    /// their files. Fails if no node has them.
     fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunError> {
         let mut remarks = self.emulated.clone();
         let Some(drained) = &measures.drained else {
@@ -248,11 +250,11 @@ impl Processes {
 /// and aborted batches, and several consumers may fetch the same batch.
 fn log_contains(log: Vec<u8>, fetched: &[&[u8]]) -> bool {
     let mut missing: BTreeSet<&[u8]> = fetched.iter().copied().collect();
-    let mut started = false;
+    let mut is_after_first_fetched = false;
     for batch in Batches::new(log.into()).map_while(Result::ok) {
         if missing.remove(&batch.bytes()[..]) {
-            started = true;
-        } else if started && !batch.is_transactional() {
+            is_after_first_fetched = true;
+        } else if is_after_first_fetched && !batch.is_transactional() {
             break;
         }
     }

@@ -5,7 +5,7 @@ use super::{Given, Source};
 
 const BITNAMI_PREFIX: &str = "KAFKA_CFG_";
 
-/// Variables of the images and their JVMs, without the prefix.
+/// Variables that configure the images or their JVMs, and are not broker keys. The prefix `KAFKA_` is left out.
 const NOT_KEYS: [&str; 21] = [
     "VERSION",
     "HEAP_OPTS",
@@ -52,7 +52,7 @@ const BITNAMI_DEFAULTS: [(&str, &str); 5] = [
 pub(super) struct Environment<'a>(pub &'a [(String, String)]);
 
 impl<'a> Environment<'a> {
-    /// Overrides the keys of the file, if there is one.
+    /// Adds the keys that the variables set to `given`, where they override those of the file.
     pub fn apply(self, given: &mut Given, has_file: bool) {
         let source = |variable: &str| Source::Environment { variable: variable.to_owned() };
         let (of_bitnami, others): (Vec<_>, Vec<_>) =
@@ -64,7 +64,7 @@ impl<'a> Environment<'a> {
             }
         }
 
-        // As in Bitnami's image, a variable without its prefix wins.
+        // As in Bitnami's image, `KAFKA_X` wins over `KAFKA_CFG_X`, so it is applied later.
         for (variable, value) in of_bitnami.into_iter().chain(others) {
             let key = match BITNAMI_ALIASES.iter().find(|(alias, _)| alias == variable) {
                 Some((_, key)) if is_bitnami => Some((*key).to_owned()),
@@ -89,7 +89,8 @@ impl<'a> Environment<'a> {
         }
     }
 
-    /// The cluster id that the variables give. Bitnami's image prefers the id of a formatted directory to its own.
+    /// The cluster id that the variables give. `CLUSTER_ID` always counts. Bitnami's two variables are ignored if the
+    /// directory is formatted already, because its image then keeps the directory's id.
     pub fn cluster_id(self, is_formatted: bool) -> Option<&'a str> {
         match self.get("CLUSTER_ID") {
             Some(id) => Some(id),
@@ -119,7 +120,7 @@ fn key_of(variable: &str) -> Option<String> {
     (!NOT_KEYS.contains(&name)).then_some(key)
 }
 
-/// The first voters of a dynamic quorum, `ID@HOST:PORT:DIRECTORY`, as a static quorum.
+/// Turns the first voters of a dynamic quorum, each `ID@HOST:PORT:DIRECTORY`, into static voters, each `ID@HOST:PORT`.
 fn voters_for(controllers: &str) -> String {
     let voters = controllers
         .split(',')

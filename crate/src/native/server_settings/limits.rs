@@ -28,12 +28,13 @@ pub(in crate::native) fn is_listener_limit(key: &str) -> bool {
     rest.is_some_and(|(_, key)| key == "max.connections")
 }
 
-/// Checks the limits as `KafkaConfig.validateValues` does, and stores those of single listeners.
+/// Checks the limits as `KafkaConfig.validateValues` does. Stores `listener_limits`, which are the
+/// `listener.name.NAME.max.connections` keys, in `config`.
 pub(super) fn check_and_store(
     config: &mut ServerConfig,
-    of_listeners: BTreeMap<String, String>,
+    listener_limits: BTreeMap<String, String>,
 ) -> Result<(), ConfigError> {
-    for (key, value) in of_listeners {
+    for (key, value) in listener_limits {
         let limit = value
             .trim()
             .parse::<i32>()
@@ -50,6 +51,7 @@ pub(super) fn check_and_store(
 
     BrokerConfigs { node: None, cluster: None, server: config }.check_connections_per_ip()?;
     let queued = config.get(broker_key!("queued.max.request.bytes" as i64));
+    // A value of 0 or less turns this limit off.
     if (1..i64::from(config.socket_request_max_bytes)).contains(&queued) {
         let why = "queued.max.request.bytes must be larger or equal to socket.request.max.bytes";
         return Err(invalid("queued.max.request.bytes", queued.to_string(), why));
@@ -69,7 +71,8 @@ fn entries(overrides: &str) -> impl Iterator<Item = Result<(&str, usize), &str>>
         })
 }
 
-/// The limits for a server's shell. `refresh` must keep those on connections up to date, with [`DynamicLimits`].
+/// The limits for a server's shell. The connection limits are left for `refresh` to set and keep up to date, with
+/// [`DynamicLimits`].
 pub(in crate::native) fn shell_limits<N>(config: &ServerConfig, refresh: Refresh<N>) -> Limits<N> {
     let request_bytes_max = config.socket_request_max_bytes.unsigned_abs();
     let queued_bytes_max = config

@@ -16,8 +16,9 @@ pub(crate) fn is_wildcard(address: &Address) -> bool {
 
 /// Every listener name needs a security protocol (`AbstractKafkaConfig.effectiveListenerSecurityProtocolMap`).
 ///
-/// The controller's names need no entry in the default map, or if they are our default and not the user's.
-pub(super) fn check_protocols(config: &ServerConfig, has_own_controller_names: bool) -> Result<(), ConfigError> {
+/// As in Kafka, the controller's listener names are checked only if the user has set the protocol map. They are not
+/// checked either if `controller.listener.names` is steplog's default, and so not the user's.
+pub(super) fn check_protocols(config: &ServerConfig, has_user_controller_names: bool) -> Result<(), ConfigError> {
     let mapped = mapped_names(config)?;
     let require_protocol = |key: &str, name: &String| {
         if mapped.contains(name) {
@@ -30,7 +31,7 @@ pub(super) fn check_protocols(config: &ServerConfig, has_own_controller_names: b
     for listener in &config.listeners {
         require_protocol("listeners", &listener.name)?;
     }
-    if has_own_controller_names && config.given(PROTOCOL_MAP).is_some() {
+    if has_user_controller_names && config.given(PROTOCOL_MAP).is_some() {
         let key = "controller.listener.names";
         for name in list(config.value(key).unwrap_or_default()) {
             require_protocol(key, &name.to_ascii_uppercase())?;
@@ -60,7 +61,8 @@ fn mapped_names(config: &ServerConfig) -> Result<Vec<String>, ConfigError> {
     Ok(names)
 }
 
-/// Kafka refuses to advertise a literal 0.0.0.0, though it accepts an empty host. The parsed listeners no longer tell the two apart.
+/// Refuses to advertise a literal 0.0.0.0, as Kafka does. An empty host is accepted. This searches the raw `keys`,
+/// because the parsed listeners no longer tell the two apart.
 pub(super) fn check_routable(config: &ServerConfig, keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
     let literal_in = |key: &str| {
         let entries = list(keys.get(key).map_or("", String::as_str));

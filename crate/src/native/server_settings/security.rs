@@ -9,7 +9,8 @@ const PROTOCOL_MAP: &str = "listener.security.protocol.map";
 const INTER_BROKER_PROTOCOL: &str = "security.inter.broker.protocol";
 const SECURE_PROTOCOLS: [&str; 3] = ["SSL", "SASL_SSL", "SASL_PLAINTEXT"];
 
-/// Keys that put a listener name to use. Kafka's stock protocol map also has entries that nothing uses.
+/// The keys that put a listener name to use. Only these names are checked, because Kafka's stock protocol map also has
+/// secure entries that nothing uses.
 const LISTENER_KEYS: [&str; 4] =
     ["listeners", "advertised.listeners", "controller.listener.names", "inter.broker.listener.name"];
 
@@ -25,6 +26,8 @@ pub(super) fn reject_unsupported(properties: &BTreeMap<String, String>) -> Resul
     for key in LISTENER_KEYS {
         for listener in entries(key) {
             let name = split_name(listener).0;
+            // The protocol is that of the name's last entry in the map. Without an entry, the name itself is the
+            // protocol.
             match entries(PROTOCOL_MAP).rfind(|entry| split_name(entry).0.eq_ignore_ascii_case(name)) {
                 Some(entry) => require_plaintext(PROTOCOL_MAP, entry, split_name(entry).1)?,
                 None => require_plaintext(key, listener, name)?,
@@ -47,6 +50,7 @@ fn split_name(entry: &str) -> (&str, &str) {
         .map_or((entry, ""), |(name, rest)| (name.trim(), rest.trim()))
 }
 
+/// Fails if `protocol` is a secure one. The error blames `value` of `key`.
 fn require_plaintext(key: &str, value: &str, protocol: &str) -> Result<(), ConfigError> {
     let secure = SECURE_PROTOCOLS
         .iter()

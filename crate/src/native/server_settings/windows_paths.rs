@@ -7,6 +7,7 @@ use crate::config::{ConfigError, invalid};
 const KEYS: [&str; 3] = ["log.dirs", "log.dir", "metadata.log.dir"];
 const ADVICE: &str = r"In a properties file a backslash starts an escape: write C:/kafka/logs or C:\\kafka\\logs.";
 
+/// Fails if a log directory has a name that is invalid on Windows, or that has probably lost its backslashes.
 pub(super) fn check(keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
     for (key, value) in KEYS.into_iter().filter_map(|key| keys.get_key_value(key)) {
         if let Some(problem) = value.split(',').find_map(|path| problem_of(path.trim())) {
@@ -26,7 +27,7 @@ fn problem_of(path: &str) -> Option<String> {
         return Some(format!("a Windows path cannot contain {invalid:?}"));
     }
 
-    // Such a path depends on the drive's current directory. It is what remains of `C:\kafka` in a file.
+    // A path such as `C:kafka` depends on the drive's current directory. It is what remains of `C:\kafka` in a file.
     if after_drive.is_some_and(|rest| !rest.starts_with(['/', '\\'])) {
         return Some("no separator follows the drive".to_owned());
     }

@@ -22,6 +22,7 @@ pub(super) struct Admission {
     pub limits: ConnectionLimits,
     sockets_max: usize,
     counts: Rc<Counts>,
+    // The rate limits of the three warnings.
     blocked: Throttle,
     rejected: Throttle,
     out_of_sockets: Throttle,
@@ -83,6 +84,7 @@ impl Admission {
         self.limits.listeners.get(listener.0 as usize)
     }
 
+    /// The number of connections to all of the controller's listeners, or else to all of the broker's.
     fn count_of_role(&self, is_controller: bool) -> usize {
         let counts = self.counts.by_listener.borrow();
         let of_role = counts.iter().filter(|(id, _)| {
@@ -96,6 +98,8 @@ impl Admission {
     fn check_slots(&mut self, listener: ListenerId, now: Instant) -> bool {
         let Some(quota) = self.limits.listeners.get(listener.0 as usize) else { return true };
         let count = self.counts.by_listener.borrow().get(&listener).copied().unwrap_or(0);
+
+        // Find the limit that has been reached, if any, and its key for the warning.
         let (key, limit) = if count >= quota.total {
             (quota.key.as_str(), quota.total)
         } else if !quota.is_protected && self.count_of_role(quota.is_controller) >= self.limits.total {
@@ -141,7 +145,7 @@ impl Admission {
 }
 
 impl<N: Node + 'static> Shell<N> {
-    /// Waits while the listener is at its quota. `None` if the connection is rejected.
+    /// Admits an accepted connection, and waits while its listener is at its quota. Returns `None` if it is rejected.
     pub(super) async fn admit(self: &Rc<Self>, listener: ListenerId, peer: SocketAddr) -> Option<Slot> {
         let counts = Rc::clone(&self.core.borrow().admission.counts);
         while !self.core.borrow_mut().has_slot(listener) {
@@ -194,8 +198,9 @@ impl<N> Core<N> {
         }
     }
 
-    /// Returns whether there is room for another socket. At the limit, it closes an idle connection to make room or, if
-    /// the new socket has priority, a client's.
+    /// Returns whether there is room for another socket. At the limit, it makes room by closing the connection that has
+    /// been idle longest. If none is idle and the new socket has priority, it closes the least recently used connection
+    /// of a client.
     pub(super) fn make_room_for_socket(&mut self, has_priority: bool) -> bool {
         let limit = self.admission.sockets_max;
         if self.usage.sockets.get() < limit {
@@ -219,7 +224,8 @@ impl<N> Core<N> {
         true
     }
 
-    /// The accepted connection with the earliest instant, among those that have one.
+    /// The accepted connection for which `instant` returns the earliest time. Those for which it returns `None` are
+    /// skipped.
     pub(super) fn oldest(&self, instant: impl Fn(&Connection, ListenerId) -> Option<Instant>) -> Option<ConnId> {
         let candidates = self.connections.iter().filter_map(|(conn, connection)| {
             let listener = connection.slot.as_ref()?.listener;
@@ -236,6 +242,7 @@ fn idle_since(connection: &Connection) -> Option<Instant> {
         return None;
     }
 
+    // A peer that has never sent a byte counts as idle from the start.
     let last = connection.activity.last.get();
     Some(if connection.activity.has_sent.get() { last + IDLE_AFTER } else { last })
 }

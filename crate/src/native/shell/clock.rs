@@ -35,7 +35,8 @@ impl Clock {
     }
 }
 
-/// A node may ask for an instant that no clock can represent. The limit counts from now, so it is never in the past.
+/// The time from the origin at which a timer for `instant` fires. A node may ask for an instant that no clock can
+/// represent, so this is at most a day from now. That limit counts from now, so that it is never in the past.
 fn timer_offset(instant: Instant, elapsed: Duration) -> Duration {
     Duration::from_micros(instant.0).min(elapsed + DAY)
 }

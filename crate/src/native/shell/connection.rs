@@ -22,8 +22,8 @@ pub struct Connection {
     pub gate: Rc<Gate>,
     pub reader: AbortHandle,
     pub activity: Rc<Activity>,
-    /// The quota slot of an inbound connection. Only those pause reading under backpressure: if both ends did, they
-    /// could deadlock.
+    /// The quota slot, which only an inbound connection has. Only inbound connections pause reading under backpressure:
+    /// if both ends did, they could deadlock.
     pub(super) slot: Option<Slot>,
 }
 
@@ -47,6 +47,7 @@ impl Activity {
 #[derive(Default)]
 pub struct Usage {
     pub sockets: Cell<usize>,
+    /// The bytes that wait in outboxes because their peers do not read them.
     pub unread_bytes: Cell<u64>,
 }
 
@@ -65,7 +66,8 @@ impl Connection {
         self.writer.closed.notify_one();
     }
 
-    /// Applies the bound on unsent bytes.
+    /// Pauses reading from an inbound connection while more than [`UNSENT_BYTES_MAX`] wait to be sent, and resumes it
+    /// otherwise.
     pub fn apply_backpressure(&self) {
         let unsent = self.writer.outbox.borrow().unsent();
         self.gate

@@ -1,6 +1,8 @@
-//! Holds back a server's sends while its disk has buffered appends, until the end of the turn.
+//! Holds back a server's sends while its disk has buffered appends, so that nothing is acknowledged before it is
+//! written.
+//! Both are written at the end of the turn, which is when the node has handled all its queued inputs.
 //!
-//! A small response is reported as written immediately, so the node continues with the connection's next request. The
+//! The node is told at once that a small response is written, so it continues with the connection's next request. The
 //! requests of one read then share their file writes and socket writes.
 
 use std::rc::Rc;
@@ -9,7 +11,8 @@ use super::connection::Writer;
 use super::{Core, End, Shell};
 use crate::node::{ConnId, ExitReason, Input, Node};
 
-/// A connection's next request waits for the socket as usual if its outbox holds more than this.
+/// If an outbox holds more than this, its bytes are not reported as written early. The connection's next request then
+/// waits for the socket as usual.
 const EARLY_REPORT_BYTES_MAX: u64 = 64 * 1024;
 
 impl<N> Core<N> {

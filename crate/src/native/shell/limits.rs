@@ -36,8 +36,9 @@ pub(crate) struct ConnectionLimits {
 
 #[derive(Debug, Clone)]
 pub(crate) struct ListenerLimits {
-    /// `listener.name.NAME.max.connections`
+    /// The name of the key that sets `total`: `listener.name.NAME.max.connections`.
     pub key: String,
+    /// The most connections that this listener may have.
     pub total: usize,
     pub is_controller: bool,
     /// Whether this is the inter-broker listener of a broker with several. `max.connections` does not block it.

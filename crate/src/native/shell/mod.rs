@@ -1,7 +1,7 @@
 //! Drives one [`Node`] on sockets and the machine's clock, on one thread.
 //!
-//! Owns the node, its connections and its timer. In: socket events, the clock, finished fsyncs and the owner's
-//! [`Order`]s. Out: what the effects ask for, and [`Report`]s to the owner.
+//! The shell owns the node, its connections and its timer. It receives socket events, timeouts, finished fsyncs and its
+//! owner's [`Order`]s. It carries out the node's effects, and sends [`Report`]s to the owner.
 //!
 //! Every event becomes an [`Input`]. The task that observes it feeds it to the node and applies the effects before it
 //! yields. So a request is read, handled and responded to in one task, and the node is never re-entered. Only fsync
@@ -105,6 +105,7 @@ struct Shell<N> {
     changed: Notify,
 }
 
+/// The mutable state of a shell.
 struct Core<N> {
     node: N,
     flusher: Flusher<N>,
@@ -115,6 +116,7 @@ struct Core<N> {
     inputs: VecDeque<Input>,
     /// The buffer for the node's effects, which is reused from call to call.
     effects: Vec<Effect>,
+    /// The slices that the node has asked for. A slice is one part of a long task, which runs between other inputs.
     slices: VecDeque<SliceToken>,
     connections: HashMap<ConnId, Connection>,
     next_connection: u64,
@@ -126,6 +128,7 @@ struct Core<N> {
     scratch: SendScratch,
     uses_sendfile: bool,
     listener_ports: Vec<u16>,
+    /// Why the shell ends, once that is decided. The node gets no inputs after that.
     end: Option<End>,
     /// The time of the latest event or check of the limits.
     now: Instant,
@@ -219,26 +222,27 @@ impl<N: Node + 'static> Shell<N> {
 
             let (timer, has_slices) = self.arm();
             tokio::select! {
-                count = orders.recv_many(&mut batch, ORDERS_PER_TURN) => {
-                    if count == 0 {
-                        return End::Stopped;
-                    }
-                    for order in batch.drain(..) {
-                        match order {
-                            Order::Command(call, command) => self.feed(Input::Command(call, command)),
-                            Order::Stop => return End::Stopped,
+                            count = orders.recv_many(&mut batch, ORDERS_PER_TURN) => {
+            // No orders means that the owner has dropped its sender.
+                                if count == 0 {
+                                    return End::Stopped;
+                                }
+                                for order in batch.drain(..) {
+                                    match order {
+                                        Order::Command(call, command) => self.feed(Input::Command(call, command)),
+                                        Order::Stop => return End::Stopped,
+                                    }
+                                }
+                            }
+                            () = self.changed.notified() => {}
+                            () = timer => self.tick(),
+                            // Yielding lets every task with a ready socket feed its input first.
+                            () = tokio::task::yield_now(), if has_slices => {
+                                self.slice();
+                                // Lets the runtime find the sockets that became ready during the slice.
+                                tokio::task::yield_now().await;
+                            }
                         }
-                    }
-                }
-                () = self.changed.notified() => {}
-                () = timer => self.tick(),
-                // Yielding lets every task with a ready socket feed its input first.
-                () = tokio::task::yield_now(), if has_slices => {
-                    self.slice();
-                    // Lets the runtime find the sockets that became ready during the slice.
-                    tokio::task::yield_now().await;
-                }
-            }
         }
     }
 
@@ -266,6 +270,7 @@ impl<N: Node + 'static> Shell<N> {
         (timer, !core.slices.is_empty())
     }
 
+    /// Feeds a tick if the node's timeout is due. The timer may have fired early, or the timeout may have moved.
     fn tick(self: &Rc<Self>) {
         let due = {
             let core = self.core.borrow();
@@ -395,6 +400,7 @@ impl<N> Core<N> {
     }
 }
 
+/// Whether an input belongs to the connection `closed`.
 fn concerns(input: &Input, closed: ConnId) -> bool {
     match input {
         Input::Opened { conn, .. }

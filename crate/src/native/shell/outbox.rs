@@ -96,7 +96,7 @@ impl Outbox {
     /// Writes the leading chunks that are to be copied, as far as they fit. A replica's fetch response then takes one write.
     fn gather_and_write(&self, scratch: &mut SendScratch, sink: &mut impl Sink) -> io::Result<usize> {
         scratch.0.resize(SCRATCH_BYTES, 0);
-        let mut room = scratch.0.as_mut_slice();
+        let mut free_scratch = scratch.0.as_mut_slice();
         let mut slices = [IoSlice::new(&[]); SLICES_PER_WRITE];
         let mut count = 0;
         let mut gathered = 0;
@@ -109,20 +109,23 @@ impl Outbox {
             *slot = IoSlice::new(match chunk {
                 Slice::Bytes(bytes) => bytes,
                 Slice::File(range) => {
-                    let (into, rest) = room.split_at_mut(range.len.min(room.len() as u64) as usize);
-                    room = rest;
+                    let (into, rest) = free_scratch.split_at_mut(range.len.min(free_scratch.len() as u64) as usize);
+                    free_scratch = rest;
                     range.source.read_at(range.position, into).map_err(io::Error::other)?;
                     into
                 }
             });
             count += 1;
             gathered += slot.len() as u64;
+            // The scratch buffer is full, and holds only a part of this chunk. No later chunk may be sent before the
+            // rest.
             if (slot.len() as u64) < chunk.size_in_bytes() {
                 break;
             }
         }
 
-        sink.write(&slices[..count], gathered < self.unsent)
+        let has_more = gathered < self.unsent;
+        sink.write(&slices[..count], has_more)
     }
 
     /// The file and range of a chunk that is sent with `sendfile`.
@@ -138,6 +141,7 @@ impl Outbox {
         }
     }
 
+    /// Removes the bytes that the socket has taken from the front of the queue.
     fn advance(&mut self, written: usize) {
         let mut left = written as u64;
         self.sent += left;

@@ -1,7 +1,7 @@
 //! Bounds the memory of partly received requests (`queued.max.request.bytes`, Kafka's `SimpleMemoryPool`).
 //!
 //! A connection reserves a request's whole size before it reads on, so a request that is being read can always be
-//! completed. While others wait for a reservation, a connection that does not use its own is closed.
+//! completed. While other connections wait for a reservation, one whose request has stalled is closed.
 
 use std::rc::Rc;
 
@@ -18,17 +18,20 @@ use crate::node::{CloseReason, Instant, Node};
 /// A reservation is stalled if less than this arrives within [`REQUEST_STALLED_AFTER`].
 const PROGRESS_BYTES: usize = 64 * 1024;
 
-/// The default `request.timeout.ms`: by then the client has given up.
+/// How long a request waits for a reservation. This is the default `request.timeout.ms`, after which the client has
+/// given up.
 const WAIT_MAX: std::time::Duration = std::time::Duration::from_secs(30);
 
 pub(super) struct RequestPool {
     limits: RequestLimits,
     /// The whole pool, with one permit per byte.
     all: Semaphore,
-    /// Taken in addition by requests above [`ORDINARY_BYTES_MAX`], which leave a quarter of the pool to the others.
+    /// A second limit for requests above [`ORDINARY_BYTES_MAX`], which take permits from both semaphores. It has three
+    /// quarters of the pool, so that ordinary requests keep the rest, but always enough for the largest request.
     large: Semaphore,
     /// Counts the waiting connections: each holds a clone.
     waiters: Rc<()>,
+    /// The rate limit of the warning that the pool is full.
     full: std::cell::RefCell<Throttle>,
 }
 
@@ -66,6 +69,7 @@ impl RequestPool {
 /// A request's permits from both semaphores of the pool.
 type Reservation<'a> = [SemaphorePermit<'a>; 2];
 
+/// How many permits a request of this size takes from the semaphore `large`.
 fn large_part(size: u32) -> u32 {
     if size > ORDINARY_BYTES_MAX { size } else { 0 }
 }
@@ -100,6 +104,8 @@ impl<'a> Receiver<'a> {
     pub fn advance(&mut self, mut bytes: &[u8], now: Instant) {
         self.bytes_since_progress += bytes.len();
         loop {
+            // Skip the rest of the current frame, which ends its reservation. Then add one byte to the next frame's
+            // prefix.
             let skipped = self.remaining.min(bytes.len());
             self.remaining -= skipped;
             if self.remaining == 0 {
@@ -110,6 +116,7 @@ impl<'a> Receiver<'a> {
             bytes = rest;
             self.prefix[self.prefix_len] = *byte;
             self.prefix_len = (self.prefix_len + 1) % self.prefix.len();
+            // The length has wrapped around to 0, so the prefix is complete.
             if self.prefix_len == 0 {
                 self.remaining = u32::from_be_bytes(self.prefix) as usize;
             }
@@ -127,7 +134,8 @@ impl<'a> Receiver<'a> {
             .set(self.reservation.is_some().then_some(now));
     }
 
-    /// The size of the current frame, if it still needs a reservation. The node closes the connection for an invalid size.
+    /// The size of the current frame, if it still needs a reservation. A small frame needs none. Nor does one above the
+    /// request limit, because the node closes its connection.
     fn unreserved(&self) -> Option<u32> {
         let size = u32::from_be_bytes(self.prefix);
         let needs_reservation = SMALL_BYTES_MAX < size && size <= self.pool.limits.request_bytes_max;

@@ -12,7 +12,8 @@ use super::outbox::Sink;
 
 impl Sink for &OwnedWriteHalf {
     fn write(&mut self, slices: &[IoSlice<'_>], more: bool) -> io::Result<usize> {
-        /// Linux's flag for `send`, the same on every architecture.
+        /// Linux's flag for `send` that says that more data follows, so no packet is sent yet. It is the same on every
+        /// architecture.
         const MSG_MORE: i32 = 0x8000;
         if !(more && cfg!(target_os = "linux")) {
             return self.try_write_vectored(slices);

@@ -1,4 +1,4 @@
-//! Listening, connecting, reading and writing.
+//! A shell's sockets: listens, connects, reads and writes, and turns each result into an input for the node.
 
 use std::io;
 use std::net::SocketAddr;
@@ -29,6 +29,7 @@ const READ_BYTES_MAX: usize = 1024 * 1024;
 
 impl<N: Node + 'static> Shell<N> {
     pub(super) fn listen(self: &Rc<Self>, core: &mut Core<N>, listener: ListenerId, address: Address) {
+        // Two listeners may have the same port, one for IPv4 and one for IPv6 (KIP-797).
         let listeners_on_port = core
             .listener_ports
             .iter()
@@ -73,8 +74,10 @@ impl<N: Node + 'static> Shell<N> {
             };
             match connected.await {
                 Ok((stream, peer)) => {
-                    // If no room can be made, the socket uses one of the reserved descriptors.
-                    shell.core.borrow_mut().make_room_for_socket(true);
+                    // An outbound connection always has priority. If no room can be made even so, the socket uses one
+                    // of the reserved descriptors.
+                    let has_priority = true;
+                    shell.core.borrow_mut().make_room_for_socket(has_priority);
                     shell.opened(stream, peer, OpenedBy::Connect(token), None);
                 }
                 Err(error) => {
@@ -89,6 +92,7 @@ impl<N: Node + 'static> Shell<N> {
         });
     }
 
+    /// Registers a new connection, starts its reader, and tells the node. Only an inbound connection has a `slot`.
     fn opened(self: &Rc<Self>, stream: TcpStream, peer: SocketAddr, by: OpenedBy, slot: Option<Slot>) {
         // This fails only on a broken socket, which the first read reports.
         let _ = stream.set_nodelay(true);
@@ -137,7 +141,8 @@ impl<N: Node + 'static> Shell<N> {
             match read {
                 Ok(bytes) if !bytes.is_empty() => {
                     read_size = next_read_size(read_size, bytes.len());
-                    // The time of the previous event saves reading the clock, and is at most one check interval old.
+                    // Use the time of the previous event, to save reading the clock. It is at most `CHECK_LIMITS_EVERY`
+                    // old.
                     let now = self.core.borrow().now;
                     activity.last.set(now);
                     activity.has_sent.set(true);
@@ -174,10 +179,12 @@ impl<N: Node + 'static> Shell<N> {
             return;
         };
         let writer = Rc::clone(&connection.writer);
+        // Only what is sent on an inbound connection is a response, and counts against the limit on unread bytes.
         let response_bytes = if connection.slot.is_some() { bytes_in_memory(&chunks) } else { 0 };
         writer.outbox.borrow_mut().push(chunks);
 
         if writer.waiting.get() {
+            // The socket is full, and a task is already waiting to write the outbox.
             connection.apply_backpressure();
         } else if core.must_hold_sends() {
             core.hold(conn, &writer);
@@ -257,6 +264,7 @@ impl Writer {
     }
 }
 
+/// The size of the next read, after one of `read_size` has returned `read` bytes.
 fn next_read_size(read_size: usize, read: usize) -> usize {
     if read >= read_size {
         (read_size * 2).min(READ_BYTES_MAX)

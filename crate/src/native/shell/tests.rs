@@ -107,6 +107,7 @@ fn events_are_numbered_without_a_gap() {
     for _ in 0..3 {
         drop(TcpStream::connect(("127.0.0.1", port)).unwrap());
     }
+    // `Started` and `Listening` were the events 0 and 1. Each connection adds `Opened` and `Closed`.
     let ordinals: Vec<u64> = (0..6)
         .map(|_| inputs.recv_timeout(TIMEOUT).unwrap().0.event.ordinal)
         .collect();

@@ -19,8 +19,10 @@ pub(super) fn bytes_in_memory(chunks: &[Slice]) -> u64 {
 }
 
 impl<N> Core<N> {
-    /// Counts a response that the socket did not take at once. Above the limit, closes the connections that have stopped
-    /// reading, and then this one, so that the responses that are being read can finish. One response always fits.
+    /// Counts a response that the socket did not take at once. While the total is above the limit, it closes
+    /// connections: first those that have stopped reading, and then `conn` itself, so that the responses that are being
+    /// read can finish.
+    /// One connection alone may exceed the limit, so that a single response always fits.
     pub(super) fn count_unread(&mut self, conn: ConnId, writer: &Writer, bytes: u64) {
         if bytes <= SMALL_BYTES_MAX.into() || writer.outbox.borrow().is_empty() {
             return;
@@ -28,6 +30,8 @@ impl<N> Core<N> {
 
         writer.set_unread(writer.unread() + bytes);
         let limit = self.unread_bytes_max;
+
+        // Closing a connection sets its unread bytes to 0, so the loop also ends once `conn` is closed.
         while writer.unread() > 0 && self.usage.unread_bytes.get() > limit.max(writer.unread()) {
             self.too_much_unread.run(self.now, |suppressed| {
                 warn!(target: NETWORK, limit, suppressed, "{}", SocketLimit::Responses.warning());

@@ -6,7 +6,7 @@ use crate::sim::{Event, EventKind};
 
 /// Formats an event. Each line starts with the event's ordinal, the milliseconds since t = 0, and the process.
 pub(super) fn format(event: &Event, lab: &Lab) -> String {
-    let first = match &event.what {
+    let fault_or_call = match &event.what {
         EventKind::Fault(fault) => Some(format!("fault {fault:?}")),
         EventKind::Handled { input: Input::Command(call, command), .. } => Some(format!("call {} {command:?}", call.0)),
         _ => None,
@@ -22,7 +22,7 @@ pub(super) fn format(event: &Event, lab: &Lab) -> String {
         .and_then(|process| lab.world().spec(process))
         .map_or("network", |spec| &spec.name);
     let prefix = format!("{} {} {process}", event.id.ordinal, lab.elapsed().as_ms());
-    first
+    fault_or_call
         .into_iter()
         .chain(effects)
         .map(|line| format!("{prefix} {line}\n"))

@@ -2,7 +2,7 @@
 //! appends nothing while the ISR is smaller than `min.insync.replicas`.
 //!
 //! An acknowledged record is lost only if a replica without it is elected, which takes a second, well-timed fault.
-//! These checks fail before that. In: events, and the logs that [`Invariants`] tracks. Out: violations.
+//! These checks fail before that happens. They use the events, and the logs that [`Invariants`] tracks.
 
 use crate::node::{Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -45,6 +45,7 @@ impl LeaderView {
         }
     }
 
+    /// The largest size that the ISR may have now, given the pending changes.
     fn in_sync_at_most(&self) -> usize {
         self.pending.iter().map(Vec::len).fold(self.in_sync, usize::max)
     }
@@ -104,7 +105,9 @@ impl InSync {
                     view.on_metadata(in_sync_replicas);
                 }
 
-                if *partition_epoch <= state.partition_epoch && !state.isr.is_empty() {
+                // Every broker reports each change. Only the first report of a newer epoch counts.
+                let is_known = *partition_epoch <= state.partition_epoch && !state.isr.is_empty();
+                if is_known {
                     return None;
                 }
 

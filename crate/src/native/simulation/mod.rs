@@ -1,7 +1,7 @@
 //! Runs a random workload under random faults for one seed, and checks every guarantee after every event.
 //!
-//! In: a seed, and optionally a rule to disable. Out: the first failure, if any. The simulator is deterministic, so a
-//! failing seed fails again, here and in the page.
+//! A run may also disable one protocol rule, to show that the checks notice. Its result is the first failure, if any.
+//! The simulator is deterministic, so a failing seed fails again, here and in the page.
 
 mod event_log;
 mod history;
@@ -162,9 +162,11 @@ impl Checker {
 
     fn finish(&self, lab: &Lab) -> Result<(), Failure> {
         let violations = self.history.finish(lab, &self.invariants).into_iter();
+        // These violations are found after the run, so they are attributed to its last event.
         self.first_wanted(violations.map(|violation| Failure::Violated(lab.next_ordinal() - 1, violation)))
     }
 
+    /// Fails with the first failure that is not ignored because of `only`.
     fn first_wanted(&self, mut failures: impl Iterator<Item = Failure>) -> Result<(), Failure> {
         let is_wanted = |failure: &Failure| {
             self.only.is_empty() || failure.breaks().is_some_and(|broken| self.only.contains(&broken))

@@ -31,8 +31,9 @@ struct Scenario {
     stable_broker: Option<u64>,
     /// Until this time, a fault may still have effects, and a deposed leader may not know that it was replaced.
     settled_at_ms: u64,
-    /// Whether each record must be written once and in order. A restarted leader knows only each producer's last batch,
-    /// not the last five, so it rejects the retry of an earlier one, which is then written again with all later ones.
+    /// Whether each record must be written once and in order. That does not hold if leaders restart while a producer
+    /// has several batches in flight. A restarted leader knows only each producer's last batch, not the last five. So
+    /// it rejects the retry of an earlier batch, which is then written again together with all later ones.
     is_exact: bool,
     /// Whether an admin client changes configs, and deletes and recreates a topic.
     has_scratch_topic: bool,
@@ -88,6 +89,7 @@ enum Kind {
 /// Generates the experiment file for a seed. `off` is a rule to disable.
 pub fn write(seed: u64, off: Option<Rule>) -> String {
     let mut scenario = Scenario::begin(seed, off);
+    // One seed in six runs a scripted scenario. If a rule is disabled, it is the scenario that tests this rule.
     if scenario.rng.below(6) == 0 {
         let story = stories::any(&mut scenario.rng);
         let rule = Rule::ALL.iter().find(|text| Some(text.rule) == off);
@@ -133,6 +135,7 @@ impl Scenario {
         let _ = self.text.write_fmt(text);
     }
 
+    /// A random element. Repeating an element in `choices` makes it more likely.
     fn one_of<T: Copy>(&mut self, choices: &[T]) -> T {
         choices[self.rng.below(choices.len() as u64) as usize]
     }
@@ -158,6 +161,7 @@ impl Scenario {
             settled_at_ms: FAULTS_END_MS,
             is_exact: false,
             has_scratch_topic: false,
+            // One seed in three tests retention and compaction, and three in four have a share group.
             cleanup_config: (seed % 3 == 1).then(|| cleanup::broker_config(seed)),
             has_share_group: !seed.is_multiple_of(4),
             text: String::new(),
@@ -166,6 +170,7 @@ impl Scenario {
         scenario
     }
 
+    /// Adds the final reader and the facts for this number of acks=all producers, and returns the file.
     fn end(mut self, producers: u64) -> String {
         self.reader(producers);
         self.facts(producers);
@@ -362,6 +367,7 @@ jitter = "{jitter}"
         WorkloadSize { partitions, producers }
     }
 
+    /// Adds `count_min` faults and up to five more, each of one of these kinds.
     fn faults(&mut self, kinds: &[Kind], count_min: u64) {
         let mut at = 200;
         for _ in 0..count_min + self.rng.below(6) {
@@ -377,10 +383,12 @@ jitter = "{jitter}"
         }
     }
 
+    /// Chooses one to three kinds of fault for this seed.
     fn kinds(&mut self) -> Vec<Kind> {
         use Kind::{CutLink, CutProducer, Elections, Hold, Kill, LogDir, Pause, PowerCut, Shutdown};
         let all = [Kill, Kill, Shutdown, PowerCut, Pause, LogDir, CutLink, CutLink, Hold, Hold, CutProducer, Elections];
         let mut kinds: Vec<Kind> = (0..1 + self.rng.below(3)).map(|_| self.one_of(&all)).collect();
+        // Elections are made by a client and add no `[[fault]]`, so they need a second kind.
         if kinds == [Elections] {
             kinds.push(Hold);
         }
@@ -420,6 +428,7 @@ config = {{ {config} }}
         self.client(&name.to_string(), "producer", &program, &config);
     }
 
+    /// Adds the consumer that reads the whole topic, once the producers have ended and the faults have no more effects.
     fn reader(&mut self, producers: u64) {
         let waits: String = (0..producers)
             .map(|producer| format!("wait for {}\n", producer_name(producer)))
@@ -450,7 +459,8 @@ config = {{ {config} }}
         let wait = self.rng.below(every);
 
         let mut turn = String::new();
-        // The stable broker must keep its replica.
+        // The last two assignments remove a replica. They are left out if there is a stable broker, which must keep its
+        // own.
         let all_orders = ["[2, 1, 3]", "[3, 1, 2]", "[2, 3]", "[3, 1]"];
         let orders = if self.stable_broker.is_some() { &all_orders[..2] } else { &all_orders[..] };
         for order in [self.one_of(orders), "[1, 2, 3]"] {
@@ -471,6 +481,7 @@ config = {{ {config} }}
         self.one_of(&choices)
     }
 
+    /// Adds a fault of this kind that starts at `at` milliseconds.
     fn fault(&mut self, kind: Kind, at: u64) {
         let lasts =
             if self.rng.below(2) == 0 { 50 + self.rng.below(1000) } else { 200 + self.rng.below(FAULTS_END_MS - at) };
@@ -549,6 +560,8 @@ config = {{ {config} }}
         )
     }
 
+    /// Adds the facts that must hold at the end: no record is lost and, if `is_exact`, none is duplicated or out of
+    /// order.
     fn facts(&mut self, producers: u64) {
         // The acks=1 producer is not checked.
         let count = |list: &str| {

@@ -1,5 +1,6 @@
-//! Scripted scenarios that violate a guarantee if one protocol rule is disabled, with random timing for each seed. Purely
-//! random faults rarely produce them. With all rules enabled they must pass.
+//! Scripted scenarios, here called stories. Each violates a guarantee if one protocol rule is disabled, in a way that
+//! purely random faults rarely produce. Its timing is random for each seed. With all rules enabled, every story must
+//! pass.
 
 use crate::node::Rng;
 

@@ -60,6 +60,7 @@ impl ClusterBuilder {
 
     /// Adds a topic with `default.replication.factor` replicas. [`Cluster::create_topic`] has more options.
     pub fn topic(mut self, name: &str, partitions: i32) -> ClusterBuilder {
+        // A replication factor of -1 selects the broker's default.
         self.topics
             .push(NewTopic { name: name.to_owned(), partitions, replication_factor: -1, ..NewTopic::default() });
         self
@@ -111,7 +112,8 @@ impl ClusterBuilder {
             .map_err(|error| Error(format!("cannot create a temporary directory: {error}")))?;
 
         let roles = topology::roles(self.brokers, self.controllers);
-        let ports = Ports::reserve_for_clients(&topology::listeners(&roles), addresses, true)
+        let has_proxy = true;
+        let ports = Ports::reserve_for_clients(&topology::listeners(&roles), addresses, has_proxy)
             .map_err(|(address, error)| Error(format!("cannot listen on {address}: {error}")))?;
         let proxy = ClientProxy::start(topology::with_role(&roles, Role::Broker).collect())
             .map_err(|error| Error(format!("cannot start the proxy: {error}")))?;

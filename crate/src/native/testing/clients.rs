@@ -16,7 +16,8 @@ use crate::node::{
 
 const CLIENT_ID: &str = "steplog-testing";
 
-/// Makes a call and unwraps the expected variant of its reply.
+/// Makes a call, and evaluates to `$value` if the reply matches `$reply`. Otherwise it returns an error from the
+/// enclosing function. For example, `call!(admin, command, Reply::Offset(offset) => offset)`.
 macro_rules! call {
     ($client:expr, $command:expr, $reply:pat => $value:expr) => {
         match $client.client.call($command, TIMEOUT) {
@@ -30,6 +31,7 @@ pub(super) use call;
 /// A client for one operation.
 pub(super) struct Operation {
     pub client: NativeClient,
+    /// What the operation does, for its errors: `consume orders-0` gives "cannot consume orders-0: …".
     action: String,
 }
 
@@ -73,7 +75,7 @@ impl Cluster {
         let mut admin = self.connect_admin(format!("create topic {name:?}"))?;
         let topics = vec![topic];
         call!(admin, Command::Admin(AdminCommand::CreateTopics { topics }), Reply::Done => ());
-        // One metadata batch creates all partitions.
+        // One metadata batch creates all partitions, so it is enough to wait for the leader of the first.
         self.leader(&name, 0).map(drop)
     }
 
@@ -135,7 +137,8 @@ impl Cluster {
                 producer.client.submit(Command::Send(record));
             }
             match producer.client.next_reply(TIMEOUT) {
-                // A send blocks while the buffer is full.
+                // A send blocks while the buffer is full, so the next one is submitted only after this one has
+                // returned.
                 Some((_, Reply::Returned)) => next = unsent.next(),
                 Some((call, Reply::Acked(metadata))) => _ = acknowledged.insert(call, metadata),
                 other => return Err(producer.failure(other.map(|(_, reply)| reply))),

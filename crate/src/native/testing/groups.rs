@@ -54,6 +54,7 @@ impl Cluster {
         let assigned = members.iter().flat_map(|member| &member.assignment);
         // Each partition has its committed offset, and its lag if the broker reports it.
         let mut partitions: BTreeMap<_, _> = assigned.map(|partition| (partition.clone(), (None, None))).collect();
+        // A negative offset or lag means that there is none.
         for (partition, offset, lag) in stored {
             partitions.insert(partition, ((offset >= 0).then_some(offset), lag.filter(|lag| *lag >= 0)));
         }

@@ -176,6 +176,7 @@ impl Cluster {
         Ok(())
     }
 
+    /// The node with this id, if it is in one of `states`. `action` is the verb for the error.
     fn node_in(&mut self, id: i32, states: &[State], action: &str) -> Result<&mut TestNode, Error> {
         let ids = list(self.nodes.keys());
         match self.nodes.get_mut(&id) {
@@ -207,6 +208,8 @@ impl Cluster {
         running.count() > self.with_role(Role::Controller).count() / 2
     }
 
+    /// Waits until every running node serves, and every replica on a serving broker is in sync. Fails if a node exits
+    /// first.
     fn wait_until_ready(&mut self) -> Result<(), Error> {
         let running = || self.nodes.values().filter(|node| node.state() == State::Running);
         let mut exited = None;

@@ -48,6 +48,7 @@ pub struct TestNode {
     run: Option<Run>,
 }
 
+/// One run of a node, from its start to its end.
 #[derive(Debug)]
 struct Run {
     /// Resumes the node, and is present while it is paused. Dropping it kills the node, and must precede dropping
@@ -78,7 +79,8 @@ impl TestNode {
         let id = self.id();
         let failed = |cause: &dyn fmt::Display| Error(format!("cannot start node {id}: {cause}"));
 
-        // A process that another test is spawning shares the previous run's lock and listener until its exec.
+        // The directory may still be locked. If another test is spawning a process, that process shares the lock and
+        // the listener of this node's previous run until its exec.
         let disk = poll(TIMEOUT, || match open_disk(&self.config) {
             Err(DiskError::Locked { .. }) => None,
             opened => Some(opened),
@@ -146,11 +148,13 @@ impl TestNode {
         Err(Error(format!("node {} failed: {cause}", self.id())))
     }
 
+    /// Pauses the node with a job that blocks its thread until it is resumed or killed.
     pub fn pause(&mut self) {
         let Some(run) = &mut self.run else { return };
         let (resume, resumed) = channel();
         let (acknowledge, paused) = channel();
         run.submit(Box::new(move |server| {
+            // Dropping this sender tells the caller that the pause has begun.
             drop::<Sender<()>>(acknowledge);
             server.is_killed = resumed.recv().is_err();
         }));
@@ -205,6 +209,7 @@ impl Run {
     /// Runs a job on the node's thread. A node that has exited drops the job.
     fn submit(&self, job: Job) {
         let _ = self.jobs.send(job);
+        // The command itself is ignored. Only its call id matters.
         self.handle.command(RUN_JOBS, Command::Flush);
     }
 }

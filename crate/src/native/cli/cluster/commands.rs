@@ -25,7 +25,7 @@ const HELP: &str = "kill N, shutdown N, restart N, pause N, resume N, cut N M (b
                     heal N M, leader TOPIC PARTITION, move-leader TOPIC PARTITION N, inject KIND [KEY=VALUE…], \
                     cancel ID, faults, requests [KEY=VALUE…], nodes, help; Ctrl-C stops the cluster";
 
-/// A command's response, or `None` if that follows as an [`Event`].
+/// A command's response. It is `None` for a slow command, which responds after a later [`Event`].
 type Handled = Result<Option<String>, String>;
 
 pub enum Event {
@@ -48,16 +48,18 @@ struct Node {
     serves_at: Option<String>,
     /// The proxy's port for the clients of a broker, with `--intercept`.
     port: Option<BrokerPort>,
+    /// Keeps the proxy's port open while the node serves.
     listening: Option<Listening>,
     is_paused: bool,
-    /// The only controller, in memory: the other nodes would exit if it came back with an empty log.
+    /// Whether this is the only controller and keeps its data in memory. It must not restart, because the other nodes
+    /// would exit if it came back with an empty log.
     is_irreplaceable: bool,
-    /// Commands that await their response.
+    /// The kill, shutdown and restart commands that have not responded yet, oldest first.
     pending: Vec<Verb>,
 }
 
 impl Nodes {
-    /// Starts no process yet.
+    /// Prepares the command line of each node, but starts no process. The receiver gets the nodes' events.
     pub(super) fn new(
         steplog: &Path,
         roles: &Roles,
@@ -250,9 +252,10 @@ impl Nodes {
         };
 
         let is_cut = verb == Verb::CutLink;
+        let is_one_way = false;
         proxies
             .cut_links
-            .set(&[Party::Node(one), Party::Node(other)], false, is_cut);
+            .set(&[Party::Node(one), Party::Node(other)], is_one_way, is_cut);
         Ok(format!("{} {one} {other}", if is_cut { "cut" } else { "healed" }))
     }
 
@@ -326,7 +329,8 @@ impl Node {
         }
     }
 
-    /// Starts the node if it is down. One that is about to end is started by `on_exit`.
+    /// Starts the node if it is down. If a kill or a shutdown is pending, the restart is accepted too, and `on_exit`
+    /// starts the node once its process has exited. Any other running node cannot be restarted.
     fn restart(&mut self, id: i32, events: &mpsc::UnboundedSender<Event>) -> Result<(), String> {
         if self.is_irreplaceable && (!self.runs() || !self.pending.is_empty()) {
             return Err(format!(
@@ -339,14 +343,16 @@ impl Node {
                 .map_err(|error| format!("cannot start node {id}: {error}"));
         }
 
-        // A restart in the first place is the start that is under way.
-        if self.pending.iter().skip(1).any(|verb| *verb == Verb::Restart) {
-            Err(format!("node {id} is already waiting to start"))
-        } else if self
+        // If the oldest pending command is a restart, it has started the current process. Only a later restart waits.
+        let is_restart_waiting = self.pending.iter().skip(1).any(|verb| *verb == Verb::Restart);
+        let is_stopping = self
             .pending
             .iter()
-            .any(|verb| matches!(verb, Verb::Kill | Verb::Shutdown))
-        {
+            .any(|verb| matches!(verb, Verb::Kill | Verb::Shutdown));
+
+        if is_restart_waiting {
+            Err(format!("node {id} is already waiting to start"))
+        } else if is_stopping {
             Ok(())
         } else if self.is_paused {
             Err(format!("node {id} is paused; use `resume {id}`"))
@@ -355,7 +361,7 @@ impl Node {
         }
     }
 
-    /// Returns the response to `restart`, if that has started the node.
+    /// Records that the node serves. If a `restart` command has started it, returns the response to that command.
     fn on_ready(&mut self, id: i32, address: String) -> Option<String> {
         let response = match self.serve(address) {
             Ok(address) => format!("ready {id} {address}"),
@@ -382,6 +388,7 @@ impl Node {
                 _ if responses.is_empty() => {
                     responses.push(format!("error: node {id} exited before it was ready: {how}"));
                 }
+                // This restart came after a kill or a shutdown. It stays pending until the new process is ready.
                 _ => match self.start(id, events) {
                     Ok(()) => self.pending.push(verb),
                     Err(error) => responses.push(format!("error: cannot start node {id}: {error}")),

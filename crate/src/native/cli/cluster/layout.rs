@@ -15,9 +15,10 @@ use crate::native::nodes::topology::{MANAGED_KEYS, Roles, keys, listeners, with_
 use crate::native::server_settings::{Sources, UnknownKey};
 use crate::native::user_file;
 
-/// A port for every listener.
+/// Reserves a port for every listener of every node.
 pub fn ports(roles: &Roles, clients: ClientAddresses, has_proxy: bool) -> Result<Ports, Outcome> {
     let listeners = listeners(roles);
+    // The listeners take consecutive ports, and the last of them must not exceed 65535.
     let highest_first = (usize::from(u16::MAX) + 1).saturating_sub(listeners.len());
     if let Some(first) = clients.first_port.filter(|first| usize::from(*first) > highest_first) {
         return Err(Outcome::Wrong(format!(
@@ -39,7 +40,7 @@ pub fn ports(roles: &Roles, clients: ClientAddresses, has_proxy: bool) -> Result
     })
 }
 
-/// A node's file, and what it says.
+/// A node's `server.properties` file, and the configuration in it.
 pub struct Properties {
     pub file: PathBuf,
     pub config: ServerConfig,
@@ -85,8 +86,8 @@ pub fn write(
     let mut written = BTreeMap::new();
     for id in roles.keys() {
         let mut keys = keys(roles, ports, *id, &directory);
-        let ours = keys.iter().map(|(key, value)| format!("{key}={value}"));
-        let arguments: Vec<String> = ours.chain(set.iter().cloned()).collect();
+        let generated = keys.iter().map(|(key, value)| format!("{key}={value}"));
+        let arguments: Vec<String> = generated.chain(set.iter().cloned()).collect();
         let sources = Sources { set: &arguments, ..Sources::default() };
         let (config, unknown_keys) = sources.load().map_err(|error| Outcome::Wrong(error.to_string()))?;
 
@@ -117,7 +118,8 @@ fn check_settings(set: &[String]) -> Result<(), Outcome> {
     Err(Outcome::Wrong(format!("--set: {key} is set per node. {instead}")))
 }
 
-/// Whether a file exists that is not in the form that [`write`] gives the file of this node. A crash may leave it empty.
+/// Whether `file` exists and was edited, or was not written by [`write`] for this node. It must then not be
+/// overwritten.
 fn is_foreign(file: &Path, node: i32) -> bool {
     let Ok(bytes) = std::fs::read(file) else { return false };
     let text = String::from_utf8_lossy(&bytes);
@@ -126,7 +128,10 @@ fn is_foreign(file: &Path, node: i32) -> bool {
     let has_our_directory = keys
         .get("log.dirs")
         .is_some_and(|path| Path::new(path).ends_with(format!("node-{node}")));
-    !(text.is_empty() || has_our_directory && properties::write(&keys) == text)
+    let is_generated = has_our_directory && properties::write(&keys) == text;
+
+    // An empty file may be overwritten too, because a crash can leave a generated file empty.
+    !is_generated && !text.is_empty()
 }
 
 /// The id and the controllers of the cluster that a directory already holds, according to its first node.
@@ -141,6 +146,7 @@ fn existing_cluster(directory: &Path) -> Option<(String, Vec<i32>)> {
     };
     let voters = value("node-1.properties", "controller.quorum.voters")?;
 
+    // A voter is written as `ID@HOST:PORT`.
     let ids = voters
         .split(',')
         .filter_map(|voter| voter.split_once('@')?.0.parse().ok());

@@ -13,6 +13,7 @@ use crate::node::TopicPartition;
 
 pub struct LeaderCommand {
     pub partition: TopicPartition,
+    /// The broker that `move-leader` makes the leader. `None` for `leader`, which only reports the current one.
     pub move_to: Option<i32>,
 }
 

@@ -23,7 +23,7 @@ use crate::native::os::{Signal, StopSignals};
 use crate::native::{file_disk, logging, text};
 use crate::node::NewTopic;
 
-/// Nodes that have not ended by then are killed.
+/// When the cluster stops, nodes that have not exited within this time are killed.
 const SHUTDOWN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);
 
 /// The default replication factor of `--topic`, as for Kafka's internal topics.
@@ -90,7 +90,8 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     let Arguments { brokers, controllers, memory, mut topics, directory, links, port, log, until_eof, .. } = arguments;
 
-    // Only the proxy leaves loopback, so replication never depends on the advertised addresses.
+    // Only the proxy may listen on an address other than loopback, so `--bind` and `--advertise` imply `--intercept`.
+    // Replication therefore never depends on the advertised addresses.
     let intercept = arguments.intercept || arguments.bind.is_some() || arguments.advertise.is_some();
     let addresses = AddressOptions { port, bind: arguments.bind, advertise: arguments.advertise };
     let addresses = addresses
@@ -145,12 +146,12 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
         result = run(&mut nodes, &mut events, topics, until_eof) => result.map_err(Outcome::Failed),
         _ = signals.next() => Ok(()),
     };
-    end(&mut nodes, &mut events, &mut signals).await;
+    stop_nodes(&mut nodes, &mut events, &mut signals).await;
     outcome
 }
 
-/// Starts all nodes and handles commands. Returns if a node fails to start, or with `until_eof` when the input ends.
-/// The directory for the nodes' data. Without `--directory` it is a temporary one, which is deleted when that is dropped.
+/// The directory for the nodes' data. Without `--directory` it is a temporary one, which is deleted when the returned
+/// `TemporaryDirectory` is dropped.
 fn data_directory(chosen: Option<PathBuf>) -> Result<(PathBuf, Option<TemporaryDirectory>), Outcome> {
     if let Some(directory) = chosen {
         check_data_directory(&directory)
@@ -163,6 +164,7 @@ fn data_directory(chosen: Option<PathBuf>) -> Result<(PathBuf, Option<TemporaryD
     Ok((temporary.path().to_owned(), Some(temporary)))
 }
 
+/// Starts all nodes and handles commands. Returns if a node fails to start, or with `until_eof` when the input ends.
 async fn run(
     nodes: &mut Nodes,
     events: &mut mpsc::UnboundedReceiver<Event>,
@@ -197,7 +199,8 @@ async fn run(
 }
 
 /// Shuts every node down cleanly. Kills the rest after a timeout or another signal.
-async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<Event>, signals: &mut StopSignals) {
+async fn stop_nodes(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<Event>, signals: &mut StopSignals) {
+    // A paused node cannot shut down.
     nodes.signal_all(Signal::Continue);
 
     let all_ended = async {
@@ -205,7 +208,7 @@ async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<Event>, sig
         nodes.signal_brokers(Signal::Terminate);
         let mut has_quorum = true;
         while nodes.any_broker_runs() {
-            // Without a quorum no leadership can move, so a second signal ends the wait.
+            // Without a quorum no leadership can move. A second signal makes the brokers stop waiting for that.
             if has_quorum && !nodes.has_quorum() {
                 has_quorum = false;
                 nodes.signal_brokers(Signal::Interrupt);

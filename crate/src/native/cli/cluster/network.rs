@@ -33,13 +33,17 @@ impl Network {
         Ok(network)
     }
 
-    /// A node connects through the proxies of `--links`, and never through that of `--intercept`.
+    /// The addresses that `node` connects to in place of the other nodes' addresses. A node connects through the
+    /// proxies of `--links`, and never through the proxy of `--intercept`.
     pub fn routes(&self, node: i32) -> Routes {
         let mut routes = self
             .links
             .as_ref()
             .map(|links| links.routes(&Party::Node(node)))
             .unwrap_or_default();
+
+        // With `--intercept`, a broker advertises the proxy's address. Replace that with the broker's direct address,
+        // or with the link proxy in front of the direct address.
         for (advertised, direct) in self.ports.direct_routes() {
             let via = routes.remove(&direct).unwrap_or(direct);
             routes.insert(advertised, via);

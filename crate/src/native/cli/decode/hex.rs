@@ -2,7 +2,8 @@
 
 use std::iter::once;
 
-/// `*` in a dump may not expand to more than Kafka's default request limit.
+/// The size up to which a `*` line in a dump, which stands for repeats of the previous row, is expanded. This is
+/// Kafka's default request limit.
 const BYTES_MAX: usize = crate::wire::frame::FRAME_BYTES_MAX as usize;
 
 /// Parses hexadecimal digits, grouped in any way, or a byte list or string literal. Errors count bytes from 0.
@@ -22,6 +23,7 @@ pub(super) fn parse_plain(text: &str) -> Result<Vec<u8>, String> {
     let list = list.trim().trim_matches(['"', '\'']);
 
     let mut bytes = Vec::new();
+    // Plain digits, such as `0012 0003`, have neither separators nor `0x` prefixes.
     if !list.contains([',', ':', '-', 'x', 'X']) {
         push_digits(&mut bytes, list)?;
         return Ok(bytes);
@@ -30,6 +32,7 @@ pub(super) fn parse_plain(text: &str) -> Result<Vec<u8>, String> {
     let is_separator = |c: char| c.is_whitespace() || ",:-".contains(c);
     for item in list.split(is_separator).filter(|item| !item.is_empty()) {
         match item.strip_prefix("0x").or_else(|| item.strip_prefix("0X")) {
+            // In source code, a byte may have a single digit, as in `0x5`.
             Some(digit) if digit.len() == 1 => push_digits(&mut bytes, &format!("0{digit}"))?,
             digits => push_digits(&mut bytes, digits.unwrap_or(item))?,
         }
@@ -55,6 +58,7 @@ fn push_digits(bytes: &mut Vec<u8>, digits: &str) -> Result<(), String> {
     Ok(())
 }
 
+/// Removes `/* … */` and `// …` comments.
 fn without_comments(text: &str) -> String {
     let mut parts = text.split("/*");
     let first = parts.next().unwrap_or_default();
@@ -83,6 +87,7 @@ fn parse_string_literal(text: &str) -> Result<Vec<u8>, String> {
             // Source code outside the literals is skipped.
             _ if is_quoted && quote.is_none() => {}
             '\n' | '\r' => {}
+            // Outside quotes, blanks between escapes are only separators, as in `\x00 \x12`.
             ' ' | '\t' if !is_quoted && is_escape_or_end(rest.as_str().trim_start()) => {}
             '\\' => match rest.next() {
                 Some('x') => push_digits(&mut bytes, &rest.by_ref().take(2).collect::<String>())?,
@@ -105,7 +110,7 @@ fn is_escape_or_end(text: &str) -> bool {
 
 /// One line of a dump.
 struct Row<'a> {
-    number: usize,
+    line_number: usize,
     offset: &'a str,
     bytes: Vec<u8>,
     /// The previous row was followed by `*`: it repeats up to this offset.
@@ -125,12 +130,15 @@ pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
     // The first row shows which tool has made the dump.
     let OffsetLine { offset, has_colon, rest } = split_offset(lines.peek()?.1)?;
     let group_width = rest.split_whitespace().next()?.len();
-    // `od -x` and plain `hexdump` print little-endian words.
+    // `od -x` and plain `hexdump` print little-endian words: the bytes 00 12 appear as `0000000 1200`.
     let is_swapped = !has_colon && group_width == 4 && matches!(offset.len(), 6 | 7);
+    // Plain `od` prints words of six octal digits: `0000000 011000`.
     if !has_colon && group_width == 6 && offset == "0000000" {
         return Some(Err("this is an octal dump; use `od -A x -t x1`".to_owned()));
     }
-    if !(has_colon || is_swapped || group_width == 2) {
+    // xxd and tcpdump put a colon after the offset. Wireshark and `hexdump -C` print single bytes.
+    let is_known_format = has_colon || is_swapped || group_width == 2;
+    if !is_known_format {
         return None;
     }
 
@@ -143,14 +151,16 @@ pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
             let Some(bytes) = row_bytes(rest, is_swapped) else {
                 return Some(Err(format!("line {number}: expected hexadecimal bytes after the offset")));
             };
-            rows.push(Row { number, offset, bytes, follows_repeat: std::mem::take(&mut follows_repeat) });
+            rows.push(Row { line_number: number, offset, bytes, follows_repeat: std::mem::take(&mut follows_repeat) });
         } else if !is_tcpdump_remark(line) {
             return Some(Err(format!("line {number}: expected an offset at the start of the line")));
         }
     }
 
-    // With nothing to confirm it, a number other than zero is more likely the first field.
-    if rows.len() == 1 && !has_colon && offset.contains(|digit| digit != '0') && parse_plain(rest).is_ok() {
+    // In a single line such as `0012 00 03`, no later row confirms that `0012` is an offset. Unless it is zero or has
+    // a colon, it is more likely the first field of the frame.
+    let is_offset_doubtful = rows.len() == 1 && !has_colon && offset.contains(|digit| digit != '0');
+    if is_offset_doubtful && parse_plain(rest).is_ok() {
         return None;
     }
 
@@ -191,7 +201,8 @@ fn is_hex(word: &str) -> bool {
     word.bytes().all(|digit| digit.is_ascii_hexdigit())
 }
 
-/// The bytes of a row without its text column, which can itself look like hexadecimal.
+/// The bytes of a row without its text column, which can itself look like hexadecimal. For example, `6162 6364  abcd`
+/// has four bytes. Returns `None` if the row contains something that is neither bytes nor a text column.
 fn row_bytes(mut rest: &str, is_swapped: bool) -> Option<Vec<u8>> {
     let mut bytes = Vec::new();
     loop {
@@ -206,6 +217,7 @@ fn row_bytes(mut rest: &str, is_swapped: bool) -> Option<Vec<u8>> {
             return Some(bytes);
         }
 
+        // The next word is not hexadecimal, so it must begin a text column, which has at most one character per byte.
         if !is_group {
             let fits_text_column = has_gap && column.chars().count() <= bytes.len();
             return fits_text_column.then_some(bytes);
@@ -243,23 +255,25 @@ fn printable(bytes: &[u8]) -> String {
 fn join(rows: &[Row<'_>], radix: u32, is_swapped: bool) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     let mut previous: &[u8] = &[];
-    let mut start = None;
+    let mut first_offset = None;
     for row in rows {
-        let mismatch = || format!("line {}: the offset {} does not match the bytes before it", row.number, row.offset);
+        let mismatch =
+            || format!("line {}: the offset {} does not match the bytes before it", row.line_number, row.offset);
         let offset = usize::from_str_radix(row.offset, radix).map_err(|_| mismatch())?;
         let position = offset
-            .checked_sub(*start.get_or_insert(offset))
+            .checked_sub(*first_offset.get_or_insert(offset))
             .ok_or_else(mismatch)?;
 
         if position == 0 && !bytes.is_empty() {
-            return Err(format!("line {}: a second packet starts here; decode one at a time", row.number));
+            return Err(format!("line {}: a second packet starts here; decode one at a time", row.line_number));
         }
 
         while row.follows_repeat && !previous.is_empty() && bytes.len() < position && position <= BYTES_MAX {
             bytes.extend_from_slice(previous);
         }
 
-        // The last word of an odd number of bytes is padded.
+        // A dump of 2-byte words pads an odd number of bytes with one more. Its last row has only an offset, which is
+        // the true length, so the padding is removed there.
         if is_swapped && row.bytes.is_empty() && bytes.len().checked_sub(1) == Some(position) {
             bytes.pop();
         }

@@ -21,8 +21,8 @@ fn payload_start(packet: &[u8]) -> Option<usize> {
     let header = packet.first_chunk::<HEADER_BYTES_MIN>()?;
     let u16_at = |at: usize| usize::from(u16::from_be_bytes([header[at], header[at + 1]]));
 
-    // IPv4 has its protocol in byte 9 and its total length at byte 2. IPv6 has its protocol in byte 6 and the length of
-    // its payload at byte 4.
+    // IPv4 has its protocol in byte 9, its total length at byte 2, and the length of its header, in words of 4 bytes,
+    // in the lower half of byte 0. IPv6 has its protocol in byte 6 and the length of its payload at byte 4.
     let ip_version = header[0] >> 4;
     let (ip_header, packet_length) = match ip_version {
         4 if header[9] == TCP => (4 * usize::from(header[0] & 0xf), u16_at(2)),

@@ -23,9 +23,13 @@ pub(super) struct Reading {
     pub frame: Bytes,
     pub tree: Tree,
     pub error: Option<WireError>,
+    /// Whether the first column was read as the offsets of a dump, and not as data.
     has_offsets: bool,
+    /// How many bytes were skipped as link, IP and TCP headers.
     packet_header_bytes: usize,
+    /// Whether the first 4 bytes were read as the length prefix.
     has_prefix: bool,
+    /// How many more frames follow this one in the input.
     later_frames: usize,
 }
 
@@ -115,9 +119,11 @@ pub(super) fn choose(
         (Ok(plain), Some(Ok(dump))) => vec![(plain, false), (dump, true)],
         (_, Some(Ok(dump))) => vec![(dump, true)],
         (Ok(plain), None) => vec![(plain, false)],
-        // A damaged dump must not be misread as data, so only an exact parse counts.
+        // The text looks like a damaged dump, whose offsets must not be misread as data. It is accepted as plain
+        // digits only if these decode exactly. Otherwise the dump's error is reported.
         (Ok(plain), Some(Err(error))) => {
-            let exact = readings(plain.into(), false, response, prefix)
+            let has_offsets = false;
+            let exact = readings(plain.into(), has_offsets, response, prefix)
                 .into_iter()
                 .find(|reading| reading.fit() == Fit::Exact);
             let reading = exact.ok_or(error)?;
@@ -150,6 +156,7 @@ fn readings(bytes: Bytes, has_offsets: bool, response: Option<(ApiKey, i16)>, pr
     let mut readings = Vec::new();
     let payload = packet::tcp_payload(&bytes).map(|range| (range.start, bytes.slice(range)));
     for (packet_header_bytes, bytes) in [(0, bytes)].into_iter().chain(payload) {
+        // Each candidate is a frame and the number of frames after it.
         let prefixed = if prefix == LengthPrefix::No { None } else { split_frames(&bytes) };
         let bare = (prefix != LengthPrefix::Yes).then_some((bytes, 0));
         for (has_prefix, candidate) in [(false, bare), (true, prefixed)] {

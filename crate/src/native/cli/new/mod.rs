@@ -34,7 +34,8 @@ pub fn execute(Arguments { name, from, lang }: Arguments) -> Result<(), Outcome>
     print_output(lesson.write(&create))
 }
 
-/// Creates a file. If the path exists already, returns the text that is there instead.
+/// Creates a file, and returns `None`. If the path exists already, it is left unchanged and its text is returned. That
+/// text is empty if the path is not a readable file.
 fn create(path: &str, text: &str) -> Result<Option<String>, String> {
     let path = Path::new(path);
     if let Some(directory) = path.parent() {

@@ -27,13 +27,14 @@ use crate::node::{Address, Duration, Instant};
 pub use self::endpoints::Endpoints;
 pub use self::startup::{BROKERS, start_cluster};
 
-/// The events that take a few milliseconds to simulate.
+/// How many events the cluster handles before other tasks get a turn. That takes a few milliseconds.
 const EVENTS_PER_SLICE: u32 = 2_000;
 /// How far the cluster may run ahead of real time. Without it, every hop between brokers would wait for a timer.
 const LOOKAHEAD: Duration = Duration::from_ms(2);
 /// A smaller difference between the cluster's wall clock and the system's is drift, not a jump.
 const CLOCK_TOLERANCE_MS: u64 = 1_000;
 
+/// What the other tasks send to the task that owns the cluster.
 enum Message {
     Accepted { broker: i32, stream: TcpStream, permit: OwnedSemaphorePermit },
     Socket(SocketId, SocketInput),
@@ -69,7 +70,7 @@ impl Host {
             .iter()
             .map(|broker| (broker.id, Role::Broker))
             .collect();
-        // Each listener holds a permit while it waits.
+        // Each listener holds a permit while it waits for a connection, so one more permit per broker is needed.
         let permits = sockets_max()
             .saturating_add(brokers.len())
             .min(Semaphore::MAX_PERMITS);
@@ -123,17 +124,22 @@ impl Host {
                 self.handle_event(event);
             }
 
-            let next = self.cluster.next_event_at().unwrap_or(Instant(u64::MAX));
+            let next_event_at = self.cluster.next_event_at().unwrap_or(Instant(u64::MAX));
             // Sockets, the page and signals are served between slices, even under load.
             tokio::task::yield_now().await;
-            if next > limit || !self.messages.is_empty() {
-                let deadline = self.clock.deadline(next - self.clock_offset - LOOKAHEAD);
+
+            // Wait for messages until the next event is due in real time. If the slice has ended with events still due,
+            // only take the messages that are already there.
+            let has_caught_up = next_event_at > limit;
+            if has_caught_up || !self.messages.is_empty() {
+                let deadline = self.clock.deadline(next_event_at - self.clock_offset - LOOKAHEAD);
                 let _ = tokio::time::timeout_at(deadline, self.messages.recv_many(&mut messages, usize::MAX)).await;
             }
         }
     }
 
-    /// Returns the present in the cluster's time. Repeats a jump of the system's clock, such as after a laptop's sleep.
+    /// Sets the cluster's clock to the present, and returns that time. If the system's wall clock has jumped, as it
+    /// does after a laptop's sleep, the cluster's wall clock is made to jump too.
     fn follow_clocks(&mut self) -> Instant {
         let real = self.clock.now();
         let now = real.mono + self.clock_offset;
@@ -185,7 +191,7 @@ impl Host {
                     }
                 }
             }
-            // Most clients show only the standard text of POLICY_VIOLATION.
+            // Most clients show only the standard text of POLICY_VIOLATION, so the reason is printed here, once.
             Event::MemoryFull(reason) => {
                 if !self.has_warned_of_memory {
                     self.has_warned_of_memory = true;
@@ -194,12 +200,14 @@ impl Host {
             }
             Event::LimitReached(reason) => warn(reason),
             Event::RecordingStopped(reason) => warn(&reason),
-            // The cluster's clock is the system's, so an old timestamp is the producer's choice.
+            // Old records need no warning here: the cluster's clock is the system's, so the producer chose their
+            // timestamps.
             Event::OldRecords { .. } | Event::Reply(..) => {}
         }
     }
 
-    /// Opens or closes a broker's port as it starts or exits. A host without power does not refuse connections.
+    /// Closes a broker's port while the broker is down or starting, so that connections are refused. In every other
+    /// state the port is open. That includes a power cut, because a machine without power does not refuse connections.
     fn update_listener(&mut self, BrokerStatus { id, state, .. }: BrokerStatus) -> Result<(), (Address, io::Error)> {
         if matches!(state, BrokerState::Down | BrokerState::Starting) {
             if let Some(listener) = self.listeners.remove(&id) {

@@ -19,7 +19,7 @@ const CALL: CallId = CallId(0);
 /// Starts the cluster. Only the settings or the topics can make that fail, so an error names `--set` or `--topic`.
 pub fn start_cluster(config: BTreeMap<String, String>, topics: Vec<NewTopic>) -> Result<Cluster, String> {
     let start_time = Clock::starting_now().now().wall_ms;
-    // The seed must be exact in the page's numbers.
+    // The seed has only 32 bits, so that the page can hold it exactly in a JavaScript number.
     let seed = u64::from(random_seed() as u32);
     let setup = Setup { brokers: BROKERS, config, seed, start_time, live: true, ..Setup::default() };
     let mut cluster = Cluster::new(&setup).map_err(|error| format!("--set: {}", error.why))?;
@@ -33,8 +33,8 @@ pub fn start_cluster(config: BTreeMap<String, String>, topics: Vec<NewTopic>) ->
         call(&mut cluster, admin, create).map_err(|error| format!("--topic: {error}"))?;
     }
 
-    // A broker creates an internal topic at the first lookup of a coordinator, which fails. Real clients would log
-    // that and back off.
+    // A broker creates an internal topic at the first lookup of a coordinator, and that lookup fails. Do these lookups
+    // now, so that real clients do not log the failure and back off.
     for lookup in [
         AdminCommand::ListGroupOffsets { group: "steplog".to_owned(), require_stable: false },
         AdminCommand::DescribeTransaction { transactional_id: "steplog".to_owned() },

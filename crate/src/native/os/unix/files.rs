@@ -44,6 +44,7 @@ pub fn sync_directory(path: &Path) -> io::Result<()> {
 pub fn sync_file_systems(directories: &[PathBuf]) -> io::Result<()> {
     let mut devices = std::collections::BTreeSet::new();
     for directory in directories {
+        // Each file system is synced once, at the first directory on it.
         match directory.metadata() {
             Ok(metadata) if devices.insert(metadata.dev()) => rustix::fs::syncfs(File::open(directory)?)?,
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),

@@ -46,7 +46,7 @@ pub fn shell_command(line: &str) -> Command {
     command
 }
 
-/// The process id of the npm command, if that has handed its command line to this process.
+/// The process id of the npm package's command, if that has started this process to run its command line.
 pub fn launcher() -> Option<u32> {
     // Descendants inherit the variable, so it counts only if it names the parent.
     let launcher: u32 = std::env::var("STEPLOG_LAUNCHER_PID").ok()?.parse().ok()?;
@@ -108,6 +108,7 @@ pub fn terminate_lock_holder(lock: &Path) -> io::Result<bool> {
         return Err(io::Error::other(format!("process {pid} is not {} run by this user", ours.display())));
     }
 
+    // The holder may have exited, and its id been reused, before the descriptor was opened. So check it again.
     if holder()? != Some(Some(pid)) {
         return Ok(false);
     }

@@ -20,8 +20,10 @@ pub struct StopSignals {
     /// The npm command forwards SIGINT as SIGUSR1, and SIGTERM as SIGUSR2.
     forwarded_interrupt: Option<Signal>,
     forwarded_terminate: Option<Signal>,
-    /// A signal to the process group arrives both ways, in either order, so the higher count is the number sent.
+    /// How many signals have arrived directly. A signal to the process group arrives twice, directly and forwarded, in
+    /// either order. So the number of signals that were sent is the higher of this count and `forwarded_count`.
     direct_count: u64,
+    /// How many signals the npm command has forwarded.
     forwarded_count: u64,
 }
 
@@ -43,7 +45,7 @@ impl StopSignals {
     /// Waits for a signal. SIGHUP counts only as the first one: a closing terminal may send it twice.
     pub async fn next(&mut self) -> StopSignal {
         let signal = loop {
-            let sent = self.direct_count.max(self.forwarded_count);
+            let signals_seen = self.direct_count.max(self.forwarded_count);
             let (signal, count) = tokio::select! {
                 _ = self.interrupt.recv() => (SIGINT, &mut self.direct_count),
                 _ = self.terminate.recv() => (SIGTERM, &mut self.direct_count),
@@ -52,7 +54,8 @@ impl StopSignals {
                 Some(()) = receive(&mut self.hangup) => break SIGHUP,
             };
             *count += 1;
-            if *count > sent {
+            // If the higher count has not grown, this is the second copy of a signal that was already returned.
+            if *count > signals_seen {
                 break signal;
             }
         };
@@ -70,8 +73,8 @@ pub fn survive_file_size_limit() -> io::Result<()> {
     signal(SignalKind::from_raw(SIGXFSZ)).map(drop)
 }
 
-/// Whether SIGHUP was ignored at start, so that a handler would undo `nohup`. Without `/proc`, a redirected stdout stands in
-/// for that, since `nohup` always redirects it.
+/// Whether the process was started with SIGHUP ignored, as `nohup` does. A handler for SIGHUP would undo that. On a
+/// system without `/proc`, this guesses from a redirected stdout, since `nohup` always redirects it.
 fn is_under_nohup() -> bool {
     const SIGHUP_BIT: u64 = 1;
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();

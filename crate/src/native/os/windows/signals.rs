@@ -13,7 +13,8 @@ pub struct StopSignals {
     ctrl_break: CtrlBreak,
     /// Windows ends the process about five seconds after this event.
     close: CtrlClose,
-    /// If present, console events are left to the parent, which stops its children in order.
+    /// The parent's shutdown requests, if a steplog process has started this one. Console events are then left to the
+    /// parent, which stops its children in order.
     parent: Option<mpsc::UnboundedReceiver<()>>,
 }
 
@@ -41,7 +42,8 @@ impl StopSignals {
     }
 }
 
-/// One request for each byte, and one for the end of input, which means that the parent has exited.
+/// Reads the parent's shutdown requests from standard input. Each byte is one request. So is the end of the input,
+/// which means that the parent has exited.
 fn requests_on_stdin() -> io::Result<mpsc::UnboundedReceiver<()>> {
     let (sender, receiver) = mpsc::unbounded_channel();
     std::thread::Builder::new().name("stdin".to_owned()).spawn(move || {

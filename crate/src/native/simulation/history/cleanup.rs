@@ -1,4 +1,5 @@
-//! Compaction keeps the latest committed value of every key, and retention deletes a record only once it has expired.
+//! Checks that compaction keeps the latest committed value of every key, and that retention deletes a record only once
+//! it has expired.
 //! Aborted records that reappear are found by [`super::transactions`].
 
 use bytes::Bytes;
@@ -56,6 +57,7 @@ impl Table {
                     None => self.commit(write),
                 }
             }
+            // Once the commit has begun, its tombstones may take effect even if the writer never gets a result.
             (Command::Transaction(TransactionCommand::Commit), None) => {
                 let tombstones = self.pending.iter().flatten().filter(|write| write.is_tombstone);
                 self.possibly_deleted
@@ -99,11 +101,13 @@ impl Table {
         self.check(&format!("broker {node_id}"), &stored)
     }
 
-    /// Checks that an observer has the latest write of every key. `seen` has the last offset of each of its keys.
-    fn check(&self, observer: &str, seen: &BTreeMap<Bytes, i64>) -> Check {
+    /// Checks that an observer has the latest write of every key. `last_offsets` has the observer's last offset of each
+    /// key.
+    fn check(&self, observer: &str, last_offsets: &BTreeMap<Bytes, i64>) -> Check {
         for Write { key, offset, is_tombstone } in self.latest.values() {
+            // Compaction removes a key altogether after a tombstone, including one whose commit had no result.
             let may_be_absent = *is_tombstone || self.possibly_deleted.get(key).is_some_and(|at| at > offset);
-            let seen = seen.get(key);
+            let seen = last_offsets.get(key);
             let is_kept = match seen {
                 Some(seen) => seen >= offset,
                 None => may_be_absent,
@@ -141,9 +145,10 @@ impl Expiry {
         }
     }
 
-    pub fn on_log_start(&mut self, offset: i64, now_ms: i64) -> Check {
-        self.log_start_offset = self.log_start_offset.max(offset);
-        while let Some(record) = self.retained.first_entry().filter(|record| *record.key() < offset) {
+    /// Checks that every record below a replica's new log start offset had expired.
+    pub fn on_log_start(&mut self, log_start: i64, now_ms: i64) -> Check {
+        self.log_start_offset = self.log_start_offset.max(log_start);
+        while let Some(record) = self.retained.first_entry().filter(|record| *record.key() < log_start) {
             let (offset, timestamp) = record.remove_entry();
             if now_ms - timestamp <= self.retention_ms {
                 let description = format!("offset {offset} was deleted after only {} ms", now_ms - timestamp);

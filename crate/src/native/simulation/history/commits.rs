@@ -1,4 +1,4 @@
-//! A group's stored offset is that of its last acknowledged commit, or of a commit that was appended later.
+//! Checks that a group's stored offset is that of its last acknowledged commit, or of a commit that was appended later.
 //!
 //! Offsets may decrease, so commits are ordered by the events in which a coordinator appended them.
 
@@ -52,6 +52,7 @@ impl Commits {
                     .or_default()
                     .push(commit);
             }
+            // Any other transaction call that succeeds ends the pending commits. Only a commit acknowledges them.
             (Command::Transaction(command), Some(Reply::Done)) => {
                 let commits = self.transactional.remove(&client.name).unwrap_or_default();
                 if *command == TransactionCommand::Commit {
@@ -87,6 +88,8 @@ impl Commits {
         Ok(())
     }
 
+    /// Marks a commit as acknowledged. For each partition, the coordinator must have appended its offset after the call
+    /// began.
     fn acknowledge(&mut self, commit: &Commit, scope: Scope<'_>) -> Check {
         for (partition, offset) in commit.offsets.iter().filter(|(partition, _)| scope(partition)) {
             let appends = self.appends(&commit.group, partition);

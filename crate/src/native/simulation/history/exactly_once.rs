@@ -1,4 +1,5 @@
-//! The pipeline's committed output has exactly one record for each input record. Its value is `partition@offset`.
+//! Checks that the pipeline's committed output has exactly one record for each input record. The value of an output
+//! record names its input record, as `partition@offset`.
 
 use super::{Call, Check, violation};
 use crate::native::simulation::scenario::{OUTPUT_TOPIC, TOPIC};
@@ -9,7 +10,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 pub(super) struct ExactlyOnce {
     /// The partition and offset of each input record that was polled.
     inputs: BTreeSet<(i32, i64)>,
-    /// The partition and offset of each value.
+    /// The partition and offset of each output record, by its value.
     outputs: BTreeMap<String, (i32, i64)>,
 }
 

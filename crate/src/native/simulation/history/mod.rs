@@ -1,7 +1,8 @@
 //! Checks the guarantees of consumers, groups and transactions against the history of client calls.
 //!
-//! In: each event, and the cluster after it. Out: [`Violation`]s. This file pairs replies with their commands; each
-//! checker is a plain model that knows nothing of the simulator.
+//! [`History`] gets each event together with the cluster after it, and returns [`Violation`]s. It pairs the clients'
+//! replies with their commands and passes them to the checkers, which are plain models that know nothing of the
+//! simulator.
 
 mod cleanup;
 mod commits;
@@ -49,7 +50,7 @@ struct Client {
     acknowledges_explicitly: bool,
 }
 
-/// A client's call, with one of its replies or at its start.
+/// A client's call. A checker sees it once at its start, when `reply` is `None`, and again with each of its replies.
 #[derive(Clone, Copy)]
 struct Call<'a> {
     client: &'a Client,
@@ -297,6 +298,8 @@ fn server(process: ProcessId, lab: &Lab) -> Option<&Server<MemoryDisk>> {
     lab.world().machine(process)?.as_server()
 }
 
+/// Whether the run has lasted long enough for `offsets.retention.minutes` to expire an offset. Before that, a deleted
+/// offset is still expected to be stored.
 fn offsets_may_expire(process: ProcessId, lab: &Lab) -> bool {
     server(process, lab).is_some_and(|server| {
         let minutes = server.config().get(broker_key!("offsets.retention.minutes" as i32));

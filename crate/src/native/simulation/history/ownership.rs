@@ -1,4 +1,4 @@
-//! A partition has one owner per generation, both in the coordinator's state and as the members see it.
+//! Checks that a partition has one owner per generation, both in the coordinator's state and as the members see it.
 
 use super::{Call, Check, Client, Scope, violation};
 use crate::node::{Command, GroupMetadata, Invariant, RebalanceEvent, Reply, TopicPartition};
@@ -8,7 +8,7 @@ use crate::ordered::BTreeMap;
 pub(super) struct Ownership {
     /// The partitions of each client with a listener, and the last generation in which it reported each.
     owned: BTreeMap<String, BTreeMap<TopicPartition, Option<i32>>>,
-    /// The client by group, generation and partition.
+    /// The name of the owning client, by group, generation and partition.
     owners: BTreeMap<(String, i32, TopicPartition), String>,
 }
 
@@ -25,6 +25,7 @@ impl Ownership {
     pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         let name = &call.client.name;
         match (call.command, call.reply) {
+            // Without a listener the client's partitions are unknown, so forget them, as at its start.
             (Command::Subscribe { listener: false, .. } | Command::Assign { .. }, None) => self.on_start(call.client),
             (_, Some(Reply::Rebalance { event, partitions })) => {
                 let owned = self.owned.entry(name.clone()).or_default();

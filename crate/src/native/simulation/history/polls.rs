@@ -1,4 +1,5 @@
-//! Offsets increase from record to record, unless the consumer seeks or is assigned the partition again.
+//! Checks that the offsets which a consumer polls from a partition increase, unless it seeks or is assigned the
+//! partition again.
 
 use super::{Call, Check, Client, Scope, violation};
 use crate::node::{Command, Invariant, RebalanceEvent, Reply, TopicPartition};

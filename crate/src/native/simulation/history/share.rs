@@ -1,7 +1,8 @@
-//! Share groups: one member holds a record at a time, no record is lost, and none returns after its acceptance.
+//! Checks three guarantees of share groups: one member holds a record at a time, no record is lost, and no record is
+//! delivered again after it was accepted.
 //!
-//! Locks exist only in a leader's memory, and a deposed leader may still deliver records. As in Kafka, the first
-//! guarantee therefore holds within a leader epoch, and the last from the epoch of the acceptance on.
+//! Locks exist only in a leader's memory, and a deposed leader may still deliver records. So, as in Kafka, there is one
+//! holder only within each leader epoch, and an acceptance binds only the leaders of its own epoch and of later ones.
 
 use super::{Call, Check, Client, Scope, violation};
 use crate::native::simulation::scenario::{OUTPUT_TOPIC, SHARE_GROUP, TOPIC};
@@ -66,7 +67,9 @@ impl ShareGroup {
             leader.update_lock(offset, now, change)?;
 
             let record = self.records.entry((change.partition.clone(), offset)).or_default();
-            let has_returned = if change.cause == TransitionCause::Fetched {
+            // An acceptance and a later epoch's acquisition can be observed in either order, so both orders are
+            // checked.
+            let is_redelivered = if change.cause == TransitionCause::Fetched {
                 record.acquisitions += 1;
                 record.acquired_in = record.acquired_in.max(Some(leader.epoch));
                 record.accepted_in.is_some_and(|epoch| epoch <= leader.epoch)
@@ -76,7 +79,7 @@ impl ShareGroup {
             } else {
                 false
             };
-            if has_returned {
+            if is_redelivered {
                 let description = format!("offset {offset} was delivered after its acceptance");
                 return violation(Invariant::AcceptanceIsKept, &change.partition, description);
             }
@@ -102,11 +105,13 @@ impl ShareGroup {
                     member.renewed.insert(id);
                 }
             }
+            // These calls send the pending acceptances, so from their start the records count as processed.
             (Command::Poll { .. } | Command::CommitSync { .. } | Command::CommitAsync { .. }, None) => {
                 for id in &member.accepted {
                     self.records.entry(id.clone()).or_default().is_processed = true;
                 }
             }
+            // A successful commit confirms that the acceptances are stored.
             (Command::CommitSync { .. }, Some(Reply::Done)) => {
                 for id in member.accepted.drain(..) {
                     let record = self.records.entry(id).or_default();
@@ -133,6 +138,7 @@ impl ShareGroup {
                     }
                 }
             }
+            // The call has ended without confirming the acceptances, so it is unknown whether they are stored.
             (Command::Poll { .. } | Command::CommitSync { .. } | Command::CommitAsync { .. }, Some(_)) => {
                 member.accepted.clear();
             }
@@ -141,6 +147,8 @@ impl ShareGroup {
         Ok(())
     }
 
+    /// Checks that every committed record was processed or has reached the delivery limit, and that no member has
+    /// polled an uncommitted record of the output topic.
     fn audit(&self, committed: &BTreeSet<RecordId>, delivery_limit: i32) -> Check {
         let is_finished = |record: &Record| record.is_processed || record.acquisitions >= delivery_limit;
         let unfinished = committed
@@ -162,6 +170,8 @@ impl ShareGroup {
 }
 
 impl Leader {
+    /// Applies a transition to the lock of one offset. Fails if the offset was locked and this transition may not
+    /// change that.
     fn update_lock(&mut self, offset: i64, now: Instant, change: &ShareTransition) -> Check {
         let previous = match change.lock {
             Some(lock) => self.locks.insert(offset, (change.member_id.clone(), now + lock)),

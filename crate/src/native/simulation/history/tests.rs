@@ -24,6 +24,7 @@ fn client(name: &str) -> Client {
     Client { name: name.into(), group: Some("g".into()), is_read_committed: true, ..Client::default() }
 }
 
+/// Feeds a made-up history to the checkers, and collects their violations.
 #[derive(Default)]
 struct Script {
     checkers: Checkers,

@@ -52,10 +52,13 @@ impl Transaction {
 #[derive(Default)]
 pub(super) struct Transactions {
     all: Vec<Transaction>,
+    /// The latest transaction of each producer.
     by_producer: BTreeMap<String, usize>,
+    /// The transaction of each unacknowledged send, by the event in which the send started.
     by_send: BTreeMap<u64, usize>,
+    /// The transaction of each acknowledged record.
     by_position: BTreeMap<Position, usize>,
-    /// Whether a value was sent to a topic in transactions only.
+    /// For each topic and record value, whether every send of it was part of a transaction.
     is_transactional: BTreeMap<(String, Option<Bytes>), bool>,
     /// The offsets that the auditor has read, for each partition that it was assigned.
     audited: BTreeMap<TopicPartition, BTreeSet<i64>>,
@@ -101,7 +104,11 @@ impl Transactions {
     pub fn audit(&self, scope: Scope<'_>) -> Check {
         for Transaction { producer, state, acknowledged, read } in &self.all {
             let missing = acknowledged.iter().find(|(partition, offset)| {
-                scope(partition) && self.audited.get(partition).is_some_and(|read| !read.contains(offset))
+                scope(partition)
+                    && self
+                        .audited
+                        .get(partition)
+                        .is_some_and(|offsets| !offsets.contains(offset))
             });
             let Some((partition, offset)) = missing else { continue };
 
@@ -154,6 +161,8 @@ impl Transactions {
             return transaction.check_read();
         }
 
+        // No acknowledged send of a transaction has this offset. If only transactions sent this value, the record comes
+        // from a send that no committed transaction includes.
         if self.is_transactional.get(&(position.0.topic, record.value.clone())) == Some(&true) {
             let description = format!("aborted read: offset {} is a failed, pending or duplicated send", record.offset);
             return violation(Invariant::NoAbortedReads, &record.partition, description);

@@ -15,9 +15,11 @@ const TOPIC_CHANGES: &[&str] = &[
 ];
 
 impl Scenario {
+    /// Adds the scratch topic, a producer for it, and the admin client that makes the changes.
     pub(super) fn administration(&mut self) {
         self.topic(SCRATCH_TOPIC, 1, 1);
-        // As in Kafka, a follower that truncated learns an idle partition's high watermark only with the next record.
+        // The last send is needed because, as in Kafka, a follower that has truncated its log learns an idle
+        // partition's high watermark only with the next record.
         let sends = format!(
             "repeat 25 every 300 ms:\n  send({SCRATCH_TOPIC}, s{{i}})\nwait until reached(scratch_ready)\n\
              send({SCRATCH_TOPIC}, last, partition 0)\nclose\n"
@@ -40,7 +42,8 @@ impl Scenario {
             }
         }
 
-        // A delayed request may have deleted the topic again. No replica may keep records of a deleted topic.
+        // At the end, create the topic once more, because a delayed request may have deleted it again. Then check that
+        // all replicas have the same records, so that none has kept those of a deleted topic.
         program += &format!(
             "wait for recovery\n{create}\n  on error: print \"{{class}}\"\nreach scratch_ready\nwait for scratch_writer\n\
              wait until count(isr({SCRATCH_TOPIC}-0)) == {BROKERS}\n\

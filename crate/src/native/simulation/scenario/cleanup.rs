@@ -6,9 +6,9 @@ use super::{BROKERS, EXPIRING_TOPIC, Scenario, TABLE_READER, TABLE_TOPIC, TABLE_
 /// Longer than any outage. As in Kafka, a replica that is down for longer misses tombstones and transaction markers.
 const DELETE_RETENTION_MS: u64 = 20_000;
 
-/// Broker keys with which several passes and deletions happen within a run.
+/// Broker keys that make the log cleaner and retention run several times within a run.
 pub(super) fn broker_config(seed: u64) -> String {
-    // The small offset map holds four keys, so passes end early.
+    // Half of the seeds get an offset map that holds only four keys, so that the cleaner's passes end early.
     let map_bytes = if seed.is_multiple_of(2) { 120 } else { 1 << 20 };
     format!(
         r#""log.initial.task.delay.ms" = 0
@@ -23,6 +23,7 @@ pub(super) fn broker_config(seed: u64) -> String {
 }
 
 impl Scenario {
+    /// Adds the expiring topic with its producer, and the compacted table with its writer and readers.
     pub(super) fn cleanup(&mut self, workload: Workload) {
         let limit = self.one_of(&["\"retention.ms\" = 1500", "\"retention.bytes\" = 600"]);
         self.topic_with(EXPIRING_TOPIC, 1, &format!("\"min.insync.replicas\" = 2, \"segment.ms\" = 400, {limit}"));
@@ -42,7 +43,8 @@ impl Scenario {
         self.client("table_recovery", "admin", &in_sync, "");
 
         let read_committed = "\"isolation.level\" = \"read_committed\"\n";
-        // A group's supervisor reads `polled`, which has no value once a repeated tombstone was polled.
+        // The consumer that follows the table is left out if there is a consumer group. That group's supervisor reads
+        // `polled`, which has no value once a repeated tombstone was polled.
         if workload != Workload::Group {
             let tail = format!("assign({TABLE_TOPIC}-0, earliest)\nrepeat 20 every 700 ms:\n  poll 100 ms\nclose\n");
             let config = format!("{read_committed}\"max.partition.fetch.bytes\" = 1\n");

@@ -9,7 +9,8 @@ const MAX_POLL_INTERVAL_MS: u64 = 3000;
 const CLASSIC_APIS: &[&str] = &["JoinGroup", "SyncGroup", "Heartbeat", "OffsetCommit", "OffsetFetch", "Fetch"];
 const CONSUMER_APIS: &[&str] = &["ConsumerGroupHeartbeat", "OffsetCommit", "OffsetFetch", "Fetch"];
 
-/// Program lines for the checker of ownership, which needs the listener's calls, and the generation after each poll.
+// The checker of ownership needs two things from a member's program. `LISTENER` installs a rebalance listener, whose
+// calls show the member's partitions. `POLL` reads the group's generation after each poll.
 pub(super) const LISTENER: &str = "  on assigned: assignments += 1\n";
 pub(super) const POLL: &str = "poll 300 ms\nmembership = group_metadata()\n";
 
@@ -23,8 +24,11 @@ pub(super) struct Group {
 
 /// The parts of a program that runs until a label is reached, and restarts after any exception.
 pub(super) struct Service<'a> {
+    /// The label that ends the last run.
     pub until: &'a str,
+    /// The lines at the start of each run.
     pub setup: &'a str,
+    /// The lines that each run repeats.
     pub iteration: &'a str,
     /// Each run but the last ends with one of these, and is then killed.
     pub endings: &'a [&'a str],
@@ -102,7 +106,8 @@ impl Scenario {
             self.member(&format!("member{index}"), group, &program, &config);
         }
 
-        // The lag of a deleted topic is undefined.
+        // The supervisor waits until every acknowledged record of producer `a` is polled, and then until the group has
+        // no lag. It skips the second wait if the scratch topic may be deleted, because the lag is then undefined.
         let committed = if self.has_scratch_topic { String::new() } else { wait_for_commits(partitions) };
         let polled = "repeat every 500 ms until count(minus(by(ok, a), polled)) == 0:\n  wait 1 ms\n";
         self.client("supervisor", "admin", &format!("wait for reader\n{polled}{committed}reach done\nclose\n"), "");
@@ -132,6 +137,7 @@ impl Scenario {
         program + "repeat " + &until + &indent(&try_catch(&last_run, "restart after 300 ms\n"))
     }
 
+    /// Adds a member of the group, with random settings in addition to `config`, and faults for its requests.
     pub(super) fn member(&mut self, name: &str, group: Group, program: &str, config: &str) {
         let protocol = self.one_of(group.protocols);
         let poll_records = self.one_of(&[10, 500]);
@@ -148,8 +154,9 @@ impl Scenario {
 "#
         );
 
-        // A static member that restarts between the two rounds of a cooperative rebalance does not trigger the second,
-        // in Kafka too. The partitions that it was to revoke then have no owner.
+        // A cooperative member is never made static. If a static member restarts between the two rounds of a
+        // cooperative rebalance, it does not trigger the second, in Kafka too. The partitions that it was to revoke
+        // then have no owner.
         let is_cooperative = protocol == "classic" && group.classic_assignor == "CooperativeSticky";
         if self.rng.below(4) == 0 && !is_cooperative {
             config += &format!("\"group.instance.id\" = \"{name}\"\n");

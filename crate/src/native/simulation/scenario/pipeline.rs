@@ -10,6 +10,8 @@ pub(super) const PARTITIONS: u64 = 2;
 const READ_COMMITTED: &str = "\"isolation.level\" = \"read_committed\"\n";
 
 impl Scenario {
+    /// Adds the pipeline's workers, sometimes the ledger's writer, a consumer that follows one of their topics, and the
+    /// audit.
     pub(super) fn pipeline(&mut self, input_partitions: u64, min_isr: u64) {
         let version = self.one_of(&[0, 1, 2, 2, 2]);
         self.add(format_args!("[cluster.features]\n\"transaction.version\" = {version}\n\n"));
@@ -41,7 +43,8 @@ impl Scenario {
         self.inter_broker_faults(&["WriteTxnMarkers", "AddPartitionsToTxn"]);
     }
 
-    /// Writes the partition and offset of each input record to the output topic.
+    /// Adds a worker, which writes the partition and offset of each input record to the output topic. `version` is the
+    /// cluster's `transaction.version`.
     fn worker(&mut self, name: &str, group: Group, version: u64) {
         let sends = format!("for each record:\n  send({OUTPUT_TOPIC}, \"{{offset}}\", \"{{partition}}@{{offset}}\")\n");
         let begin = format!("{POLL}begin_transaction\n");
@@ -52,9 +55,12 @@ impl Scenario {
 
         let endings = [
             "close\n",
+            // A crash with an open transaction, before and after its offsets are sent.
             &format!("{begin}{sends}flush\n"),
             &format!("{begin}{sends}send_offsets\n"),
+            // An abort, and then another transaction.
             &format!("{begin}{sends}send_offsets\n{abort}{iteration}"),
+            // A stall inside the transaction, before and after its sends.
             &(transaction(&format!("{stall}{sends}send_offsets\n")) + &iteration),
             &(transaction(&format!("{sends}send_offsets\n{stall}")) + &iteration),
         ];
@@ -67,7 +73,8 @@ impl Scenario {
         self.transactional_producer(&producer, "", version);
     }
 
-    /// Alternates between commits and aborts. Its transactions may include a topic that is being deleted.
+    /// Adds a producer that alternates between aborts and commits. Its transactions may include a topic that is being
+    /// deleted.
     fn ledger_writer(&mut self, name: &str, version: u64) {
         let send = |partition| format!("send({LEDGER_TOPIC}, entry, partition {partition})\n");
         let mut sends: String = (0..PARTITIONS).map(send).collect();
@@ -78,6 +85,8 @@ impl Scenario {
         let before_abort = self.one_of(&["flush", "wait 1 ms", "wait 30 ms"]);
         let open = format!("begin_transaction\n{sends}{before_abort}\n");
         let iteration = format!("{open}abort_transaction\nbegin_transaction\n{commit}wait 400 ms\n");
+
+        // A run ends with a crash in an open transaction, or with a stall before its commit.
         let endings = [open.as_str(), &format!("{open}{}{commit}{iteration}", self.stall())];
         let program = self.service(&Service {
             until: "done",

@@ -4,7 +4,8 @@
 use super::{BROKERS, FAULTS_END_MS, Scenario};
 
 impl Scenario {
-    /// Up to two faults, each of which isolates the client or affects its next call of one of the APIs.
+    /// Adds up to two faults. Each either cuts the client off from all brokers, or affects its next request to one of
+    /// `apis`.
     pub(super) fn client_faults(&mut self, client: &str, apis: &[&str]) {
         for _ in 0..self.rng.below(3) {
             let is_isolated = self.rng.below(4) == 0;
@@ -24,6 +25,7 @@ impl Scenario {
         }
     }
 
+    /// Gives about one broker in three a fault that affects its next request to one of `apis` on each other broker.
     pub(super) fn inter_broker_faults(&mut self, apis: &[&str]) {
         for sender in 1..=BROKERS {
             if self.rng.below(3) == 0 {
@@ -35,6 +37,7 @@ impl Scenario {
         }
     }
 
+    /// The keys of a random frame fault, without the two ends of its link.
     fn frame_fault(&mut self, apis: &[&str]) -> String {
         let api = self.one_of(apis);
         let action = self.one_of(&["hold", "hold", "cut-before", "cut-after"]);

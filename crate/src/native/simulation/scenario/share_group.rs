@@ -36,6 +36,7 @@ impl Scenario {
         )
     }
 
+    /// Adds the members of the share group, their supervisor, and faults for the requests to the share coordinator.
     pub(super) fn share_group(&mut self, workload: Workload, partitions: u64) {
         let mut topics = vec![(TOPIC, partitions)];
         let mut waits = "wait for recovery\n".to_owned();
@@ -47,11 +48,11 @@ impl Scenario {
             topics.extend([(TABLE_TOPIC, 1), (EXPIRING_TOPIC, 1)]);
         }
 
-        let (names, partitions): (Vec<_>, Vec<_>) = topics.into_iter().unzip();
+        let (names, partition_counts): (Vec<_>, Vec<_>) = topics.into_iter().unzip();
         for index in 1..=self.one_of(&[2, 3]) {
             self.share_member(&format!("sharer{index}"), &names.join(", "));
         }
-        self.client("share_supervisor", "admin", &supervisor(&waits, partitions.iter().sum()), "");
+        self.client("share_supervisor", "admin", &supervisor(&waits, partition_counts.iter().sum()), "");
         self.inter_broker_faults(&["WriteShareGroupState", "WriteShareGroupState", "ReadShareGroupState"]);
     }
 
@@ -66,6 +67,7 @@ impl Scenario {
         let iteration = format!("{POLL}{acknowledge}{}", self.one_of(&[COMMIT, COMMIT, "commit_async\n", ""]));
         let stall = format!("{POLL}{}{acknowledge}{COMMIT}{iteration}", self.stall());
         let renewals = format!("{POLL}{renew}wait 600 ms\n").repeat(3) + &iteration.repeat(2);
+        // A run ends with a crash that holds records, a clean close, a stall that may outlast the locks, or renewals.
         let endings = [POLL, &format!("{POLL}close\n"), &stall, &renewals];
         let program =
             self.service(&Service { until: "share_done", setup: &setup, iteration: &iteration, endings: &endings });
@@ -105,8 +107,9 @@ impl Scenario {
     }
 }
 
-/// Configures the group, and stops it when it has no lag, or after 90 seconds: the reported lag comes from the stored
-/// state, which can stay behind the leader's.
+/// The supervisor's program. It configures the group, runs `waits`, and stops the group once that has no lag. It gives
+/// up waiting after 90 seconds, because the reported lag comes from the stored state, which can stay behind the
+/// leader's.
 fn supervisor(waits: &str, partitions: u64) -> String {
     let settings = "share.auto.offset.reset=earliest, share.isolation.level=read_committed";
     let configure = try_catch(&format!("alter_config(group {SHARE_GROUP}, {settings})\nreach share_configured\n"), "");

@@ -14,6 +14,7 @@ struct Leader(ProcessId, i32);
 const OLD: Leader = Leader(ProcessId(1), 0);
 const NEW: Leader = Leader(ProcessId(2), 1);
 
+/// A history in which the record exists, and both leaders have loaded its share partition.
 fn written() -> Script {
     let mut script = script().poll("a", TOPIC, &[0]);
     for Leader(process, epoch) in [OLD, NEW] {
@@ -68,10 +69,12 @@ impl Script {
     }
 }
 
+/// A history in which the member `x` holds the record.
 fn held() -> Script {
     written().change(OLD, 0, "x", Fetched).receive("x")
 }
 
+/// A history in which the member `x` has accepted the record with a successful commit.
 fn committed() -> Script {
     held().member_call("x", Command::CommitSync { offsets: None }, Reply::Done)
 }
