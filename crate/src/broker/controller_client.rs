@@ -68,7 +68,8 @@ impl ControllerClient {
         }
     }
 
-    /// Reports why an internal topic cannot be created. Clients only see COORDINATOR_NOT_AVAILABLE, and keep retrying.
+    /// Ends an automatic topic creation. If an internal topic failed with a permanent error, reports it once, because
+    /// clients only see COORDINATOR_NOT_AVAILABLE and keep retrying.
     pub fn auto_create_finished(
         &mut self,
         out: &mut Outbox<'_>,

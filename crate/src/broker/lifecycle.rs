@@ -1,4 +1,7 @@
-//! Start-up, registration, heartbeats and controlled shutdown (`BrokerLifecycleManager`).
+//! A broker's start-up, registration, heartbeats and controlled shutdown (`BrokerLifecycleManager`).
+//!
+//! The broker passes through the stages of [`BrokerState`] in order. It loads its logs, registers with the controller,
+//! and sends heartbeats. It opens its listeners when a heartbeat response says that it is no longer fenced.
 
 use crate::config::broker_key;
 use crate::log::LogError;
@@ -44,6 +47,7 @@ pub(crate) struct Lifecycle {
     pub incarnation_id: Uuid,
     /// The broker epoch of the previous run if it shut down cleanly, otherwise −1.
     pub previous_broker_epoch: i64,
+    /// When to send the next heartbeat or, while registering, to retry the registration.
     pub next_heartbeat: Option<Instant>,
     heartbeat_in_flight: bool,
     /// The number of offline log directories in the last heartbeat.
@@ -238,10 +242,17 @@ impl Broker {
         if self.lifecycle.stage == BrokerState::ControlledShutdown {
             if response.error_code != ErrorCode::NONE.0 || response.should_shut_down {
                 self.lifecycle.stage = BrokerState::Stopping;
-            } else if std::mem::replace(&mut self.lifecycle.is_shutdown_known, true) {
+                return;
+            }
+
+            // The controller has not approved the shutdown yet, so the broker asks again.
+            let is_first_response = !self.lifecycle.is_shutdown_known;
+            self.lifecycle.is_shutdown_known = true;
+            let is_only_controller = self.metadata.config.voters.keys().eq([&self.metadata.config.node_id]);
+            if !is_first_response {
                 self.lifecycle.next_heartbeat = Some(cx.now() + self.metadata.config.heartbeat_interval);
-            } else if self.metadata.config.voters.keys().eq([&self.metadata.config.node_id]) {
-                // The only controller is on this node and has already moved the leaders, so there is no need to wait.
+            } else if is_only_controller {
+                // The controller on this node has already moved the leaders, so there is no need to wait.
                 self.send_heartbeat(cx);
             } else {
                 self.lifecycle.next_heartbeat = Some(cx.now() + SHUTDOWN_HEARTBEAT);

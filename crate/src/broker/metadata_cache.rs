@@ -83,7 +83,7 @@ impl MetadataCache {
         Some(registered.clone())
     }
 
-    /// What a response that names a new leader says about it (KIP-951).
+    /// A broker's address and rack, for a response that points a client to a new leader (KIP-951).
     pub fn endpoint_and_rack(&self, broker_id: i32, listener: ListenerId) -> Option<(Address, Option<String>)> {
         let broker = self.image.brokers.get(&broker_id)?;
         Some((self.endpoint(broker, listener)?, broker.rack.clone()))

@@ -1,4 +1,7 @@
 //! Applies committed metadata to the image and to the partitions of this broker (`BrokerMetadataPublisher`).
+//!
+//! The image is updated at once. Applying a change to a partition is called publishing it. That may create or delete
+//! files, so a large change is published in slices, between which the broker handles other inputs.
 
 use std::sync::Arc;
 
@@ -80,6 +83,7 @@ impl Broker {
     pub fn apply_snapshot(&mut self, cx: &mut Context<'_>, end_offset: i64, records: &[Arc<MetadataRecord>]) {
         self.metadata.image = MetadataImage::of_snapshot(end_offset, records);
         self.coordinators.is_metadata_changed = true;
+        // Any config may have changed. A change of the cluster-wide default reconfigures every partition.
         self.replicas
             .reconfigure(cx, &self.metadata.image, BROKER_RESOURCE, "");
         if !self.lifecycle.is_publishing {
@@ -104,12 +108,14 @@ impl Broker {
             .all_partitions()
             .filter(|key| is_replica(&self.metadata.image, self.metadata.config.node_id, *key));
 
-        // On a new disk there may be thousands of logs to create, so all but the first of them wait for later slices.
-        let (loaded, mut new): (Vec<_>, Vec<_>) = assigned.partition(|key| self.replicas.logs.is_loaded(*key));
-        let later = new.split_off(new.len().min(LOGS_PER_SLICE));
-        self.unpublished.assigned = loaded.into_iter().chain(new).collect();
+        // The loaded logs are all published now. On a new disk there may be thousands of logs to create, so only the
+        // first `LOGS_PER_SLICE` of those are created now, and the rest in later slices.
+        let (loaded, mut create_now): (Vec<_>, Vec<_>) = assigned.partition(|key| self.replicas.logs.is_loaded(*key));
+        let create_later = create_now.split_off(create_now.len().min(LOGS_PER_SLICE));
+        self.unpublished.assigned = loaded.into_iter().chain(create_now).collect();
         self.publish_partitions(cx, usize::MAX);
-        self.unpublished.assigned = later.into_iter().collect();
+
+        self.unpublished.assigned = create_later.into_iter().collect();
         self.schedule_next_slice(cx);
     }
 
@@ -135,6 +141,7 @@ impl Broker {
         }
 
         if in_progress {
+            // A slice is already scheduled, and will reach these partitions too.
             return;
         }
         if changed.len() <= PARTITIONS_PER_SLICE {
@@ -191,14 +198,14 @@ impl Broker {
 
     fn note_partition_change(&self, cx: &mut Context<'_>, (topic_id, index): PartitionKey) {
         let Some(topic) = self.metadata.image.topic_by_id(topic_id) else { return };
-        let Some(now) = topic.partitions.get(&index) else { return };
+        let Some(registration) = topic.partitions.get(&index) else { return };
         cx.out.note(Note::PartitionChanged {
             partition: TopicPartition { topic: topic.name.clone(), partition: index },
-            leader: now.leader,
-            leader_epoch: now.leader_epoch,
-            partition_epoch: now.partition_epoch,
-            in_sync_replicas: now.isr.clone(),
-            eligible_leader_replicas: now.elr.clone(),
+            leader: registration.leader,
+            leader_epoch: registration.leader_epoch,
+            partition_epoch: registration.partition_epoch,
+            in_sync_replicas: registration.isr.clone(),
+            eligible_leader_replicas: registration.elr.clone(),
         });
     }
 }

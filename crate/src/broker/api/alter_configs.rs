@@ -31,7 +31,7 @@ const LOG_LEVELS: [&str; 6] = ["DEBUG", "ERROR", "FATAL", "INFO", "TRACE", "WARN
 pub(crate) struct AlterConfigsCall {
     request: RequestId,
     is_incremental: bool,
-    /// One for each resource of the request. Those without an outcome were forwarded to the controller.
+    /// One result for each resource of the request. A resource without an outcome was forwarded to the controller.
     results: Vec<ResourceResult>,
 }
 
@@ -84,6 +84,8 @@ impl ConfigsHandler<'_> {
         self.forward_remaining(cx, AlterConfigsCall { request, is_incremental: false, results }, &body);
     }
 
+    /// Forwards `rest`, the request with only the undecided resources, to the controller. If the broker has decided all
+    /// resources, responds at once.
     fn forward_remaining<M: Message>(&mut self, cx: &mut Context<'_>, call: AlterConfigsCall, rest: &M) {
         let has_remaining = call.results.iter().any(|result| result.outcome.is_none());
         if has_remaining && let Some(frame) = encode_controller_request(self.metadata.config.node_id, rest) {
@@ -210,7 +212,9 @@ fn check_broker_configs(
     broker: &str,
     proposed: &BTreeMap<String, String>,
 ) -> Result<(), Rejection> {
-    check_broker_change(proposed, !broker.is_empty(), metadata.image.broker_configs(&metadata.config))
+    // An empty resource name stands for the cluster-wide default.
+    let is_per_broker = !broker.is_empty();
+    check_broker_change(proposed, is_per_broker, metadata.image.broker_configs(&metadata.config))
         .or_else(|error| invalid(error.to_string()))
 }
 
@@ -259,7 +263,7 @@ fn alter_loggers(
             DELETE => return invalid("Removing the log level of the root logger is not allowed"),
             APPEND => return invalid("APPEND operation is not allowed for the BROKER_LOGGER resource"),
             SUBTRACT => return invalid("SUBTRACT operation is not allowed for the BROKER_LOGGER resource"),
-            // Kafka fails on a null value of its own here, which becomes UNKNOWN_SERVER_ERROR.
+            // For an unknown operation, Kafka fails internally on a null value and returns UNKNOWN_SERVER_ERROR.
             _ => return Err((ErrorCode::UNKNOWN_SERVER_ERROR, None)),
         }
     }
@@ -270,7 +274,8 @@ fn alter_loggers(
     Ok(())
 }
 
-/// Checks every resource, and retains in `resources` those that must be forwarded to the controller.
+/// Returns one result for each resource, and retains in `resources` those that must be forwarded to the controller.
+/// `key` gives a resource's type and name. `check` gives its outcome, or `None` if only the controller can decide.
 fn check_each<R>(
     resources: &mut Vec<R>,
     key: impl Fn(&R) -> (i8, &String),
@@ -303,6 +308,7 @@ fn owned((resource_type, resource_name): (i8, &String)) -> (i8, String) {
     (resource_type, resource_name.clone())
 }
 
+/// Rejects a resource that lists a config key twice, or has keys without a value, which are named in `nulls`.
 fn check_names<'a>(
     mut names: impl Iterator<Item = &'a str>,
     nulls: impl Iterator<Item = &'a str>,

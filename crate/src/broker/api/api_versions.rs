@@ -41,6 +41,7 @@ pub(crate) fn handle_api_versions(
     true
 }
 
+/// Lists the APIs that the listener serves, the features that this node supports, and the cluster's feature levels.
 fn api_versions(image: &MetadataImage, version: i16, listener: ListenerKind) -> ApiVersionsResponse {
     let served = api::all().iter().filter(|api| api.served(listener).is_some());
     let api_keys = served.filter_map(|api| Some((api.key, api.advertised(listener)?)));
@@ -74,6 +75,7 @@ fn api_versions(image: &MetadataImage, version: i16, listener: ListenerKind) -> 
     ApiVersionsResponse {
         api_keys: api_keys.collect(),
         supported_features: supported_features.collect(),
+        // The epoch of the features is the offset of the last metadata record applied.
         finalized_features_epoch: image.end_offset - 1,
         finalized_features: finalized_features.collect(),
         ..Default::default()
@@ -98,10 +100,8 @@ fn unsupported_version(listener: ListenerKind) -> ApiVersionsResponse {
 
 /// Whether `name` consists of letters, digits, `-` and `.`, and begins and ends with a letter or digit.
 fn is_software_name(name: &str) -> bool {
-    let ends = |end: Option<char>| end.is_some_and(|c| c.is_ascii_alphanumeric());
-    ends(name.chars().next())
-        && ends(name.chars().next_back())
-        && name
-            .chars()
-            .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '.')
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '.';
+    name.starts_with(|c: char| c.is_ascii_alphanumeric())
+        && name.ends_with(|c: char| c.is_ascii_alphanumeric())
+        && name.chars().all(is_allowed)
 }

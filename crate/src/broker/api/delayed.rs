@@ -1,4 +1,5 @@
-//! Passes the requests that wait in the purgatory back to their handlers.
+//! Retries and expires delayed operations: requests that wait in the purgatory, such as a Fetch that has no data yet.
+//! Each operation is passed back to the handler of its API.
 
 use crate::broker::Broker;
 use crate::broker::replica::{DelayedId, PartitionKey};
@@ -16,7 +17,7 @@ pub(crate) enum Delayed {
     Fetch(DelayedFetch),
     DeleteRecords(DelayedDeleteRecords),
     Markers(DelayedMarkers),
-    /// The token of a ShareFetch, whose state is kept with its writes.
+    /// A ShareFetch. Only its token is here, because the `share` module keeps its state.
     ShareFetch(u64),
 }
 
@@ -38,8 +39,9 @@ impl Broker {
 
     /// Tries to complete the operations that wait on one partition.
     ///
-    /// A check looks at all of an operation's partitions. So an operation that must keep waiting is put in `waiting`,
-    /// and is not checked again until a completion may have changed something.
+    /// Checking an operation examines all of its partitions, so one check is enough even if several of them changed.
+    /// `waiting` collects the operations that were checked and must keep waiting, and these are skipped. It is cleared
+    /// when an operation completes, because that may have changed what the others wait for.
     fn check_watchers(&mut self, cx: &mut Context<'_>, key: PartitionKey, waiting: &mut BTreeSet<DelayedId>) {
         for id in self.replicas.purgatory.watchers(key) {
             if waiting.contains(&id) {

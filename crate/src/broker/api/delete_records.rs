@@ -21,7 +21,8 @@ use super::metadata::is_internal;
 const HIGH_WATERMARK: i64 = -1;
 const INVALID_LOW_WATERMARK: i64 = -1;
 
-/// A partition's low watermark after a deletion, and the offset that it must reach.
+/// The result of a deletion on the leader. The low watermark is the lowest log start offset among the live replicas.
+/// The partition is done once it reaches `required_offset`.
 struct Deleted {
     key: PartitionKey,
     low_watermark: i64,
@@ -47,7 +48,7 @@ struct Waiting {
 }
 
 impl DelayedDeleteRecords {
-    /// Writes a partition's result into the response.
+    /// Writes a partition's result into the response. With `None`, the low watermark that is already there is kept.
     fn set(&mut self, slot: Waiting, error: ErrorCode, low_watermark: Option<i64>) {
         let topic = self.response.topics.get_mut(slot.topic_at);
         if let Some(partition_response) = topic.and_then(|topic| topic.partitions.get_mut(slot.partition_at)) {

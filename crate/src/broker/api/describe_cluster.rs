@@ -99,23 +99,28 @@ pub(crate) fn describe_controllers(
     leader: Option<i32>,
 ) -> Option<bytes::Bytes> {
     // Controller listeners are numbered after the broker listeners.
-    let listener = usize::try_from(listener.0)
+    let listener_index = usize::try_from(listener.0)
         .ok()?
         .checked_sub(config.listeners.len())?;
-    let name = &config.controller_listeners.get(listener)?.name;
+    let name = &config.controller_listeners.get(listener_index)?.name;
+
     let response = describe(&request.read()?, request.version(), CONTROLLERS, controller.cluster_id(), || {
-        let controllers = controller.image().controllers.iter().filter_map(|(id, controller)| {
-            let at = controller
-                .end_points
-                .iter()
-                .find(|end_point| end_point.name == *name)?;
-            Some(DescribeClusterBroker {
-                broker_id: *id,
-                host: at.host.clone(),
-                port: i32::from(at.port),
-                ..Default::default()
-            })
-        });
+        let controllers = controller
+            .image()
+            .controllers
+            .iter()
+            .filter_map(|(id, registration)| {
+                let end_point = registration
+                    .end_points
+                    .iter()
+                    .find(|end_point| end_point.name == *name)?;
+                Some(DescribeClusterBroker {
+                    broker_id: *id,
+                    host: end_point.host.clone(),
+                    port: i32::from(end_point.port),
+                    ..Default::default()
+                })
+            });
         let controllers: Vec<DescribeClusterBroker> = controllers.collect();
 
         let listed_leader = leader.filter(|id| controllers.iter().any(|node| node.broker_id == *id));

@@ -1,4 +1,5 @@
-//! DescribeTopicPartitions, in pages (KIP-966; `DescribeTopicPartitionsRequestHandler`).
+//! DescribeTopicPartitions: describes topics one page at a time, in order of their names. A cursor names the topic and
+//! partition at which a page starts (KIP-966; `DescribeTopicPartitionsRequestHandler`).
 
 use crate::broker::metadata_cache::MetadataCache;
 use crate::config::broker_key;
@@ -37,6 +38,7 @@ pub(crate) fn handle_describe_topic_partitions(
             .collect()
     };
 
+    // If the request names topics, the cursor must point to one of them.
     let is_valid = |cursor: &Cursor| cursor.partition_index >= 0 && (all || names.contains(start));
     if body.cursor.as_ref().is_none_or(is_valid) {
         page_of(metadata, &names, body, all, request.listener)
@@ -62,6 +64,7 @@ fn page_of(
     let limit = metadata
         .config
         .get(broker_key!("max.request.partition.size.limit" as i32));
+    // `left` is the number of partitions that still fit on the page. A page has room for at least one.
     let mut left = usize::try_from(body.response_partition_limit.min(limit))
         .unwrap_or(0)
         .max(1);

@@ -1,5 +1,8 @@
 //! Fetch: returns batches as they are stored in the log, and delays the response until there is enough data
 //! (`KafkaApis.handleFetchRequest`, `ReplicaManager.fetchMessages`, `DelayedFetch`).
+//!
+//! All partitions are read once when the request arrives. If that yields less than `min_bytes`, the result is discarded
+//! and the request waits in the purgatory. When enough data has arrived or the wait expires, they are read again.
 
 use crate::broker::metadata_cache::MetadataCache;
 use crate::broker::replica::{FollowerFetch, Isolation, Partition, PartitionKey, ReadParams, ReplicaManager, Wait};
@@ -37,6 +40,7 @@ pub(crate) struct DelayedFetch {
     positions: Vec<Position>,
 }
 
+/// Where the read of one partition started. A delayed fetch counts the available bytes from here.
 #[derive(Debug, Clone)]
 struct Position {
     key: PartitionKey,
@@ -60,6 +64,7 @@ impl Reader<'_> {
         replica_id(self.body)
     }
 
+    /// Whether only the leader may serve this fetch: it comes from a follower, or from a consumer older than KIP-392.
     fn needs_leader(&self) -> bool {
         self.replica_id() >= 0 || self.request.api_version < FIRST_FROM_FOLLOWERS
     }
@@ -79,7 +84,9 @@ struct ReadAll {
 struct ReadOne {
     data: PartitionData,
     bytes: u64,
+    /// The response must not be delayed.
     immediate: bool,
+    /// The log position at which the read started, or `None` if the log was not read.
     start: Option<OffsetMetadata>,
 }
 
@@ -93,6 +100,7 @@ pub(crate) struct FetchHandler<'a> {
 
 impl FetchHandler<'_> {
     pub fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, mut body: FetchRequest) {
+        // A follower's fetch session is privileged: it can evict the session of a consumer.
         let privileged = replica_id(&body) >= 0;
         let begun = self
             .sessions
@@ -110,16 +118,17 @@ impl FetchHandler<'_> {
         let min_bytes = u64::try_from(body.min_bytes).unwrap_or(0).min(budget);
         let read = self.read_all(cx, Reader { request, body: &body, delayed: false }, &requested);
 
-        let immediate = body.max_wait_ms <= 0 || requested.is_empty() || read.immediate || read.bytes >= min_bytes;
+        let cannot_wait = body.max_wait_ms <= 0 || requested.is_empty() || read.immediate;
+        let has_enough_data = read.bytes >= min_bytes;
         let has_nothing_to_watch = read.positions.is_empty() && only_errors(&read);
-        if immediate || has_nothing_to_watch {
+        if cannot_wait || has_enough_data || has_nothing_to_watch {
             self.send_response(cx, Reader { request, body: &body, delayed: false }, context, &requested, read);
             return;
         }
 
-        let wait = Duration::from_ms(u64::try_from(body.max_wait_ms).unwrap_or(0));
+        let max_wait = Duration::from_ms(u64::try_from(body.max_wait_ms).unwrap_or(0));
         let partitions = read.positions.iter().map(|position| position.key).collect();
-        let wait = Wait { partitions, deadline: cx.now() + wait, conn: Some(request.conn) };
+        let wait = Wait { partitions, deadline: cx.now() + max_wait, conn: Some(request.conn) };
         let fetch = DelayedFetch { request, body, context, requested, min_bytes, positions: read.positions };
         self.replicas.purgatory.add(wait, Delayed::Fetch(fetch));
     }
@@ -173,13 +182,16 @@ impl FetchHandler<'_> {
                 }
             };
 
-            let is_recreated = reader.request.api_version >= FIRST_BY_ID && key.0 != *topic_id;
+            let (current_topic_id, _) = key;
+            let is_recreated = reader.request.api_version >= FIRST_BY_ID && current_topic_id != *topic_id;
             let result = if is_recreated {
+                // If this broker does not host the new topic's partition, that error takes precedence.
                 self.replicas
                     .partition(key)
                     .and(Err(ErrorCode::INCONSISTENT_TOPIC_ID))
             } else {
-                self.read_one(cx, reader, key, fetch, left, read.bytes == 0)
+                let min_one_batch = read.bytes == 0;
+                self.read_one(cx, reader, key, fetch, left, min_one_batch)
             };
             let partition_read = result.unwrap_or_else(|error| ReadOne::failed(fetch.partition, error));
 
@@ -196,7 +208,10 @@ impl FetchHandler<'_> {
         read
     }
 
-    /// Kafka looks a partition up by its topic's name. So the id of a deleted topic can lead to a new topic of that name.
+    /// Finds a requested partition in the metadata.
+    ///
+    /// A fetch session remembers the name of each topic, and Kafka looks partitions up by that name. So if a topic was
+    /// deleted and created again, its old id leads to the new topic. The caller detects that the ids differ.
     fn find_partition(&self, reader: Reader<'_>, requested: &RequestedPartition) -> Result<PartitionKey, ErrorCode> {
         let image = &self.metadata.image;
         let id = if reader.request.api_version < FIRST_BY_ID {
@@ -216,7 +231,8 @@ impl FetchHandler<'_> {
             .ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
     }
 
-    /// Reads one partition. `left` is what remains of the request's byte limit.
+    /// Reads one partition, and records a follower's progress. `left` is what remains of the request's byte limit. With
+    /// `min_one_batch`, the first batch is returned even if it exceeds the limit.
     fn read_one(
         &mut self,
         cx: &mut Context<'_>,
@@ -306,7 +322,8 @@ impl FetchHandler<'_> {
         }
 
         if reader.replica_id() >= 0 && !partition.followers.contains_key(&reader.replica_id()) {
-            // One of the two brokers has stale metadata. Without an epoch it is unknown which.
+            // The fetcher is not a known follower, so one of the two brokers has stale metadata. If the request has a
+            // leader epoch, it passed the epoch check, and the error makes the fetcher retry.
             let has_epoch = requested.current_leader_epoch >= 0;
             return Err(if has_epoch { ErrorCode::UNKNOWN_LEADER_EPOCH } else { ErrorCode::NOT_LEADER_OR_FOLLOWER });
         }
@@ -360,6 +377,7 @@ impl FetchHandler<'_> {
             return Some(fetch);
         }
 
+        // For the trace: a consumer's fetch completes because of the events that raised the high watermarks.
         let mut causes: Vec<EventId> = Vec::new();
         if replica_id(&fetch.body) < 0 {
             let partitions = fetch
@@ -456,6 +474,7 @@ fn only_errors(read: &ReadAll) -> bool {
 }
 
 /// The id of the fetching replica, or −1 for a consumer.
+/// Newer versions of Fetch have the id in `replica_state`, and older ones in `replica_id`.
 fn replica_id(body: &FetchRequest) -> i32 {
     if body.replica_state.replica_id >= 0 { body.replica_state.replica_id } else { body.replica_id }
 }

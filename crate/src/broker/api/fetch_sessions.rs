@@ -57,6 +57,8 @@ impl RequestedPartition {
 type CachedKey = (String, Uuid, i32);
 
 /// How a Fetch request relates to a session.
+///
+/// A session is `privileged` if it belongs to a follower. It then takes precedence over consumers when slots run out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum FetchContext {
     /// A full response, without a session.
@@ -83,9 +85,9 @@ struct FetchSession {
     epoch: i32,
     created: Instant,
     last_used: Instant,
-    /// The number of partitions at the last use, and whether the session was then old enough to be evicted by any
-    /// other.
+    /// The number of partitions at the last use.
     size: usize,
+    /// Whether the session was older than [`EVICTION`] at its last use, so that a larger session can evict it.
     was_old: bool,
     /// The partitions by position in the read order. One that returned records moves to the end, so none is starved.
     partitions: BTreeMap<u64, CachedPartition>,
@@ -105,6 +107,7 @@ impl FetchSession {
         self.partitions.remove(&self.positions.remove(key)?)
     }
 
+    /// Applies an incremental request: adds or updates its partitions, and removes those that it lists as forgotten.
     fn update(&mut self, requested: Vec<RequestedPartition>, body: &FetchRequest) {
         for requested in requested {
             match self
@@ -292,6 +295,7 @@ impl FetchSessions {
         }
     }
 
+    /// The session ids that belong to the current shard.
     fn ids_of_shard(&self) -> std::ops::Range<i32> {
         let first = self.shard * IDS_PER_SHARD;
         first.max(INVALID_SESSION_ID + 1)..first + IDS_PER_SHARD
@@ -307,8 +311,11 @@ impl FetchSessions {
         }
     }
 
-    /// Returns whether the shard has a free slot, if necessary after evicting a session that is stale, or old and
-    /// smaller than the new one (`tryEvict`). A follower takes precedence over consumers.
+    /// Returns whether the current shard has a slot for a new session of `size` partitions (`tryEvict`).
+    ///
+    /// If the shard is full, a session is evicted: the least recently used one if it is stale, or else the
+    /// lowest-ranked evictable one if the new session outranks it. Followers rank above consumers, and then larger
+    /// sessions above smaller ones.
     fn make_room(&mut self, privileged: bool, size: usize, now: Instant) -> bool {
         let in_shard: Vec<(&i32, &FetchSession)> = self.sessions.range(self.ids_of_shard()).collect();
         if in_shard.len() < self.slots_per_shard {
@@ -318,12 +325,13 @@ impl FetchSessions {
         let oldest = in_shard.iter().min_by_key(|(id, session)| (session.last_used, **id));
         let stale = oldest.filter(|(_, session)| now.since(session.last_used) > EVICTION);
 
+        // Any session can evict an old one. A follower can also evict a consumer's session of any age.
         let is_evictable = |session: &FetchSession| session.was_old || (privileged && !session.privileged);
         let smallest = in_shard
             .iter()
             .filter(|(_, session)| is_evictable(session))
             .min_by_key(|(id, session)| (session.privileged, session.size, **id));
-        // Sessions rank by privilege, then size. Every id is above 0, so the new session loses a tie.
+        // The new session has no id yet and is compared as id 0. Real ids are above 0, so it loses a tie.
         let smaller =
             smallest.filter(|(id, session)| (privileged, size, 0) >= (session.privileged, session.size, **id));
 

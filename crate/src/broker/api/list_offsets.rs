@@ -21,8 +21,9 @@ const EARLIEST_LOCAL: i64 = -4;
 const LATEST_TIERED: i64 = -5;
 const EARLIEST_PENDING_UPLOAD: i64 = -6;
 
-/// `ListOffsetsRequest.CONSUMER_REPLICA_ID`. The debugging id −2 may query any replica and sees the whole log.
+/// The replica id of a consumer (`ListOffsetsRequest.CONSUMER_REPLICA_ID`).
 const CONSUMER: i32 = -1;
+/// The replica id of a debugging client, which may query any replica and sees the whole log.
 const DEBUGGING: i32 = -2;
 /// The first version whose response has the leader epoch.
 const FIRST_WITH_LEADER_EPOCH: i16 = 4;
@@ -125,7 +126,8 @@ pub(crate) fn look_up(
         _ => log.offset_for_timestamp(&*cx.disk, timestamp),
     };
 
-    // Like Kafka, return no offset rather than the best one below the bound.
+    // If the record found is beyond what this reader may see, Kafka returns no offset. It does not search for an
+    // earlier record instead.
     match found.map_err(|_| ErrorCode::KAFKA_STORAGE_ERROR)? {
         Some(found) if found.offset < bound => Ok(Some(found)),
         _ if high_watermark_lags => Err(ErrorCode::OFFSET_NOT_AVAILABLE),

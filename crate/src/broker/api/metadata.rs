@@ -40,6 +40,7 @@ pub(crate) fn handle_metadata(
     body: &MetadataRequest,
 ) -> MetadataResponse {
     let version = request.api_version;
+    // A null list requests all topics. Version 0 has no null list, and uses an empty one instead.
     let all = match &body.topics {
         None => true,
         Some(topics) => version == 0 && topics.is_empty(),
@@ -249,9 +250,9 @@ fn with_authorized_operations(mut response: MetadataResponse, body: &MetadataReq
 /// gets INVALID_REQUEST and no other metadata is returned.
 fn invalid_topics(requested: &[MetadataRequestTopic], version: i16) -> Option<MetadataResponse> {
     let invalid = |topic: &MetadataRequestTopic| {
-        let neither = topic.name.is_none() && topic.topic_id.is_zero();
-        let not_by_name = topic.name.is_none() || !topic.topic_id.is_zero();
-        neither || (version < FIRST_BY_ID && not_by_name)
+        let has_no_name_or_id = topic.name.is_none() && topic.topic_id.is_zero();
+        let needs_topic_ids = topic.name.is_none() || !topic.topic_id.is_zero();
+        has_no_name_or_id || (version < FIRST_BY_ID && needs_topic_ids)
     };
     if !requested.iter().any(invalid) {
         return None;

@@ -149,6 +149,7 @@ impl Broker {
             | ApiKey::ALTER_USER_SCRAM_CREDENTIALS => {
                 controller.forward(frame.bytes().clone(), ControllerCall::Forwarded(request), request.cause, cx.now())
             }
+            // SASL and ACL requests get the responses of a broker without security.
             _ if let response @ Some(_) = security::without_security(frame) => {
                 connections.respond_frame(cx, request, response)
             }

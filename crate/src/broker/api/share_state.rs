@@ -1,4 +1,5 @@
-//! The requests of other brokers to the share coordinator (`ShareCoordinatorService`). Each partition is one operation.
+//! The five share state APIs, which other brokers send to the share coordinator (`ShareCoordinatorService`). Each
+//! partition of a request becomes one operation on the coordinator.
 
 use crate::broker::coordinators::{Call, InternalTopic, Part};
 use crate::broker::metadata_cache::MetadataCache;
@@ -11,27 +12,45 @@ type Topics = Vec<(Uuid, Vec<i32>)>;
 
 /// Turns a request into operations on the share coordinator. Returns `None` if it is malformed or is for another API.
 pub(super) fn share_state_call(metadata: &MetadataCache, frame: &RequestFrame) -> Option<Call<ShareShard>> {
-    // `$operation` converts a requested partition, and `$partition` converts its result. `$action` is for error
-    // messages.
+    // Decodes the frame as a `$request`, and builds a call that responds with a `$response`.
+    //
+    // - `$to_operation` is a function from a requested partition to its `StateOperation`.
+    // - `$topic_result` is the type of a topic in the response.
+    // - `$to_partition_result` is a function from a partition's index and result to its entry in the response.
+    // - `$action` completes the error message "Unable to ...".
     macro_rules! call {
-        // The responses that have only an error for each partition.
-        ($request:ident, $operation:expr, $response:ident, $action:literal) => {
-            call!($request, $operation, $response, TopicResult, partition_result, $action)
+        // The short form is for the responses that have only an error for each partition.
+        ($request:ident, $to_operation:expr, $response:ident, $action:literal) => {
+            call!($request, $to_operation, $response, TopicResult, partition_result, $action)
         };
-        ($request:ident, $operation:expr, $response:ident, $topic:ident, $partition:expr, $action:literal) => {{
+        (
+            $request:ident,
+            $to_operation:expr,
+            $response:ident,
+            $topic_result:ident,
+            $to_partition_result:expr,
+            $action:literal
+        ) => {{
             let body: $request = frame.read()?;
             let mut topics = Topics::new();
             let mut operations = Vec::new();
             for topic in body.topics {
                 topics.push((topic.topic_id, topic.partitions.iter().map(|requested| requested.partition).collect()));
-                operations.extend(topic.partitions.into_iter().map($operation));
+                operations.extend(topic.partitions.into_iter().map($to_operation));
             }
             discard_incomplete(frame.api_key(), &body.group_id, &mut topics);
+
             Call::many(parts(metadata, &body.group_id, &topics, operations), move |results, _| {
+                // The results are one flat list in request order. Each topic takes one for each of its partitions.
                 let mut results = results.into_iter().map(|result| with_message(result, $action));
-                let topics = topics.iter().map(|(topic_id, indexes)| $topic {
+                let topics = topics.iter().map(|(topic_id, indexes)| $topic_result {
                     topic_id: *topic_id,
-                    partitions: indexes.iter().copied().zip(&mut results).map($partition).collect(),
+                    partitions: indexes
+                        .iter()
+                        .copied()
+                        .zip(&mut results)
+                        .map($to_partition_result)
+                        .collect(),
                     ..Default::default()
                 });
                 $response { results: topics.collect(), ..Default::default() }
@@ -81,16 +100,20 @@ pub(super) fn share_state_call(metadata: &MetadataCache, frame: &RequestFrame) -
     })
 }
 
-/// Kafka sends an empty response if the group id or a topic's partitions are missing. An initialization only skips such
-/// a topic.
+/// Removes the topics that get no response. If the group id is empty, or any topic has no partitions, Kafka sends an
+/// empty response, so all topics are removed. InitializeShareGroupState skips only the topic without partitions.
 fn discard_incomplete(api: ApiKey, group_id: &str, topics: &mut Topics) {
     let requested = topics.len();
     topics.retain(|(_, indexes)| !indexes.is_empty());
-    if group_id.is_empty() || (topics.len() < requested && api != ApiKey::INITIALIZE_SHARE_GROUP_STATE) {
+
+    let had_empty_topic = topics.len() < requested;
+    if group_id.is_empty() || (had_empty_topic && api != ApiKey::INITIALIZE_SHARE_GROUP_STATE) {
         topics.clear();
     }
 }
 
+/// Addresses each operation to the shard of its share partition. `operations` has one entry for each partition in
+/// `topics`, in the same order.
 fn parts(
     metadata: &MetadataCache,
     group_id: &str,

@@ -18,8 +18,8 @@ impl<T> BrokerQueues<T> {
         self.queued.entry(broker).or_default().push(item);
     }
 
-    /// The items of the next request to an idle broker. A response identifies items by `key`, so a batch has each key
-    /// at most once.
+    /// Starts a request to a broker that has none in flight, and returns that broker and the request's items. The
+    /// response identifies items by `key`, so a second item with the same key stays queued for the next request.
     pub fn next_batch<K: Ord>(&mut self, key: impl Fn(&T) -> K) -> Option<(i32, &[T])> {
         let mut keys = BTreeSet::new();
         self.start_batch(|item| keys.insert(key(item)))
@@ -44,8 +44,8 @@ impl<T> BrokerQueues<T> {
         Some((broker, self.in_flight.entry(broker).or_insert(batch)))
     }
 
-    /// The items of the request that has ended. If the broker was unreachable, also those queued behind it, so that
-    /// they can be routed again.
+    /// Ends the request in flight to `broker`, and returns its items. If the broker was unreachable, also returns the
+    /// items that are queued for it, so that they can be routed again.
     pub fn finish(&mut self, broker: i32, was_reachable: bool) -> Vec<T> {
         let mut items = self.in_flight.remove(&broker).unwrap_or_default();
         if !was_reachable {

@@ -1,4 +1,7 @@
-//! A wire request as operations on coordinator shards.
+//! Defines [`Call`], which a request handler returns to have operations run by a coordinator.
+//!
+//! A coordinator has one shard for each partition of its internal topic. One request can concern several shards, such
+//! as a DescribeGroups for several groups. So a call has a list of parts, each an operation on one shard.
 
 use std::sync::Arc;
 
@@ -13,7 +16,7 @@ pub(crate) type Part<S> = Result<(i32, <S as Shard>::Request), ErrorCode>;
 
 pub(crate) type PartResult<S> = Result<<S as Shard>::Response, ErrorCode>;
 
-/// Takes the parts' results, the API version and the correlation id, and returns the response's frame.
+/// Takes the parts' results, the metadata, the API version and the correlation id, and returns the response's frame.
 pub(super) type Responder<S> = Arc<dyn Fn(Vec<PartResult<S>>, &MetadataImage, i16, i32) -> Option<Bytes> + Send + Sync>;
 
 /// What a request handler returns: the operations to run, and how to build the response from their results.
@@ -57,7 +60,8 @@ impl<S: Shard> Call<S> {
     }
 }
 
-/// The error code of a result that is not the response a handler expects.
+/// The error code for a result that a handler cannot use: the error itself, or UNKNOWN_SERVER_ERROR if the shard
+/// returned a response of an unexpected kind.
 pub(crate) fn error_code<R>(result: &Result<R, ErrorCode>) -> i16 {
     result.as_ref().err().unwrap_or(&ErrorCode::UNKNOWN_SERVER_ERROR).0
 }

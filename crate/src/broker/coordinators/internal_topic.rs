@@ -53,6 +53,7 @@ impl InternalTopic {
 
     /// The topic as a broker creates it on first use.
     pub fn creatable(self, config: &ServerConfig) -> CreatableTopic {
+        // The topic configs with a constant value, and those whose value comes from a broker key.
         let (fixed, configured): (&[_], &[_]) = match self {
             Self::ConsumerOffsets => (
                 &[("cleanup.policy", "compact"), ("compression.type", "producer")],

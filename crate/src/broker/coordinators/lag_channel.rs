@@ -1,5 +1,7 @@
-//! Returns the persister's results to the group coordinator. For the lag of a share partition, it first requests the
-//! latest offset from the leader (KIP-1226; `NetworkPartitionMetadataClient`).
+//! Passes the state of share partitions from the persister to the group coordinator, and adds each partition's lag.
+//!
+//! The lag is the partition's latest offset minus the number of offsets that the share group has completed. The latest
+//! offset comes from the leader, by ListOffsets if that is another broker (KIP-1226; `NetworkPartitionMetadataClient`).
 
 use super::send;
 use crate::broker::Broker;
@@ -17,8 +19,10 @@ use crate::wire::messages::list_offsets::{
 
 const CONSUMER_REPLICA_ID: i32 = -1;
 
+/// A share partition's state, which waits for the latest offset from the leader.
 #[derive(Clone)]
 pub(super) struct LagQuery {
+    /// The group coordinator's operation that receives the result.
     part: PartId,
     partition: TopicPartition,
     summary: ShareState,
@@ -26,7 +30,8 @@ pub(super) struct LagQuery {
 }
 
 impl Broker {
-    /// Passes a result to the group coordinator. If it has completed offsets, the latest offset is looked up first.
+    /// Passes a result to the group coordinator. If the result says how many offsets are completed, a lag can be
+    /// computed, so the partition's latest offset is looked up first.
     pub(super) fn report_with_lag(
         &mut self,
         cx: &mut Context<'_>,

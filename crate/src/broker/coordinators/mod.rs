@@ -41,14 +41,19 @@ pub(crate) struct Coordinators {
     pub groups: Service<GroupShard>,
     pub transactions: Service<TransactionShard>,
     pub shares: Service<ShareShard>,
+    /// Sends share state operations to the share coordinator, on this or another broker.
     pub persister: Persister,
     /// Responses from other brokers. They wait here until the replica events are handled.
     pub peer_responses: VecDeque<PeerResponse>,
     /// Topics or configs have changed since the coordinators were last notified.
     pub(super) is_metadata_changed: bool,
+    /// The transaction markers to send, by partition leader.
     markers: BrokerQueues<Marker>,
+    /// The AddPartitionsToTxn operations to send, by transaction coordinator.
     verifications: BrokerQueues<Verification>,
+    /// The requests for the latest offset of a share partition, by partition leader.
     lag_queries: BrokerQueues<LagQuery>,
+    /// Whether a slice that continues loading the shards has been requested and has not run yet.
     is_load_scheduled: bool,
 }
 

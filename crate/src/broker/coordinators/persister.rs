@@ -1,6 +1,12 @@
-//! Sends the operations of partition leaders and the group coordinator to the share coordinator
-//! (`PersisterStateManager`). It finds the coordinator, batches operations and retries them. The operations of one
-//! share partition run one after another.
+//! The persister: a broker's client of the share coordinator (`PersisterStateManager`). Partition leaders and the group
+//! coordinator use it to read and write the state of share partitions.
+//!
+//! The operations of one share partition run one after another. An operation moves through these queues:
+//!
+//! 1. `waiting`, while an earlier operation of its share partition is open.
+//! 2. `unrouted`, until its coordinator is looked up.
+//! 3. `local` or `remote`, while the coordinator on this or another broker handles it.
+//! 4. `retries` after a retriable error, and from there back to `unrouted`.
 
 use std::collections::VecDeque;
 use std::mem::discriminant;
@@ -16,8 +22,9 @@ use crate::node::{Duration, EventId, Instant};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 
-/// Kafka makes five attempts, with 15 s of backoff in all. Shorter backoffs find a new coordinator sooner, so here an
-/// operation fails once it has reached both numbers.
+/// A failing operation is given up once it has had `ATTEMPTS_MIN` attempts and has also been retried for
+/// `RETRY_PERIOD`. Kafka makes five attempts with 15 s of backoff in all. The backoffs here are shorter, to find a new
+/// coordinator sooner, so the attempts alone would end too early.
 const ATTEMPTS_MIN: u64 = 5;
 const RETRY_PERIOD: Duration = Duration::from_ms(15_000);
 const BACKOFF_STEP_MS: u64 = 100;
@@ -155,6 +162,7 @@ impl Broker {
         {
             persister.enqueue(key, operation, (Waiter::Group(part), cause));
         } else if let Some((token, result)) = self.coordinators.shares.direct_results.pop_front() {
+            // This broker's own coordinator has finished an operation.
             let index = persister.local.binary_search_by_key(&token, |(token, _)| *token).ok();
             if let Some((_, pending)) = index.and_then(|index| persister.local.remove(index)) {
                 self.finish_attempt(cx, pending, result.unwrap_or_else(|error| Err((error, None))));
@@ -165,6 +173,7 @@ impl Broker {
             .remote
             .next_uniform_batch(|pending| (pending.key.group.clone(), discriminant(&pending.operation)))
         {
+            // One request carries operations of one group and one kind.
             let cx = &mut cx.because(batch.iter().flat_map(Pending::causes));
             if !state_requests::send_batch(cx, peers, &self.metadata, broker, batch) {
                 self.on_state_response(cx, broker, None);
@@ -199,6 +208,7 @@ impl Broker {
     pub(super) fn on_state_response(&mut self, cx: &mut Context<'_>, broker: i32, frame: Option<bytes::Bytes>) {
         let batch = self.coordinators.persister.remote.finish(broker, frame.is_some());
         let mut results = batch
+            // All operations of a batch are of one kind, so the first tells how to decode the response.
             .first()
             .map(|first| state_requests::results(&first.operation, frame))
             .unwrap_or_default();
@@ -222,12 +232,13 @@ impl Broker {
             if is_retriable(*error) {
                 pending.failures += 1;
                 let deadline = *pending.first_failure.get_or_insert(cx.now()) + RETRY_PERIOD;
-                let exists = self
+                let partition_exists = self
                     .metadata
                     .image
                     .partition(pending.key.topic_id, pending.key.partition)
                     .is_some();
-                if exists && (pending.failures < ATTEMPTS_MIN || cx.now() < deadline) {
+                let is_exhausted = pending.failures >= ATTEMPTS_MIN && cx.now() >= deadline;
+                if partition_exists && !is_exhausted {
                     return self.coordinators.persister.retry_later(pending, cx.now());
                 }
                 *message = Some(format!("Exhausted max retries to complete {name} RPC without success."));

@@ -1,4 +1,6 @@
 //! Connects one coordinator runtime to the partitions of its internal topic and to the clients that wait for it.
+//!
+//! The runtime has one shard for each partition that this broker leads. A shard's number is its partition's index.
 
 use std::collections::VecDeque;
 
@@ -186,26 +188,32 @@ impl<S: Shard> Service<S> {
 
     pub(super) fn on_replica_event(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, event: &ReplicaEvent) {
         match *event {
-            ReplicaEvent::Elected { key, ref partition, leader_epoch } if partition.topic == self.topic.name() => {
-                self.topic_id = key.0;
-                let Ok(partition) = host.replicas.led_partition(key) else { return };
-                let high_watermark = partition.high_watermark();
-                let is_empty = partition.log.log_end_offset() == 0;
+            ReplicaEvent::Elected { key: key @ (topic_id, shard), ref partition, leader_epoch }
+                if partition.topic == self.topic.name() =>
+            {
+                self.topic_id = topic_id;
+                let Ok(replica) = host.replicas.led_partition(key) else { return };
+                let high_watermark = replica.high_watermark();
+                let is_empty = replica.log.log_end_offset() == 0;
                 self.drive(cx, host, |runtime, env| {
-                    runtime.on_election(env.at.event, key.1, leader_epoch, high_watermark);
+                    runtime.on_election(env.at.event, shard, leader_epoch, high_watermark);
                     if is_empty {
-                        runtime.finish_load(env, key.1, 0);
+                        runtime.finish_load(env, shard, 0);
                     }
                 });
             }
-            ReplicaEvent::Resigned { key } | ReplicaEvent::Removed { key } if key.0 == self.topic_id => {
-                self.drive(cx, host, |runtime, env| runtime.unload(env.at.event, key.1));
+            ReplicaEvent::Resigned { key: (topic_id, shard) } | ReplicaEvent::Removed { key: (topic_id, shard) }
+                if topic_id == self.topic_id =>
+            {
+                self.drive(cx, host, |runtime, env| runtime.unload(env.at.event, shard));
             }
-            ReplicaEvent::HighWatermark { key, offset } if key.0 == self.topic_id => {
-                self.drive(cx, host, |runtime, env| runtime.on_high_watermark(env, key.1, offset));
+            ReplicaEvent::HighWatermark { key: (topic_id, shard), offset } if topic_id == self.topic_id => {
+                self.drive(cx, host, |runtime, env| runtime.on_high_watermark(env, shard, offset));
             }
-            ReplicaEvent::MarkerAppended { key, producer_id, commit, end_offset } if key.0 == self.topic_id => {
-                self.runtime.on_marker(key.1, producer_id, commit, end_offset);
+            ReplicaEvent::MarkerAppended { key: (topic_id, shard), producer_id, commit, end_offset }
+                if topic_id == self.topic_id =>
+            {
+                self.runtime.on_marker(shard, producer_id, commit, end_offset);
             }
             _ => {}
         }

@@ -1,4 +1,5 @@
-//! The persister's operations as requests to another broker, and the responses as results.
+//! Encodes the persister's operations as requests to the share coordinator on another broker, and decodes the responses.
+//! Each kind of operation has its own API.
 
 use std::collections::VecDeque;
 
@@ -15,7 +16,7 @@ use crate::network::peers::{Channel, Peers};
 use crate::wire::ErrorCode;
 use crate::wire::messages::share::state::*;
 
-/// The operation in Kafka's error messages.
+/// The name that Kafka's error messages use for the operation.
 pub(super) fn name(operation: &StateOperation) -> &'static str {
     match operation {
         Initialize { .. } => "initialize state",
@@ -36,18 +37,19 @@ pub(super) fn send_batch(
 ) -> bool {
     let Some(first) = batch.first() else { return false };
 
-    // Builds a `$request` with one `$partition` for each pair of index and operation that matches `$pattern`, and sends
-    // it.
-    macro_rules! request {
-        ($request:ident, $topic:ident, $pattern:pat => $partition:expr) => {{
+    // Sends the batch as a `$request`, whose topics have the type `$topic`. The closure `$to_entry` takes a partition's
+    // index and operation. It returns the partition's entry in the request, or `None` for another kind of operation.
+    macro_rules! send_as {
+        ($request:ident, $topic:ident, $to_entry:expr) => {{
+            let to_entry: fn(i32, &StateOperation) -> Option<_> = $to_entry;
             let mut body = $request { group_id: first.key.group.clone(), ..Default::default() };
             for Pending { key, operation, .. } in batch {
-                let $pattern = (key.partition, operation) else { continue };
+                let Some(entry) = to_entry(key.partition, operation) else { continue };
                 match body.topics.iter_mut().rfind(|topic| topic.topic_id == key.topic_id) {
-                    Some(topic) => topic.partitions.push($partition),
+                    Some(topic) => topic.partitions.push(entry),
                     None => body.topics.push($topic {
                         topic_id: key.topic_id,
-                        partitions: vec![$partition],
+                        partitions: vec![entry],
                         ..Default::default()
                     }),
                 }
@@ -57,49 +59,64 @@ pub(super) fn send_batch(
     }
 
     match first.operation {
-        Initialize { .. } => request!(InitializeShareGroupStateRequest, InitializeStateData,
-            (partition, &Initialize { state_epoch, start_offset }) =>
-                InitializePartition { partition, state_epoch, start_offset, ..Default::default() }),
-        Read { .. } => request!(ReadShareGroupStateRequest, ReadStateData,
-            (partition, &Read { leader_epoch }) => ReadPartition { partition, leader_epoch, ..Default::default() }),
-        Write(_) => request!(WriteShareGroupStateRequest, WriteStateData,
-            (partition, Write(write)) => WritePartition { partition, ..write.clone() }),
-        Delete => request!(DeleteShareGroupStateRequest, DeleteStateData,
-            (partition, Delete) => DeletePartition { partition, ..Default::default() }),
-        ReadSummary => request!(ReadShareGroupStateSummaryRequest, ReadStateData,
-            (partition, ReadSummary) => ReadPartition { partition, ..Default::default() }),
+        Initialize { .. } => send_as!(InitializeShareGroupStateRequest, InitializeStateData, |partition, operation| {
+            let &Initialize { state_epoch, start_offset } = operation else { return None };
+            Some(InitializePartition { partition, state_epoch, start_offset, ..Default::default() })
+        }),
+        Read { .. } => send_as!(ReadShareGroupStateRequest, ReadStateData, |partition, operation| {
+            let &Read { leader_epoch } = operation else { return None };
+            Some(ReadPartition { partition, leader_epoch, ..Default::default() })
+        }),
+        Write(_) => send_as!(WriteShareGroupStateRequest, WriteStateData, |partition, operation| {
+            let Write(write) = operation else { return None };
+            Some(WritePartition { partition, ..write.clone() })
+        }),
+        Delete => send_as!(DeleteShareGroupStateRequest, DeleteStateData, |partition, operation| {
+            let Delete = operation else { return None };
+            Some(DeletePartition { partition, ..Default::default() })
+        }),
+        ReadSummary => send_as!(ReadShareGroupStateSummaryRequest, ReadStateData, |partition, operation| {
+            let ReadSummary = operation else { return None };
+            Some(ReadPartition { partition, ..Default::default() })
+        }),
     }
 }
 
-/// The results in the response to operations of this kind.
+/// Decodes the response to operations of the same kind as `kind`, and returns each partition's result. A missing or
+/// malformed response has no results.
 pub(super) fn results(kind: &StateOperation, frame: Option<Bytes>) -> VecDeque<(PartitionKey, StateResult)> {
     let mut results = VecDeque::new();
-    macro_rules! read {
-        ($response:ident, $partition:ident => $state:expr) => {
+
+    // Decodes the frame as a `$response`, and adds each partition's result to `results`. The second argument is written
+    // like a closure: it converts a partition's entry in the response, if that has no error, to a `ShareState`.
+    macro_rules! decode_as {
+        ($response:ident, |$entry:ident| $share_state:expr) => {
             for topic in decode::<$response>(frame).unwrap_or_default().results {
-                for $partition in topic.partitions {
-                    let error = ErrorCode($partition.error_code);
-                    let result = if error.is_error() { Err((error, $partition.error_message)) } else { Ok($state) };
-                    results.push_back(((topic.topic_id, $partition.partition), result));
+                for $entry in topic.partitions {
+                    let error = ErrorCode($entry.error_code);
+                    let result = if error.is_error() { Err((error, $entry.error_message)) } else { Ok($share_state) };
+                    results.push_back(((topic.topic_id, $entry.partition), result));
                 }
             }
         };
     }
 
     match kind {
-        // The three responses have the same fields.
-        Initialize { .. } | Write(_) | Delete => read!(WriteShareGroupStateResponse, state => ShareState::default()),
-        Read { .. } => read!(ReadShareGroupStateResponse, state => ShareState {
-            state_epoch: state.state_epoch,
-            start_offset: state.start_offset,
-            batches: state.state_batches,
+        // These three responses have the same layout and carry no state, so one type decodes them all.
+        Initialize { .. } | Write(_) | Delete => {
+            decode_as!(WriteShareGroupStateResponse, |entry| ShareState::default())
+        }
+        Read { .. } => decode_as!(ReadShareGroupStateResponse, |entry| ShareState {
+            state_epoch: entry.state_epoch,
+            start_offset: entry.start_offset,
+            batches: entry.state_batches,
             ..Default::default()
         }),
-        ReadSummary => read!(ReadShareGroupStateSummaryResponse, state => ShareState {
-            state_epoch: state.state_epoch,
-            leader_epoch: state.leader_epoch,
-            start_offset: state.start_offset,
-            delivery_complete_count: state.delivery_complete_count,
+        ReadSummary => decode_as!(ReadShareGroupStateSummaryResponse, |entry| ShareState {
+            state_epoch: entry.state_epoch,
+            leader_epoch: entry.leader_epoch,
+            start_offset: entry.start_offset,
+            delivery_complete_count: entry.delivery_complete_count,
             batches: Vec::new(),
         }),
     }

@@ -33,6 +33,7 @@ pub(super) struct Verification {
     waiter: Waiter,
 }
 
+/// The request that continues once the verification has a result.
 #[derive(Clone)]
 enum Waiter {
     Produce { id: u64 },
@@ -50,6 +51,7 @@ impl Broker {
         call: Call<GroupShard>,
     ) {
         let Some(&Ok((shard, _))) = call.parts.first() else {
+            // The request has already been rejected, so there is nothing to verify.
             return self.submit_offset_commit(cx, request, call, Ok(()));
         };
 
@@ -65,6 +67,7 @@ impl Broker {
                     Verification { transactional_id, producer, partitions, verify_only, cause, waiter },
                 );
             }
+            // No verification is needed, or it could not be started.
             result => self.submit_offset_commit(cx, request, call, result.map(drop)),
         }
     }
@@ -77,6 +80,7 @@ impl Broker {
         verify_only: bool,
         now_ms: i64,
     ) -> Result<Option<(PartitionKey, VerificationGuard)>, ErrorCode> {
+        // Fails unless this broker has loaded the group's shard.
         self.coordinators.groups.runtime.shard(shard)?;
         let key = self
             .metadata
@@ -86,9 +90,10 @@ impl Broker {
             return self.replicas.check_verification(key, id, epoch, None).map(|()| None);
         }
 
+        let bumps_epoch = !verify_only;
         let guard = self
             .replicas
-            .start_verification(key, id, epoch, NO_SEQUENCE, !verify_only, now_ms)?;
+            .start_verification(key, id, epoch, NO_SEQUENCE, bumps_epoch, now_ms)?;
         Ok(guard.map(|guard| (key, guard)))
     }
 

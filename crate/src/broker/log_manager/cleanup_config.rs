@@ -1,4 +1,7 @@
-//! Resolves a topic's retention and compaction settings, and suspends both for topics that predate them.
+//! Resolves a topic's retention and compaction settings.
+//!
+//! For a topic that steplog 0.1.0 or Apache Kafka created, both are suspended until the operator sets
+//! `steplog.cleanup.existing.topics`. This keeps an upgrade from deleting records unexpectedly.
 
 use crate::broker::coordinators::InternalTopic;
 use crate::config::typed::Millionths;
@@ -15,6 +18,7 @@ pub fn cleanup_suspended_warning(topic: &str) -> String {
     )
 }
 
+/// Whether this is a user's topic whose id lacks the marker that steplog has set since it supports cleanup.
 pub(super) fn predates_cleanup(topic: &TopicImage) -> bool {
     !has_cleanup_marker(topic.id) && InternalTopic::named(&topic.name).is_none()
 }

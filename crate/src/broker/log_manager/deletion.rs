@@ -12,8 +12,10 @@ use crate::ordered::BTreeMap;
 
 use super::LogManager;
 
-/// Renamed directories and `.deleted` files, ordered by the time of their removal. A log stays open until then, because
-/// flushes may be in progress. Directories that an earlier run renamed have no log.
+/// Renamed directories and `.deleted` files that wait for removal, keyed by the time of removal and their path.
+///
+/// The value is a directory's log, which stays open until the removal because flushes may be in progress. It is `None`
+/// for a file, and for a directory that an earlier run renamed.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Deletions(BTreeMap<(Instant, String), Option<Log>>);
 
@@ -80,7 +82,8 @@ impl LogManager {
         self.delete_due_by(cx, cx.now());
     }
 
-    /// Removes one slice of what is due by `instant`. An instant later than now frees space ahead of the delay.
+    /// Removes up to [`PARTITIONS_PER_SLICE`] of the entries that are due by `instant`. A caller that needs disk space
+    /// can pass a future instant, to remove entries before their delay has passed.
     pub fn delete_due_by(&mut self, cx: &mut Context<'_>, instant: Instant) {
         for _ in 0..PARTITIONS_PER_SLICE {
             let Some((directory, log)) = self.deletions.take_due(instant) else { break };
@@ -94,8 +97,11 @@ impl LogManager {
     }
 }
 
-/// Renames whatever has the path of a new log, as Kafka does at its start. It would otherwise be deleted with the log.
-/// Returns false if the file system ignores case, and the path leads to a directory that is spelled differently.
+/// Frees `path` for a new log, and returns whether it is free. Whatever is there is renamed as a stray, as Kafka does at
+/// start-up, because it would otherwise be deleted together with the new log.
+///
+/// On a file system that ignores case, `orders-0` may lead to the directory `Orders-0` of another topic. That
+/// directory is left alone, and the result is false.
 pub(super) fn vacate(cx: &mut Context<'_>, rng: &mut Rng, log_dir: &str, path: &str) -> Result<bool, DiskError> {
     if !cx.disk.exists(path) {
         return Ok(true);

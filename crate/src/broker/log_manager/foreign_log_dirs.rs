@@ -9,28 +9,30 @@ use crate::wire::Uuid;
 
 use super::log_dirs::LogDir;
 
-/// Checks the directories without changing them. The inner error is a message that tells the operator what to do.
+/// Checks the directories without changing them. `found` has each directory with its `meta.properties`, if it has one,
+/// in which case it is called formatted. The inner error is a message that tells the operator what to do.
 pub(crate) fn check_log_dirs(
     disk: &dyn Disk,
     config: &ServerConfig,
     found: &[(LogDir, Option<MetaProperties>)],
 ) -> Result<Result<(), String>, DiskError> {
-    let formatted = found
+    let first_formatted = found
         .iter()
         .find_map(|(log_dir, meta)| Some((log_dir, meta.as_ref()?)));
     let cluster_id = config
         .cluster_id
         .as_ref()
-        .or(formatted.map(|(_, meta)| &meta.cluster_id));
+        .or(first_formatted.map(|(_, meta)| &meta.cluster_id));
 
     for (at, (log_dir, meta)) in found.iter().enumerate() {
-        let refusal = match (meta, formatted) {
+        let refusal = match (meta, first_formatted) {
             (Some(meta), _) => {
                 let twin = path_with_same_id(&found[..at], meta);
                 check_meta_properties(config, cluster_id, &log_dir.path, meta, twin)
                     .or_else(|| check_metadata_log(disk, config, log_dir))
             }
             (None, Some((other, _))) => Some(not_formatted(&log_dir.path, &other.path)),
+            // No directory is formatted, so this is a new node.
             (None, None) => check_new_directory(disk, log_dir)?,
         };
         if let Some(text) = refusal {
@@ -51,6 +53,7 @@ fn path_with_same_id<'a>(others: &'a [(LogDir, Option<MetaProperties>)], meta: &
 /// The error message if `log_dir` holds the metadata log, but is not the directory configured for it.
 fn check_metadata_log(disk: &dyn Disk, config: &ServerConfig, log_dir: &LogDir) -> Option<String> {
     let has_metadata = disk.exists(&format!("{}{METADATA_TOPIC}-0", log_dir.prefix));
+    // The metadata directory is the root of the node's disk, so only its prefix is empty.
     let is_metadata_dir = log_dir.prefix.is_empty();
     (has_metadata && !is_metadata_dir).then(|| misplaced_metadata(config, &log_dir.path))
 }

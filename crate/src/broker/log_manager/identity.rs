@@ -34,6 +34,7 @@ pub(crate) enum StartError {
 
 impl StartError {
     pub fn exit_reason(self, config: &ServerConfig) -> ExitReason {
+        // Paths in the metadata directory are relative, so a message about one must also name that directory.
         let located = |path: &str, text: String| {
             let is_full_path = config.log_dirs.iter().any(|log_dir| {
                 path.strip_prefix(log_dir.as_str())
@@ -97,12 +98,15 @@ pub(crate) fn identify(
     }
 
     for path in paths {
+        // The metadata directory is the root of the node's disk, so paths in it need no prefix.
         let prefix = if path == metadata { String::new() } else { format!("{path}/") };
         let log_dir = LogDir { path: path.clone(), prefix, ..Default::default() };
         match MetaProperties::read(disk, &log_dir.prefix) {
+            // A directory of a ZooKeeper-based broker prevents the start, whichever directory it is.
             Err(error @ DirectoryError::Malformed { .. }) if MetaProperties::is_of_zookeeper(disk, &log_dir.prefix) => {
                 return Err(error.into());
             }
+            // An unreadable log directory only goes offline, but the node cannot start without its metadata directory.
             Err(error) if path != metadata => {
                 log_dirs.failed(to_disk_error(error));
                 log_dirs.all.push(log_dir);
@@ -134,6 +138,7 @@ pub(crate) fn identify(
         log_dirs.all.push(log_dir);
     }
 
+    // The empty prefix selects the metadata directory.
     let directory_id = log_dirs.of("").and_then(|log_dir| log_dir.id).unwrap_or_default();
     if has_separate_metadata_dir {
         // A separate metadata directory is last in the list, and holds no partitions.
@@ -151,6 +156,7 @@ fn read_clean_shutdowns(disk: &mut dyn Disk, log_dirs: &mut LogDirs) -> Result<i
     let mut failure = None;
     for log_dir in &mut log_dirs.all {
         let epoch = match read_clean_shutdown(disk, &log_dir.prefix) {
+            // An error in the metadata directory, whose prefix is empty, prevents the start. Others only go offline.
             Err(error) if !log_dir.prefix.is_empty() => {
                 failure = Some(to_disk_error(error));
                 None
@@ -158,8 +164,10 @@ fn read_clean_shutdowns(disk: &mut dyn Disk, log_dirs: &mut LogDirs) -> Result<i
             epoch => epoch?,
         };
         log_dir.clean_shutdown = epoch.is_some();
+
         let epoch = epoch.unwrap_or(-1);
-        common = Some(if common.is_none_or(|common| common == epoch) { epoch } else { -1 });
+        let agrees_with_others = common.is_none_or(|common| common == epoch);
+        common = Some(if agrees_with_others { epoch } else { -1 });
     }
 
     if let Some(error) = failure {

@@ -1,4 +1,7 @@
-//! Opens and recovers the logs at start-up, in bounded slices (`LogManager.loadLogs`).
+//! Opens and recovers the logs at start-up (`LogManager.loadLogs`). The work is done in slices: bounded steps between
+//! which the node handles other inputs.
+//!
+//! A stray is a log that is not one of this broker's replicas. Its directory is renamed and kept for inspection.
 
 use std::collections::VecDeque;
 
@@ -26,7 +29,9 @@ pub(crate) const LOGS_PER_SLICE: usize = 256;
 /// The logs of all directories, to be opened one after the other.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Loading {
+    /// The partition directories that have not been opened yet.
     directories: VecDeque<String>,
+    /// The log whose recovery continues in the next slice.
     opening: Option<Opening>,
     /// The `LogLoaded` notes, held back until duplicate logs are resolved.
     notes: BTreeMap<PartitionKey, Note>,
@@ -41,8 +46,8 @@ impl Loading {
     }
 }
 
-/// A log that is being opened. It is keyed by topic id, because its name may belong to another topic by the time it is
-/// claimed.
+/// A log that is being opened. Its key has the topic id rather than the name, because the topic may be deleted and
+/// created again before a partition takes over the log.
 #[derive(Debug, Clone)]
 struct Opening {
     key: PartitionKey,
@@ -55,6 +60,7 @@ struct Opening {
 fn to_start_error(directory: &str, error: LogError) -> StartError {
     let text = match error {
         LogError::Disk(error) => return StartError::Disk(error),
+        // Magic 0 and 1 are old message formats, not damage, so the advice below does not apply.
         LogError::Corrupt { error: BatchError::Magic { magic: 0 | 1 }, .. } => format!("{directory}/{error}"),
         LogError::Corrupt { .. } | LogError::Damaged { .. } => format!(
             "{directory}/{error}. The last stop was clean, so this is damage, and nothing was cut; started once more, \
@@ -105,7 +111,7 @@ impl LogManager {
                 Some((METADATA_TOPIC, _)) => {}
                 Some(_) => self.loading.directories.push_back(path),
                 None if has_unique_suffix(&name, STRAY_SUFFIX) => {}
-                // The previous run did not get to remove or complete it.
+                // The previous run left a log that it was about to delete, or the copy of an unfinished move.
                 None if has_unique_suffix(&name, DELETE_SUFFIX) || has_unique_suffix(&name, FUTURE_SUFFIX) => {
                     self.delete_later(image, cx.now(), path, None);
                 }
@@ -115,7 +121,7 @@ impl LogManager {
         Ok(())
     }
 
-    /// Leaves a path in a log directory as it is. Kafka refuses to start beside a directory that it does not know.
+    /// Leaves an unknown path in a log directory as it is, and lists it in the load report. Kafka would refuse to start.
     #[cfg_attr(target_arch = "wasm32", expect(unused_variables))]
     fn ignore(&mut self, path: &str, contents: &PathContents) {
         #[cfg(not(target_arch = "wasm32"))]
@@ -128,6 +134,7 @@ impl LogManager {
     pub fn continue_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
         let mut left = LOGS_PER_SLICE;
         while let Some(mut opening) = self.next_to_load(cx, image)? {
+            // Once this slice has opened enough logs, the next one is put off like an unfinished recovery.
             let progress =
                 if left > 0 { opening.recovery.step(cx.disk, BATCHES_PER_SLICE) } else { Ok(Progress::More) };
             left = left.saturating_sub(1);
@@ -221,6 +228,7 @@ impl LogManager {
 
         let Some(log_dir) = self.dirs.of(directory) else { return Ok(None) };
         let topic = topic.to_string();
+        // After a crash, a log without a recovery point has never been flushed, so its files may not be durable yet.
         let is_unflushed = !log_dir.clean_shutdown
             && log_dir
                 .recovery_points
@@ -232,7 +240,8 @@ impl LogManager {
 
         let topic_id = match PartitionMetadata::read(cx.disk, directory) {
             Ok(Some(stored)) => stored.topic_id.parse().ok(),
-            // A log without an id was being created when its broker crashed.
+            // A log without an id was being created when its broker crashed. It gets the id of the topic of that name.
+            // If there is no such topic, an empty directory is skipped, and a log becomes a stray.
             Ok(None) => {
                 let known = image.topic_ids.get(&topic).copied();
                 match (known, &contents) {
@@ -244,14 +253,16 @@ impl LogManager {
                 known
             }
             Err(DirectoryError::Disk(error)) => return Err(error.into()),
-            // No record was flushed, and any that survived may be of an earlier topic. The log becomes a stray.
+            // The crash left `partition.metadata` blank. No record had been flushed, and any that survived may belong
+            // to an earlier topic of that name. So the log gets no id, and becomes a stray.
             Err(_) if is_unflushed && PartitionMetadata::is_blank(cx.disk, directory) => None,
             Err(DirectoryError::Malformed { path, expected }) => {
                 return Err(CheckpointError::Malformed { path, line: 1, expected }.into());
             }
         };
 
-        // A user's copy of a partition, under another name, must not take the original's place.
+        // The id belongs to a topic of another name, so a user has copied this directory. The copy must not replace
+        // the original log.
         if topic_id
             .and_then(|id| image.topic_by_id(id))
             .is_some_and(|original| original.name != topic)
@@ -271,6 +282,7 @@ impl LogManager {
         };
         let recovery = Log::open(cx.disk, directory, log_config, options)?
             .with_first_dirty_offset(log_dir.first_dirty_offsets.get(&key).copied());
+        // A log without a topic id gets the zero id, which matches no partition.
         Ok(Some(Opening { key: (topic_id.unwrap_or_default(), partition), directory: directory.to_owned(), recovery }))
     }
 
@@ -288,7 +300,7 @@ impl LogManager {
         let kept: BTreeSet<&str> = self.loaded_logs.values().map(Log::directory).collect();
         for dir_index in 0..self.dirs.all.len() {
             self.dirs
-                .keep(dir_index, |log_dir| log_dir.retain_checkpoints(cx.disk, &kept));
+                .write_if_online(dir_index, |log_dir| log_dir.retain_checkpoints(cx.disk, &kept));
         }
     }
 }

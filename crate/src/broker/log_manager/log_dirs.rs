@@ -118,16 +118,17 @@ impl LogDir {
     }
 }
 
+/// Writes `offsets` to the checkpoint file `name`, unless they equal `written`, the file's last contents.
 fn write_if_changed(
     disk: &mut dyn Disk,
     prefix: &str,
     name: &str,
-    kept: &mut Checkpoint,
+    written: &mut Checkpoint,
     offsets: Checkpoint,
 ) -> Result<(), DiskError> {
-    if offsets != *kept {
+    if offsets != *written {
         disk.replace_deferred(&format!("{prefix}{name}"), &encode_offset_checkpoint(&offsets))?;
-        *kept = offsets;
+        *written = offsets;
     }
     Ok(())
 }
@@ -141,7 +142,8 @@ pub(crate) struct LogDirs {
 }
 
 impl LogDirs {
-    /// The index of the log directory that contains `path`.
+    /// The index of the log directory that contains `path`. The longest prefix wins, because the empty prefix of the
+    /// metadata directory matches every path.
     pub fn index_of(&self, path: &str) -> Option<usize> {
         let containing = self
             .all
@@ -153,6 +155,7 @@ impl LogDirs {
             .map(|(dir_index, _)| dir_index)
     }
 
+    /// The log directory that contains `path`.
     pub fn of(&self, path: &str) -> Option<&LogDir> {
         self.all.get(self.index_of(path)?)
     }
@@ -202,7 +205,7 @@ impl LogDirs {
     }
 
     /// Runs `write` on a directory unless it is offline, and queues any error.
-    pub fn keep(&mut self, dir_index: usize, write: impl FnOnce(&mut LogDir) -> Result<(), DiskError>) {
+    pub fn write_if_online(&mut self, dir_index: usize, write: impl FnOnce(&mut LogDir) -> Result<(), DiskError>) {
         let log_dir = self.all.get_mut(dir_index).filter(|log_dir| !log_dir.is_offline);
         if let Some(Err(error)) = log_dir.map(write) {
             self.failed(error);

@@ -44,6 +44,7 @@ pub(crate) struct LogManager {
     /// The logs that were loaded at start-up and are not yet claimed by a partition.
     loaded_logs: BTreeMap<PartitionKey, Log>,
     deletions: Deletions,
+    /// The cached result of [`Self::settings`].
     last_settings: Option<TopicSettings>,
 }
 
@@ -71,7 +72,8 @@ impl LogManager {
         self.deletions.next_timeout()
     }
 
-    /// The log that was loaded at the start, or a new one. `None` if its directory is offline, or may be.
+    /// Returns the partition's log that was loaded at start-up, or else creates one. Returns `None` if the log is, or
+    /// may be, in an offline directory, or if another topic's directory has its name.
     pub fn open_log(
         &mut self,
         cx: &mut Context<'_>,
@@ -159,6 +161,7 @@ impl LogManager {
         if let Some(dir_index) = log_dirs.iter().position(|log_dir| log_dir.id == assigned) {
             return Some(dir_index);
         }
+        // The log was assigned to a directory that is not found here. That may be an offline one with an unreadable id.
         if assigned != Some(directory::UNASSIGNED)
             && let Some(dir_index) = log_dirs.iter().position(|log_dir| log_dir.is_offline)
         {
@@ -192,7 +195,8 @@ impl LogManager {
     /// Fails if it is the last directory or holds the metadata log, and for errors that are not disk errors.
     pub fn take_offline(&mut self, cx: &mut Context<'_>, error: &LogError) -> Result<Option<usize>, ExitReason> {
         let LogError::Disk(disk_error) = error else { return Err(ExitReason::StorageFailed(error.to_string())) };
-        // The directory is intact, but an operation on it is half done, which only a restart repairs.
+        // Running out of file descriptors does not damage the directory, but leaves an operation half done. Only a
+        // restart repairs that.
         if disk_error.is_out_of_descriptors() {
             return Err(ExitReason::StorageFailed(error.to_string()));
         }
@@ -206,6 +210,7 @@ impl LogManager {
         }
 
         let path = log_dir.path.clone();
+        // The empty prefix is that of the metadata directory, without which the node cannot run.
         if log_dir.prefix.is_empty() {
             return Err(ExitReason::StorageFailed(format!("{path}/{error}")));
         }
@@ -260,6 +265,7 @@ impl LogManager {
             }
         }
 
+        // A broker that has registered has an epoch, and writes its checkpoints and a new clean shutdown marker.
         for log_dir in self.dirs.online() {
             let closed = if let Err(error) = cx.disk.finish_deferred(log_dir.directory()) {
                 Err(error)

@@ -1,4 +1,5 @@
-//! Resolves a configuration once for all the partitions and topics that share it.
+//! Resolves the log and cleanup settings of a topic. The result is cached, because it is the same for all partitions of
+//! a topic, and for all topics without configs of their own.
 
 use crate::config::TopicConfig;
 use crate::log::{CleanupConfig, LogConfig};
@@ -13,12 +14,12 @@ pub(crate) struct TopicSettings {
     pub topic: TopicConfig,
     pub log: LogConfig,
     pub cleanup: CleanupConfig,
-    /// The topic's settings would remove records, but `cleanup` does not.
+    /// The topic's configs would remove records, but retention and compaction are suspended in `cleanup`.
     pub is_cleanup_suspended: bool,
     source: Source,
 }
 
-/// All that the settings depend on.
+/// The inputs from which settings were resolved. The cached settings are valid while these stay the same.
 #[derive(Clone, PartialEq)]
 struct Source {
     metadata_end_offset: i64,

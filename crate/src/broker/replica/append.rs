@@ -45,7 +45,7 @@ impl AppendFailure {
         match self {
             AppendFailure::Unavailable(error) | AppendFailure::Transaction(error) => *error,
             AppendFailure::NotEnoughReplicas => ErrorCode::NOT_ENOUGH_REPLICAS,
-            // Unlike KAFKA_STORAGE_ERROR it is not retriable, so the producer reports the message at once.
+            // Unlike KAFKA_STORAGE_ERROR, this error is not retriable, so the producer reports the message at once.
             AppendFailure::NoRoom(_) => ErrorCode::POLICY_VIOLATION,
             AppendFailure::Log(error) => ErrorCode(error.error_code()),
         }
@@ -73,7 +73,7 @@ impl ReplicaManager {
             .map_err(AppendFailure::Transaction)?;
 
         if matches!(origin, AppendOrigin::Client { .. }) && cx.disk.reason_to_reject_records().is_some() {
-            // Deleted files that wait for their delay may free enough space.
+            // The disk is full. Removing all deleted files now, without waiting for their delay, may free enough space.
             self.logs.delete_due_by(cx, Instant(u64::MAX));
             if let Some(reason) = cx.disk.reason_to_reject_records() {
                 return Err(AppendFailure::NoRoom(reason));

@@ -1,7 +1,8 @@
-//! Flushes that replication waits for, on a disk where they take time: for `flush.messages`, and after a truncation.
+//! Flushes that a partition must wait for: those that `flush.messages` requires, and the one after a truncation.
 //!
-//! Until one is complete, a leader acknowledges nothing that it covers, and a follower sends its leader no request. Kafka
-//! blocks the request's thread or the fetcher's instead. Other partitions and requests go on.
+//! Until such a flush is complete, a leader does not acknowledge the records that it covers, and a follower sends no
+//! request to that partition's leader. Kafka blocks a thread for this; here the broker keeps serving other requests.
+//! Nothing waits on a disk whose flushes take no time.
 
 use crate::disk::DiskError;
 use crate::metadata::MetadataImage;
@@ -14,9 +15,9 @@ use super::storage::FlushPurpose;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct AwaitedFlush {
-    /// The first offset that is not acknowledged meanwhile.
+    /// Records from this offset on are not acknowledged until the flush is complete.
     pub from: i64,
-    /// The log's end when the flush was asked for.
+    /// The log end offset when the flush started. The flush covers everything before it.
     up_to: i64,
 }
 
@@ -32,8 +33,8 @@ impl ReplicaManager {
         }
     }
 
-    /// Starts a flush, and holds back acknowledgements from offset `from` on. If the disk's flushes take no time, the
-    /// log has flushed itself.
+    /// Starts a flush, and holds back acknowledgements from offset `from` on. Does nothing on a disk whose flushes take
+    /// no time, because there the log flushes as part of the write.
     pub(super) fn await_flush(&mut self, cx: &mut Context<'_>, key: PartitionKey, from: i64) {
         if let Some(partition) = self.partitions.get(&key)
             && cx.disk.has_slow_flush()
@@ -56,7 +57,8 @@ impl ReplicaManager {
         self.purgatory.touch(key);
     }
 
-    /// A new leader appends without waiting, so a truncation that is not yet durable must become so now.
+    /// Blocks until a follower's truncation is durable, when that follower becomes leader. A leader accepts appends at
+    /// once, so it cannot wait for the flush in the background.
     pub(super) fn finish_flush_before_leading(
         &mut self,
         cx: &mut Context<'_>,

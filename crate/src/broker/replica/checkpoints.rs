@@ -1,8 +1,10 @@
 //! Decides when the offset checkpoint files are written.
 //!
-//! A write takes time in proportion to the number of partitions, and becomes durable in the background. A stale file
-//! would be wrong in two cases, which wait for it: a truncation blocks its partition, and the reuse of a deleted log's
-//! name blocks the broker.
+//! Writing the files takes time in proportion to the number of partitions. So they are written periodically, and
+//! become durable in the background. A stale file is harmless except in two cases, which wait until it is durable:
+//!
+//! - After a truncation, the file may have offsets beyond the end of the log. Only that partition waits.
+//! - When a new log reuses a deleted log's name, it must not inherit that log's offsets. The whole broker waits.
 
 use crate::broker::log_manager::Checkpoint;
 use crate::config::broker_key;
@@ -13,15 +15,17 @@ use crate::ordered::BTreeSet;
 use super::ReplicaManager;
 use super::partition::{Partition, PartitionKey};
 
-/// The files are rewritten once there is one deleted log for this many remaining ones, so that a deletion has a
-/// constant cost.
+/// After deletions, the files are rewritten once there is one deleted log for this many remaining ones. That keeps the
+/// average cost of a deletion constant, however many partitions there are.
 const ENTRIES_PER_DELETION: usize = 64;
+/// With more entries than this in `deleted_names`, the files are made durable so that the set can be cleared.
 const DELETED_NAMES_MAX: usize = 1 << 16;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct CheckpointTasks {
     /// When the high watermarks are written next; `None` while their files are up to date.
     high_watermarks_due: Option<Instant>,
+    /// When the recovery points, log start offsets and cleaner offsets are written next.
     logs_due: Option<Instant>,
     /// Deleted logs that the durable files may still list.
     deleted_names: BTreeSet<(String, i32)>,
@@ -98,13 +102,14 @@ impl ReplicaManager {
         let name = (topic.clone(), *index);
         let directory = log_dir.directory().to_owned();
 
+        // `None` is less than any offset. So a missing entry is never ahead, and an entry is always ahead of `None`.
         let is_ahead = |checkpoint: &Checkpoint, offset| checkpoint.get(&name).copied() > offset;
         if is_ahead(&log_dir.recovery_points, Some(log.recovery_point()))
             || is_ahead(&log_dir.log_starts, Some(log.log_start_offset()))
             || is_ahead(&log_dir.first_dirty_offsets, log.first_dirty_offset())
         {
             self.checkpoint_logs(cx);
-            // The flush of the truncated log completes it.
+            // The partition waits for the flush of its truncated log, which also completes this deferred flush.
             if let Err(error) = cx.disk.flush_directory_deferred(&directory) {
                 self.logs.dirs.failed(error);
             }
@@ -127,7 +132,7 @@ impl ReplicaManager {
         for dir_index in 0..self.logs.dirs.all.len() {
             self.logs
                 .dirs
-                .keep(dir_index, |log_dir| log_dir.flush_checkpoints(cx.disk));
+                .write_if_online(dir_index, |log_dir| log_dir.flush_checkpoints(cx.disk));
         }
     }
 
@@ -137,7 +142,7 @@ impl ReplicaManager {
             let offsets = self.checkpoint_of(dir_index, |partition| Some(partition.high_watermark()));
             self.logs
                 .dirs
-                .keep(dir_index, |log_dir| log_dir.write_high_watermarks(cx.disk, offsets));
+                .write_if_online(dir_index, |log_dir| log_dir.write_high_watermarks(cx.disk, offsets));
         }
     }
 
@@ -148,7 +153,7 @@ impl ReplicaManager {
             let starts = self.log_start_checkpoint(dir_index);
             self.logs
                 .dirs
-                .keep(dir_index, |log_dir| log_dir.write_log_checkpoints(cx.disk, points, starts));
+                .write_if_online(dir_index, |log_dir| log_dir.write_log_checkpoints(cx.disk, points, starts));
         }
         self.checkpoint_cleaner(cx);
     }
@@ -159,7 +164,7 @@ impl ReplicaManager {
             let offsets = self.checkpoint_of(dir_index, |partition| partition.log.first_dirty_offset());
             self.logs
                 .dirs
-                .keep(dir_index, |log_dir| log_dir.write_first_dirty_offsets(cx.disk, offsets));
+                .write_if_online(dir_index, |log_dir| log_dir.write_first_dirty_offsets(cx.disk, offsets));
         }
     }
 

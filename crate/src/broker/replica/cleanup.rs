@@ -2,6 +2,8 @@
 //!
 //! Kafka checks every log at fixed intervals. The checks here happen at the same instants, but a timer is set only for
 //! the first one that can find work, so an idle broker is not woken.
+//!
+//! Both tasks work in slices: bounded steps between which the broker handles other inputs.
 
 use crate::broker::log_manager::TopicSettings;
 use crate::config::{BrokerConfigs, ServerConfig, broker_key};
@@ -17,17 +19,19 @@ use super::ReplicaManager;
 use super::partition::{Partition, PartitionKey};
 use super::storage::FlushPurpose;
 
+/// The number of records that compaction processes in one slice.
 const RECORDS_PER_SLICE: u32 = 10_000;
-/// Deleting a segment takes a few fsyncs.
+/// The number of segments that retention deletes in one slice. It is small because each takes a few fsyncs.
 const SEGMENTS_PER_SLICE: usize = 16;
 /// Deadlines are wall-clock times and timers are monotonic, so timers are recomputed in case the wall clock jumped.
 const RESCHEDULE_INTERVAL: Duration = Duration::from_ms(60_000);
 
-/// A task that may run at `first + k * interval`.
+/// A task that can only run at the instants `first`, `first + interval`, `first + 2 * interval` and so on.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Periodic {
     first: Instant,
     interval: Duration,
+    /// The instant of the next requested run, or `None` if no run is needed.
     due: Option<Instant>,
 }
 
@@ -43,8 +47,8 @@ impl Periodic {
         self.first + Duration(intervals.saturating_mul(interval))
     }
 
-    /// Requests the first future run at or after the wall-clock time `due_ms`. If the very next run is already
-    /// requested, `due_ms` is not called.
+    /// Requests a run at the first possible instant after now that is not before the wall-clock time `due_ms()`. If the
+    /// earliest possible run is already requested, `due_ms` is not evaluated.
     fn request(&mut self, now: Now, due_ms: impl FnOnce() -> Option<i64>) {
         if self.due.is_some_and(|due| due.since(now.mono) <= self.interval) {
             return;
@@ -68,7 +72,7 @@ pub(super) struct CleanupTasks {
     cleaner: Periodic,
     is_cleaner_enabled: bool,
     offset_map_bytes: u64,
-    /// The log that is being cleaned, one at a time. Its pass always has either a slice or flushes pending.
+    /// The log that is being compacted, one at a time. While this is set, a pending slice or flush continues the pass.
     cleaning: Option<PartitionKey>,
     /// Topics that the operator has been warned about.
     suspended: BTreeSet<Uuid>,
@@ -123,46 +127,51 @@ impl CleanupTasks {
     }
 }
 
-/// What keeps a log's old records from being removed.
+/// Why a log's old records have not been removed yet.
 pub(crate) enum CleanupWait {
-    /// They have expired, and the next retention check is still to come.
+    /// The records have expired, but the next retention check has not run yet. `setting` is the config key that sets
+    /// the wait for that check, and `elapsed_ms` of its `interval_ms` have passed.
     Check { setting: &'static str, elapsed_ms: i64, interval_ms: i64 },
     /// The oldest segment's newest record is `age_ms` old, and has not expired yet.
     Age { age_ms: i64, retention_ms: i64 },
     /// The log is larger than `retention.bytes`, but by less than its oldest segment.
     Size { bytes: u64, excess_bytes: u64 },
-    /// A compacted log has several records in its active segment.
+    /// A compacted log has several records in its active segment, which is not compacted until it rolls.
     Roll,
 }
 
 impl ReplicaManager {
+    /// What a partition's cleanup waits for, or `None` if it waits for nothing.
     pub(crate) fn cleanup_wait(&self, key: PartitionKey, now: Now) -> Option<CleanupWait> {
         let partition = self.partitions.get(&key)?;
         let config = partition.log.cleanup_config();
         let active_records = partition.high_watermark() - partition.log.segment_base_offsets().next_back()?;
 
-        match partition.log.retention_due_ms(partition.high_watermark()) {
-            Some(due_ms) if due_ms <= now.wall_ms && partition.log.log_start_offset() < partition.high_watermark() => {
-                let checks = &self.cleanup.retention;
-                let (setting, interval) = if now.mono < checks.first {
-                    ("log.initial.task.delay.ms", self.cleanup.initial_delay)
-                } else {
-                    ("log.retention.check.interval.ms", checks.interval)
-                };
-                let interval_ms = interval.as_ms().cast_signed();
-                let left_ms = checks.run_at(now.mono).since(now.mono).as_ms().cast_signed();
-                Some(CleanupWait::Check { setting, elapsed_ms: interval_ms - left_ms, interval_ms })
-            }
-            _ if let Some(excess_bytes @ 1..) = partition.log.excess_bytes() => {
-                Some(CleanupWait::Size { bytes: partition.log.size_in_bytes(), excess_bytes })
-            }
-            _ if config.compact && active_records > 1 => Some(CleanupWait::Roll),
-            due_ms => {
-                let left_ms = due_ms.filter(|due_ms| *due_ms > now.wall_ms)? - now.wall_ms;
-                let retention_ms = config.retention_ms?;
-                Some(CleanupWait::Age { age_ms: (retention_ms - left_ms).max(0), retention_ms })
-            }
+        let retention_due_ms = partition.log.retention_due_ms(partition.high_watermark());
+        let has_expired = retention_due_ms.is_some_and(|due_ms| due_ms <= now.wall_ms);
+        let has_records = partition.log.log_start_offset() < partition.high_watermark();
+        if has_expired && has_records {
+            let checks = &self.cleanup.retention;
+            let (setting, interval) = if now.mono < checks.first {
+                ("log.initial.task.delay.ms", self.cleanup.initial_delay)
+            } else {
+                ("log.retention.check.interval.ms", checks.interval)
+            };
+            let interval_ms = interval.as_ms().cast_signed();
+            let left_ms = checks.run_at(now.mono).since(now.mono).as_ms().cast_signed();
+            return Some(CleanupWait::Check { setting, elapsed_ms: interval_ms - left_ms, interval_ms });
         }
+
+        if let Some(excess_bytes @ 1..) = partition.log.excess_bytes() {
+            return Some(CleanupWait::Size { bytes: partition.log.size_in_bytes(), excess_bytes });
+        }
+        if config.compact && active_records > 1 {
+            return Some(CleanupWait::Roll);
+        }
+
+        let left_ms = retention_due_ms.filter(|due_ms| *due_ms > now.wall_ms)? - now.wall_ms;
+        let retention_ms = config.retention_ms?;
+        Some(CleanupWait::Age { age_ms: (retention_ms - left_ms).max(0), retention_ms })
     }
 
     /// Applies the topic's current retention, compaction and flush settings to a partition.
@@ -200,6 +209,7 @@ impl ReplicaManager {
         }
 
         if self.cleanup.cleaner.take_due(now) && self.cleanup.cleaning.is_none() {
+            // This also reschedules all partitions.
             self.clean_dirtiest_log(cx);
         } else if reschedule {
             self.reschedule_cleanup(cx);
@@ -253,6 +263,7 @@ impl ReplicaManager {
         }
     }
 
+    /// Starts to compact the log with the highest share of uncompacted bytes, if any log needs it.
     fn clean_dirtiest_log(&mut self, cx: &mut Context<'_>) {
         let now_ms = cx.wall_ms();
         let candidates = self
@@ -276,7 +287,8 @@ impl ReplicaManager {
             cx.out
                 .note(Note::CleaningStarted { partition, first_dirty_offset, end_offset, dirty_bytes, total_bytes });
             cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG));
-            // The entry tells recovery that gaps in this log are not damage, even if `cleanup.policy` changes.
+            // Compaction leaves gaps in the offsets. The log's entry in the cleaner checkpoint tells recovery that they
+            // are not damage, even if `cleanup.policy` changes later. So the entry must be durable before the first gap.
             if is_first_pass {
                 self.checkpoint_cleaner(cx);
                 self.flush_checkpoints(cx);
@@ -285,6 +297,7 @@ impl ReplicaManager {
         self.reschedule_cleanup(cx);
     }
 
+    /// Runs the next slice of the compaction pass. When the pass ends, starts one on the next log.
     pub fn continue_cleaning(&mut self, cx: &mut Context<'_>) {
         let Some(key) = self.cleanup.cleaning else { return };
         let Some(partition) = self.partitions.get_mut(&key) else { return self.clean_dirtiest_log(cx) };
@@ -334,7 +347,8 @@ impl Partition {
     pub(super) fn delete_segments_before_start(&mut self, cx: &mut Context<'_>) -> Result<(), DiskError> {
         let mut base_offsets: Vec<i64> = self.log.segment_base_offsets().collect();
         let size = self.log.size_in_bytes();
-        base_offsets.truncate(self.log.delete_segments_before_start(cx.disk)? as usize);
+        let deleted_count = self.log.delete_segments_before_start(cx.disk)?;
+        base_offsets.truncate(deleted_count as usize);
         if !base_offsets.is_empty() {
             let reason = DeletionReason::LogStartOffset;
             let bytes = size - self.log.size_in_bytes();

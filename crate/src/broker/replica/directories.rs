@@ -59,7 +59,8 @@ impl ReplicaManager {
         directories
     }
 
-    /// Whether a change to a partition calls for [`Self::send_assignments`], which looks at all of them.
+    /// Whether [`Self::send_assignments`] should be called after a change to this partition. This check is cheap, while
+    /// that function examines all partitions.
     pub fn needs_assignment(&self, image: &MetadataImage, key: PartitionKey) -> bool {
         let Some(partition) = self.partitions.get(&key) else { return self.logs.dirs.has_lost(key) };
         let actual = self

@@ -51,12 +51,15 @@ pub(crate) struct Fetcher {
     partitions: BTreeMap<PartitionKey, PartitionFetchState>,
     /// Partitions whose fetch parameters may differ from the session's.
     changed: BTreeSet<PartitionKey>,
+    /// The partitions that are backing off, by the time at which they are fetched again.
     delayed: BTreeSet<(Instant, PartitionKey)>,
+    /// The partitions that need a ListOffsets request, with the timestamp to look up.
     lookups: BTreeMap<PartitionKey, i64>,
     /// Partitions to remove from the session.
     forgotten: BTreeSet<PartitionKey>,
     session_id: i32,
     session_epoch: i32,
+    /// The request in flight, with the number that identifies its response.
     in_flight: Option<(u64, LeaderRequest)>,
     /// No request is sent before this time, unless a partition is added.
     idle_until: Option<Instant>,
@@ -161,7 +164,7 @@ impl Fetcher {
     }
 
     /// Builds the next Fetch request, without the configured limits; `None` if there is nothing to fetch. `position`
-    /// returns a partition's fetch parameters.
+    /// returns the fetch parameters for a partition and leader epoch.
     pub fn next_fetch(
         &mut self,
         now: Instant,
@@ -177,6 +180,7 @@ impl Fetcher {
         }
 
         let is_full = self.session_epoch == INITIAL_EPOCH;
+        // A full request opens a new session, and so must list every partition.
         if is_full {
             self.forgotten.clear();
             for followed in self.partitions.values_mut() {
@@ -268,6 +272,7 @@ impl Fetcher {
 
         self.session_epoch = match response.session_id {
             NO_SESSION => INITIAL_EPOCH,
+            // The epoch wraps to 1, because 0 would request a new session.
             _ => self.session_epoch.checked_add(1).unwrap_or(1),
         };
         self.session_id = response.session_id;

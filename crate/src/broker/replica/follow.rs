@@ -52,7 +52,8 @@ impl ReplicaManager {
         self.fetchers.values_mut().for_each(|fetcher| fetcher.remove(key));
     }
 
-    /// Sends the next request to each leader that has none in flight. Returns whether any work was done.
+    /// Sends the next request to each leader that has none in flight, and disconnects from leaders of which no partition
+    /// is followed any more. Returns whether any work was done.
     pub fn run_fetchers(&mut self, cx: &mut Context<'_>, metadata: &MetadataCache, peers: &mut Peers) -> bool {
         let now = cx.now();
         let fetchers = self
@@ -62,12 +63,12 @@ impl ReplicaManager {
         let due = fetchers.filter(|(_, fetcher)| fetcher.is_empty() || fetcher.can_send(now));
         let due: Vec<i32> = due.map(|(leader, _)| *leader).collect();
 
-        let mut sent = false;
+        let mut did_work = false;
         for leader in due {
             let Some(mut fetcher) = self.fetchers.remove(&leader) else { continue };
             if fetcher.is_empty() {
                 peers.disconnect(&mut cx.out, Channel::Replicas(leader));
-                sent = true;
+                did_work = true;
                 continue;
             }
 
@@ -75,10 +76,11 @@ impl ReplicaManager {
                 Some(address) => self.send_to_leader(cx, peers, leader, &address, &mut fetcher),
                 None => fetcher.failed(now, self.settings.fetch_backoff),
             }
-            sent |= !fetcher.can_send(now);
+            // A fetcher that cannot send now has either sent a request or begun a backoff.
+            did_work |= !fetcher.can_send(now);
             self.fetchers.insert(leader, fetcher);
         }
-        sent
+        did_work
     }
 
     fn send_to_leader(
@@ -236,6 +238,7 @@ impl ReplicaManager {
         self.next_step(result)
     }
 
+    /// The next action for a partition, given the result of its append or truncation.
     fn next_step(&mut self, result: Result<(), ReplicationError>) -> Next {
         match result {
             Ok(()) => Next::Fetch,
@@ -319,8 +322,12 @@ impl ReplicaManager {
         Ok(())
     }
 
-    /// Recovers from OFFSET_OUT_OF_RANGE. If the leader's log ends before the local one, the local log is truncated. If
-    /// it starts after the local log end offset, the local log restarts at the leader's log start offset.
+    /// Recovers from OFFSET_OUT_OF_RANGE, with up to two ListOffsets requests. Returns `None` if the response is
+    /// unusable.
+    ///
+    /// The first request is for the leader's latest offset. If that is below the local log end offset, the local log is
+    /// truncated to it. Otherwise the second request is for the leader's earliest offset. If that is beyond the local
+    /// log end offset, the local log is emptied and restarts there.
     fn handle_list_offsets_response(
         &mut self,
         cx: &mut Context<'_>,
@@ -336,10 +343,12 @@ impl ReplicaManager {
             return Some(());
         }
 
-        let end = self.partitions.get(&key)?.log.log_end_offset();
+        let local_end = self.partitions.get(&key)?.log.log_end_offset();
+        let is_leader_behind = timestamp == LATEST && response.offset < local_end;
         let next = match ErrorCode(response.error_code) {
-            ErrorCode::NONE if timestamp == LATEST && response.offset >= end => Next::LookUp(EARLIEST),
-            ErrorCode::NONE if timestamp == LATEST || response.offset > end => {
+            ErrorCode::NONE if timestamp == LATEST && !is_leader_behind => Next::LookUp(EARLIEST),
+            // Truncating to an offset beyond the log's end empties the log and restarts it at that offset.
+            ErrorCode::NONE if is_leader_behind || response.offset > local_end => {
                 let result = self.truncate(cx, key, response.offset);
                 self.next_step(result.map_err(ReplicationError::Log))
             }

@@ -107,6 +107,7 @@ impl Follower {
     /// (KIP-903).
     pub fn fetched(&mut self, id: i32, fetch: &FollowerFetch, isr_context: &IsrContext<'_>) -> Result<(), ErrorCode> {
         let alive = isr_context.image.brokers.get(&id).filter(|broker| !broker.fenced);
+        // A broker epoch of −1 means that the fetch has none.
         let is_stale = fetch.broker_epoch != -1 && alive.is_some_and(|broker| broker.broker_epoch > fetch.broker_epoch);
         if is_stale && isr_context.rules.holds(Rule::FencingByBrokerEpoch) {
             return Err(ErrorCode::NOT_LEADER_OR_FOLLOWER);
@@ -147,10 +148,10 @@ impl Follower {
     /// Whether the follower may join the ISR: its broker is active (KIP-841), and its last fetch had the current broker
     /// epoch or none (KIP-903).
     pub fn is_eligible(&self, id: i32, isr_context: &IsrContext<'_>) -> bool {
-        let broker = isr_context.image.brokers.get(&id).filter(|broker| broker.is_active());
-        let any_epoch = !isr_context.rules.holds(Rule::FencingByBrokerEpoch);
-        let same_epoch =
-            |epoch: i64| broker.is_some_and(|broker| any_epoch || epoch == -1 || epoch == broker.broker_epoch);
-        self.broker_epoch.is_some_and(same_epoch)
+        let Some(broker) = isr_context.image.brokers.get(&id).filter(|broker| broker.is_active()) else { return false };
+        let Some(fetch_epoch) = self.broker_epoch else { return false };
+
+        let checks_epoch = isr_context.rules.holds(Rule::FencingByBrokerEpoch) && fetch_epoch != -1;
+        !checks_epoch || fetch_epoch == broker.broker_epoch
     }
 }

@@ -22,9 +22,12 @@ const RETRY_DELAY: Duration = Duration::from_ms(50);
 /// An ISR change that the controller has not confirmed yet. A partition has at most one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct IsrChange {
+    /// The number of its [`Proposal`], so that a response to a superseded proposal can be recognized.
     number: u64,
-    /// The replica that is being added. The high watermark already waits for it, and still waits for a replica that is
-    /// being removed, so it is safe whether or not the controller commits the change (KIP-497's maximal ISR).
+    /// The replica that is being added, if any.
+    ///
+    /// While a change is pending, the high watermark waits for the maximal ISR (KIP-497): it already waits for a joining
+    /// replica, and still waits for a leaving one. That is safe whether or not the controller commits the change.
     pub joining: Option<i32>,
 }
 
@@ -60,10 +63,11 @@ impl IsrChanges {
 
     /// Schedules the next lag check. Checks run every half of `replica.lag.time.max.ms`, counted from startup.
     fn schedule_lag_check(&mut self, now: Instant, lag_max: Duration) {
-        let interval = (lag_max.0 / 2).max(1000);
-        let passed = now.since(self.started).0 / interval;
+        // The interval is at least 1 ms, so that it cannot be zero.
+        let interval_us = (lag_max.0 / 2).max(1000);
+        let intervals_passed = now.since(self.started).0 / interval_us;
         self.next_check
-            .get_or_insert(self.started + Duration((passed + 1) * interval));
+            .get_or_insert(self.started + Duration((intervals_passed + 1) * interval_us));
     }
 }
 
@@ -94,6 +98,7 @@ impl Partition {
         let isr = &self.registration.isr;
         let is_in_sync = |id: &i32| match self.followers.get(id) {
             Some(follower) => follower.is_caught_up(end, isr_context),
+            // The leader is the only replica without a follower state, and always stays in the ISR.
             None => *id == self.node_id(),
         };
         let remaining = sorted(isr.iter().copied().filter(is_in_sync));
@@ -157,8 +162,8 @@ impl ReplicaManager {
     fn propose_isr_change(&mut self, cx: &mut Context<'_>, key: PartitionKey, isr: Vec<i32>, joining: Option<i32>) {
         let changes = &mut self.isr_changes;
         let Some(partition) = self.partitions.get_mut(&key) else { return };
-        // A metadata update superseded an earlier proposal that still awaits its response. A later fetch or lag check
-        // proposes this change again.
+        // A metadata update has superseded an earlier proposal, but its response is still outstanding. This change is
+        // dropped for now. A later fetch or lag check proposes it again.
         if changes.proposed.contains_key(&key) {
             return;
         }
@@ -175,6 +180,7 @@ impl ReplicaManager {
         let epoch_of = |id: i32| match partition.followers.get(&id) {
             _ if !fences_by_epoch => -1,
             Some(follower) => follower.broker_epoch.unwrap_or(-1),
+            // This member is the leader itself.
             None => self.broker_epoch,
         };
         let members =

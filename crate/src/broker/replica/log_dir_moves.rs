@@ -25,16 +25,14 @@ impl ReplicaManager {
         let Some(partition) = self.partitions.get(&key) else { return self.missing_log_error(key) };
 
         let current = self.logs.dirs.index_of(partition.log.directory());
-        let future = self
-            .future_logs
-            .get(&key)
-            .map(|log| self.logs.dirs.index_of(log.directory()));
-        if future.is_some_and(|future| future != Some(dir_index))
-            && let Some(cancelled) = self.future_logs.remove(&key)
-        {
+        if let Some(future) = self.future_logs.get(&key) {
+            let is_same_move = self.logs.dirs.index_of(future.directory()) == Some(dir_index);
+            if is_same_move {
+                return ErrorCode::NONE;
+            }
+        }
+        if let Some(cancelled) = self.future_logs.remove(&key) {
             discard(cx, cancelled);
-        } else if future.is_some() {
-            return ErrorCode::NONE;
         }
 
         if current == Some(dir_index) {
@@ -50,6 +48,7 @@ impl ReplicaManager {
         let name = log_directory_put_aside(&partition.topic, partition.index, self.logs.rng.bytes16(), FUTURE_SUFFIX);
         match create_future_log(cx, &format!("{}{name}", log_dir.prefix), key, &partition.log) {
             Ok(log) => {
+                // If another move is in progress, a slice is already scheduled.
                 if self.future_logs.is_empty() {
                     cx.out.emit(EffectKind::Slice(SliceToken::MOVE_LOG));
                 }
@@ -76,6 +75,7 @@ impl ReplicaManager {
     fn continue_move(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey, mut future: Log) {
         let Some(partition) = self.partitions.get(&key) else { return discard(cx, future) };
         match copy_chunk(cx, partition, &mut future) {
+            // The future log has not caught up yet.
             Ok(false) => {
                 self.future_logs.insert(key, future);
             }
@@ -154,7 +154,8 @@ fn copy_chunk(cx: &mut Context<'_>, partition: &Partition, future: &mut Log) -> 
         future.truncate_fully_and_start_at(cx.disk, current.log_start_offset(), now_ms)?;
     }
     if future.log_end_offset() < end {
-        let read = current.read(&*cx.disk, future.log_end_offset(), CHUNK_BYTES, end, true);
+        let min_one_batch = true;
+        let read = current.read(&*cx.disk, future.log_end_offset(), CHUNK_BYTES, end, min_one_batch);
         let read = read.map_err(|error| match error {
             ReadError::Log(error) => ReplicationError::Log(error),
             ReadError::OffsetOutOfRange { .. } | ReadError::Records { .. } => ReplicationError::Corrupt,

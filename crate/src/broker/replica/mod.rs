@@ -180,7 +180,8 @@ impl ReplicaManager {
         if partition.is_leader() { Ok(partition) } else { Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) }
     }
 
-    /// Like [`Self::led_partition`], for a delayed operation: a partition that has disappeared was deleted.
+    /// Like [`Self::led_partition`], for a delayed operation. The partition was here when the operation began, so if it
+    /// is missing now, it is reported as deleted.
     fn awaited_partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
         if !self.partitions.contains_key(&key) {
             return Err(self.logs.dirs.error_for(key, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION));
@@ -244,6 +245,7 @@ impl ReplicaManager {
     /// The only place where a leader's high watermark advances.
     fn update_high_watermark(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
         let isr_context = self.isr_context(image, cx.now());
+        // Records that wait for a flush must not be acknowledged, so the high watermark stops before them.
         let limit = self.awaited_flushes.get(&key).map_or(i64::MAX, |flush| flush.from);
         if let Some(partition) = self.partitions.get_mut(&key)
             && partition.raise_high_watermark(&isr_context, limit)

@@ -131,8 +131,8 @@ impl Partition {
             return None;
         }
 
-        // If another broker led in between, followers may have truncated their logs, so their state is reset. Kafka
-        // keeps it.
+        // If the leader epoch has advanced by more than one, another broker may have led in between, and followers may
+        // have truncated their logs. Their state is then reset below. Kafka keeps it.
         let stayed_leader = self.is_leader()
             && self
                 .role_epoch
@@ -140,9 +140,9 @@ impl Partition {
         let new_epoch = self.role_epoch.is_none_or(|epoch| registration.leader_epoch > epoch);
         self.role_epoch = Some(registration.leader_epoch);
 
-        // The record may only repeat an AlterPartition response, after which the leader may have proposed another
-        // change. That change stays pending, so that the high watermark waits for the joining replica. Kafka clears it
-        // here.
+        // A record with the same partition epoch only repeats an AlterPartition response that was already applied. The
+        // leader may have proposed another change since then. That change must stay pending, so that the high watermark
+        // waits for its joining replica. Kafka clears it in this case too.
         if registration.partition_epoch > self.registration.partition_epoch {
             self.isr_change = None;
         }
@@ -158,7 +158,7 @@ impl Partition {
         for id in replicas.iter().filter(|id| **id != self.node_id) {
             self.followers
                 .entry(*id)
-                .or_insert_with(|| Follower::new(false, isr_context.now));
+                .or_insert_with(|| Follower::new(/* in_sync */ false, isr_context.now));
         }
         if new_epoch {
             let end = self.log.log_end_offset();
@@ -260,6 +260,7 @@ impl Partition {
         } else {
             self.log.truncate_to(disk, offset, now_ms)?
         };
+        // Setting the same value again moves the high watermark into the new bounds of the log.
         self.set_high_watermark(self.high_watermark);
         debug_assert!(
             !changed || (self.log.log_start_offset()..=self.log.log_end_offset()).contains(&self.high_watermark)

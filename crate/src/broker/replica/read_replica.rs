@@ -41,6 +41,7 @@ impl ReplicaManager {
                 && (follower.log_start_offset..=follower.log_end_offset).contains(&fetch_offset)
                 && in_rack(**id)
         });
+        // The follower with the most records wins, then the one that was caught up most recently, then the highest id.
         let best = candidates
             .max_by_key(|(id, follower)| (follower.log_end_offset, Reverse(follower.behind_for(now).as_ms()), **id));
         best.map(|(id, _)| *id)

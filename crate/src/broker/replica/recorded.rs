@@ -1,4 +1,9 @@
 //! Compares followers and leaders with recorded Apache Kafka replication traffic (`tests/fixtures/replication`).
+//!
+//! The recording has one partition on brokers 1, 2 and 3. Broker 1 leads, and is killed with three records that no
+//! other replica has. Broker 2 is elected. Broker 1 then restarts, truncates those records, and rejoins the ISR.
+//!
+//! Each test runs one broker, feeds it the frames that its Kafka counterpart received, and compares what it sends.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io::Read;
@@ -46,6 +51,7 @@ struct Frame {
 
 impl Frame {
     fn correlation_id(&self) -> i32 {
+        // In a request, the API key and version come first. A response begins with the correlation id.
         let at = if self.is_request { 4 } else { 0 };
         i32::from_be_bytes(std::array::from_fn(|i| self.bytes[at + i]))
     }
@@ -251,6 +257,7 @@ impl Node {
         self.take(&batch.into_bytes().into(), epoch);
     }
 
+    /// Appends batches to the log unchanged, with their own offsets.
     fn take(&mut self, records: &Bytes, epoch: i32) {
         let key = self.key();
         self.run_event(|broker, _, cx| {
@@ -260,7 +267,7 @@ impl Node {
     }
 }
 
-/// Everything but the correlation id.
+/// The frame without its correlation id, which starts at byte `at`.
 fn without_correlation(frame: &[u8], at: usize) -> Vec<u8> {
     [&frame[..at], &frame[at + 4..]].concat()
 }
@@ -270,14 +277,18 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 /// Replays the leaders' responses to a follower and compares its requests with the recorded ones. Returns their number.
+/// `before` runs before each recorded request, and can apply the metadata changes that are due by then.
 fn follow(node: &mut Node, follower: i32, mut before: impl FnMut(&mut Node, &Frame)) -> usize {
     let mut compared = 0;
+    // The connection and correlation id of the last recorded request, and the last session id.
     let mut last: Option<(String, i32, i32)> = None;
+    // The connection and correlation id of the node's own request that awaits a response.
     let mut pending: Option<(ConnId, [u8; 4])> = None;
     for frame in frames_of(follower) {
         if frame.is_request {
             before(node, &frame);
             // The recording omits idle fetches, in which neither request nor response has any partition.
+            // A gap in the correlation ids shows how many were omitted. Each gets an empty response here.
             let (conn, correlation_id, session_id) = last.clone().unwrap_or_default();
             let omitted = if conn == frame.conn { frame.correlation_id() - correlation_id - 1 } else { 0 };
             for _ in 0..omitted {
@@ -333,6 +344,7 @@ fn follower_requests_match_kafkas() {
 #[test]
 fn a_restarted_leader_truncates_to_the_diverging_epoch() {
     let mut node = Node::new(1);
+    // The arguments are the base offset, the number of records and the leader epoch.
     node.append(0, 10, 0);
     node.append(10, 3, 0);
     // No other replica has these three records.
@@ -361,6 +373,7 @@ fn without_session(frame: &[u8]) -> FetchResponse {
 }
 
 /// Replays the followers' requests to a leader and compares its responses with the recorded ones. Returns their number.
+/// `name` is the prefix of the leader's connections in the recording. `before` runs before each frame.
 fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) -> usize {
     let mut conns: BTreeMap<String, ConnId> = BTreeMap::new();
     // Maps recorded session ids to local ids and epochs. The epochs differ because the recording omits idle fetches.

@@ -124,6 +124,7 @@ impl ReplicaManager {
         Ok(Some(Partition::new(topic.to_string(), key.1, log, config, registration, &self.config, high_watermark)))
     }
 
+    /// Applies a config change to the partitions that it affects: those of the topic `name`, or else all of them.
     pub fn reconfigure(&mut self, cx: &mut Context<'_>, image: &MetadataImage, resource: i8, name: &str) {
         self.cleanup.configure(image.broker_configs(&self.config));
         let concerned: Vec<PartitionKey> = match resource {

@@ -13,7 +13,7 @@ use super::ReplicaManager;
 use super::cleanup::Periodic;
 use super::partition::{Partition, PartitionKey};
 
-/// Further flushes are queued here, so that those of the metadata log do not wait behind thousands.
+/// Flushes beyond this number wait in a queue here, so that a flush of the metadata log does not wait behind thousands.
 const FLUSHES_IN_FLIGHT_MAX: usize = 256;
 
 /// What waits for an fsync of a partition's files.
@@ -41,9 +41,10 @@ pub(super) struct StorageTasks {
 
 impl StorageTasks {
     pub fn new(config: &ServerConfig, now: Instant) -> StorageTasks {
-        // With the default interval Kafka never checks `flush.ms`. We then flush without an extra delay.
-        let interval_ms = Some(config.get(broker_key!("log.flush.scheduler.interval.ms" as i64)));
-        let interval_ms = interval_ms.filter(|ms| (0..i64::MAX).contains(ms)).unwrap_or(0);
+        // Kafka's default interval is `i64::MAX`, with which it never checks `flush.ms`. Here that value, like a negative
+        // one, becomes 0, so that a log is flushed as soon as `flush.ms` has passed.
+        let configured_ms = config.get(broker_key!("log.flush.scheduler.interval.ms" as i64));
+        let interval_ms = if (0..i64::MAX).contains(&configured_ms) { configured_ms } else { 0 };
         let flush_scheduler = Periodic::new(now, Duration::from_ms(interval_ms.unsigned_abs()));
         StorageTasks { flush_scheduler, ..Default::default() }
     }
@@ -85,6 +86,7 @@ impl ReplicaManager {
         self.storage.start_flushes(cx);
     }
 
+    /// Handles the result of one file's fsync. If it was the last one for its purpose, continues what waited for it.
     pub fn partition_flushed(
         &mut self,
         cx: &mut Context<'_>,
@@ -101,7 +103,8 @@ impl ReplicaManager {
             Ok(()) | Err(DiskError::NotFound { .. }) => {}
             Err(error) if self.partitions.contains_key(&key) => {
                 self.logs.dirs.failed(error);
-                // What waits for it fails when the partition goes offline.
+                // The records are not durable, so they must not be acknowledged. The requests that wait for them fail
+                // when the partition goes offline.
                 if purpose == FlushPurpose::Awaited {
                     return;
                 }
@@ -173,7 +176,10 @@ impl ReplicaManager {
         }
     }
 
-    /// Closes all logs for a clean shutdown. Until partitions have claimed the logs, the checkpointed log starts are kept.
+    /// Closes all logs for a clean shutdown.
+    ///
+    /// `logs_are_claimed` is false if the broker stops before its partitions have taken over the loaded logs. The log
+    /// start offsets cannot be collected from the partitions then, so those of the existing checkpoint are kept.
     pub fn close(
         &mut self,
         cx: &mut Context<'_>,

@@ -31,7 +31,8 @@ pub(super) struct VerificationState {
     guard: VerificationGuard,
     started_ms: i64,
     producer_epoch: i16,
-    /// A later batch must not overtake an earlier one whose verification failed and will be retried.
+    /// The lowest sequence that has been verified in this epoch. Only that batch may open the transaction, so that a
+    /// later batch cannot overtake an earlier one whose verification failed and will be retried.
     lowest_sequence: i32,
     /// The producer uses transaction.version 2.
     supports_epoch_bump: bool,
@@ -72,6 +73,7 @@ impl Partition {
         }
     }
 
+    /// While a transaction is being verified, rejects a batch that is not the first one that the producer sent.
     fn check_first_sequence(&self, producer_id: i64, sequence: i32) -> Result<(), ErrorCode> {
         let Some(verification) = self.verifications.get(&producer_id) else { return Ok(()) };
         let has_batches = self
@@ -79,14 +81,17 @@ impl Partition {
             .producers()
             .get(producer_id)
             .is_some_and(|state| !state.batches.is_empty());
-        let highest = if verification.supports_epoch_bump && !has_batches { 0 } else { verification.lowest_sequence };
-        if sequence > highest { Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER) } else { Ok(()) }
+        // With transaction.version 2, a producer that has no batches here must start at sequence 0.
+        let allowed_max =
+            if verification.supports_epoch_bump && !has_batches { 0 } else { verification.lowest_sequence };
+        if sequence > allowed_max { Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER) } else { Ok(()) }
     }
 
     /// Invalidates the guard of the producer of an appended batch.
     pub(super) fn end_verification(&mut self, batch: &Batch<Bytes>) {
         let Some(state) = self.verifications.get(&batch.producer_id()) else { return };
-        // With transaction.version 2 a marker carries the next transaction's epoch, and does not end that transaction.
+        // With transaction.version 2, the marker of one transaction already has the epoch of the next. So a marker with
+        // the epoch under verification ends the previous transaction, and the guard stays valid.
         let ends_previous =
             state.supports_epoch_bump && batch.is_control_batch() && batch.producer_epoch() == state.producer_epoch;
         if batch.is_transactional() && !ends_previous {
@@ -171,8 +176,16 @@ impl ReplicaManager {
         }
 
         let record = EndTransactionMarker { committed: marker.commit, coordinator_epoch: marker.coordinator_epoch };
-        let bytes =
-            end_transaction_marker_batch(0, -1, cx.wall_ms(), marker.producer_id, marker.producer_epoch, record);
+        let base_offset = 0;
+        let no_leader_epoch = -1;
+        let bytes = end_transaction_marker_batch(
+            base_offset,
+            no_leader_epoch,
+            cx.wall_ms(),
+            marker.producer_id,
+            marker.producer_epoch,
+            record,
+        );
         let batch = Batch::new(bytes).map_err(|_| ErrorCode::CORRUPT_MESSAGE)?;
         self.append(cx, image, key, AppendOrigin::Marker(marker), &batch)
             .map_err(|error| error.error_code())
@@ -210,6 +223,7 @@ impl ReplicaManager {
             return Err(error);
         }
         if partition.is_stale(producer_id, epoch) {
+            // A stale epoch gets this far only if `Rule::ProducerFencing` is off. The log must not reject it either.
             return Ok(Origin::UnfencedClient);
         }
         partition.check_first_sequence(producer_id, batch.base_sequence())?;
@@ -225,8 +239,8 @@ impl ReplicaManager {
         let TxnMarker { producer_id, producer_epoch, .. } = marker;
         self.check_producer_epoch(partition, producer_id, producer_epoch)?;
 
-        // A version 2 marker has a higher epoch than its transaction. With the open transaction's epoch it is a late copy
-        // of the previous marker (KIP-1228).
+        // With transaction.version 2, a marker has a higher epoch than the transaction that it ends. A marker with the
+        // same epoch as the open transaction is therefore a late copy of the previous transaction's marker (KIP-1228).
         let bumps_epoch = marker.transaction_version >= 2 && producer_epoch != i16::MAX;
         if bumps_epoch && partition.has_open_transaction(producer_id, producer_epoch) {
             return Err(ErrorCode::INVALID_PRODUCER_EPOCH);

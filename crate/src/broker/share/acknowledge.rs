@@ -1,4 +1,7 @@
 //! Checks and applies the acknowledgements of one partition (`SharePartition.acknowledge`).
+//!
+//! An acknowledgement batch covers a range of offsets. It has either one type, such as accept or release, for the whole
+//! range, or one type for each offset. Type 0 marks a gap: an offset that has no record.
 
 use super::partition::{SharePartition, push_state};
 use super::ranges::{Lock, PendingChange, Range};
@@ -21,7 +24,8 @@ pub(super) struct Acknowledger<'a> {
     pub event: EventId,
 }
 
-/// Whether the batches ascend, and each has one known type or one for each offset.
+/// Whether the batches ascend, and each has either one type or one for each offset. All types must be known, and Renew
+/// is allowed only with `is_renew_ack`.
 pub(super) fn is_well_formed(batches: &[AcknowledgementBatch], is_renew_ack: bool) -> bool {
     let type_max = if is_renew_ack { AcknowledgeType::Renew } else { AcknowledgeType::Reject } as i8;
     let mut previous_last = -1;
@@ -38,8 +42,8 @@ pub(super) fn is_well_formed(batches: &[AcknowledgementBatch], is_renew_ack: boo
 }
 
 impl SharePartition {
-    /// Begins the changes of well-formed batches, and returns the states to write. An error discards them all, except
-    /// for renewals.
+    /// Marks the changes that the batches request as pending, and returns the states to write. The batches must be well
+    /// formed. An error discards all pending changes, but renewals remain, because they take effect at once.
     pub fn acknowledge(
         &mut self,
         out: &mut Outbox<'_>,
@@ -70,6 +74,7 @@ impl SharePartition {
 
         let is_per_offset = batch.acknowledge_types.len() > 1;
         let mut first = batch.first_offset;
+        // Consecutive offsets of one type are handled together: `[accept, accept, release]` is two runs.
         for run in batch.acknowledge_types.chunk_by(i8::eq) {
             let last = if is_per_offset { first + run.len() as i64 - 1 } else { batch.last_offset };
             let ranges = self.ranges.at_or_after(first);
@@ -77,6 +82,7 @@ impl SharePartition {
                 check_holder(range, &by.lock.member)?;
             }
 
+            // A gap is not among `TYPES`, so its kind is `None`.
             let kind = TYPES.into_iter().find(|kind| run.first() == Some(&(*kind as i8)));
             let cause = kind.map_or(TransitionCause::Gap, TransitionCause::Acknowledged);
             for range in self.ranges.isolate(first, last) {
@@ -102,18 +108,18 @@ impl SharePartition {
         Ok(())
     }
 
+    /// Checks that the batch starts at or after the first range in flight, and does not end after the last.
     fn check_in_flight(&self, batch: &AcknowledgementBatch) -> Result<(), ApiError> {
-        let first = self.ranges.floor(batch.first_offset.max(self.ranges.start_offset));
-        let Some(last) = first
-            .and(self.ranges.floor(batch.last_offset))
-            .map(|range| range.last)
-        else {
+        let first_range = self.ranges.floor(batch.first_offset.max(self.ranges.start_offset));
+        let last_range = self.ranges.floor(batch.last_offset);
+        let (Some(_), Some(last_range)) = (first_range, last_range) else {
             return invalid_state("Batch record not found. The request batch offsets are not found in the cache.");
         };
-        if batch.last_offset <= last {
+        if batch.last_offset <= last_range.last {
             return Ok(());
         }
-        let which = if batch.first_offset > last { "first" } else { "last" };
+
+        let which = if batch.first_offset > last_range.last { "first" } else { "last" };
         let message = format!("Batch record not found. The {which} offset in request is past acquired records.");
         Err((ErrorCode::INVALID_REQUEST, Some(message)))
     }

@@ -1,4 +1,11 @@
 //! Selects and locks the records of one partition for a ShareFetch (`SharePartition.acquire`).
+//!
+//! Records are in flight from their first delivery until the share partition's start offset passes them. Records that
+//! were first delivered together form an in-flight batch, which can span several batches of the log. A hole is a range
+//! of offsets that is in no in-flight batch yet.
+//!
+//! Records that keep failing are throttled: they are redelivered in ever smaller groups, and alone at their last
+//! attempt. So one bad record does not use up the delivery attempts of its neighbours.
 
 use super::partition::SharePartition;
 use super::ranges::{Lock, Range};
@@ -12,14 +19,15 @@ use crate::wire::messages::share::fetch::AcquiredRecords;
 #[derive(Clone, Copy)]
 pub(super) struct AcquireLimits {
     pub max_records: i64,
-    /// The size from which new records begin another in-flight batch.
+    /// A new in-flight batch ends at the first boundary between log batches at which it has this many records.
     pub batch_size: i64,
     /// `max_records` is exact, and is not rounded up to a whole batch (KIP-1206).
     pub is_record_limit: bool,
 }
 
 impl SharePartition {
-    /// The first available offset. `None` while loading, or if that offset would exceed the records in flight.
+    /// The first offset that is available for delivery. Returns `None` while the partition is loading, or if delivering
+    /// that offset would exceed the limit of records in flight.
     pub fn fetch_offset(&self, config: &ShareConfig) -> Option<i64> {
         let offset = self.ranges.skip_while(|state| state != RecordState::Available);
         let has_room = offset < self.ranges.end_offset() || self.ranges.in_flight() < config.max_record_locks;
@@ -29,6 +37,7 @@ impl SharePartition {
     /// Archives `offset..end`, which compaction has removed.
     pub fn skip_compacted(&mut self, out: &mut Outbox<'_>, offset: i64, end: i64) {
         if self.ranges.all.first().is_none_or(|range| range.first >= end) {
+            // Nothing before `end` is in flight, so the start offset can simply move there.
             self.skip_to(out, end);
         } else if offset < end {
             self.archive_gap(out, offset, end - 1);
@@ -70,7 +79,7 @@ impl SharePartition {
         Ok((records, selected))
     }
 
-    /// Goes through the in-flight batches in `offset..end`, and adds new ones where there are none.
+    /// Selects available records in `offset..end`, one in-flight batch at a time. Holes become new in-flight batches.
     fn select(
         &mut self,
         config: &ShareConfig,
@@ -88,17 +97,22 @@ impl SharePartition {
                 .map(|range| range.batch)
             else {
                 let hole_end = rest.first().map_or(end, |range| range.first);
-                if self.add_batches(limits, offset, hole_end, reader) { continue } else { break }
+                if !self.add_batches(limits, offset, hole_end, reader) {
+                    break;
+                }
+                // The next iteration finds the new batch at `offset`.
+                continue;
             };
 
             offset = batch.last + 1;
             let in_batch = rest.iter().take_while(|range| range.last <= batch.last);
             let mut available: Vec<&Range> = in_batch.filter(|range| range.is_available()).collect();
-            let Some(last) = available.last() else { continue };
-            let readable = reader.read_through(last.last);
+            let Some(last_range) = available.last() else { continue };
+            // The request's byte limit may end the read before the last available record.
+            let readable = reader.read_through(last_range.last);
             available.retain(|range| range.first <= readable);
 
-            // Records that keep failing are delivered apart from others, so that they do not exhaust those too.
+            // A throttled batch is delivered on its own: not after other records, and with none after it.
             let is_throttled = available
                 .iter()
                 .any(|range| range.delivery_count >= throttle_threshold(config));
@@ -115,7 +129,8 @@ impl SharePartition {
         selected
     }
 
-    /// Puts records of the hole `first..end` in flight, in whole log batches. Returns false if the read ends before it.
+    /// Creates in-flight batches for the records in the hole `first..end`, up to the log batch in which `max_records` is
+    /// reached. Returns false if the read ends before the hole.
     fn add_batches(&mut self, limits: AcquireLimits, mut first: i64, end: i64, reader: &mut BatchReader<'_>) -> bool {
         let last = reader
             .read_through(end.min(first.saturating_add(limits.max_records)) - 1)
@@ -130,7 +145,8 @@ impl SharePartition {
         first <= last
     }
 
-    /// Archives the selected records that are aborted, and returns the others.
+    /// Archives the selected records that belong to aborted transactions, and returns the others. `aborted` has sorted,
+    /// inclusive ranges. For example, with 0..=9 selected and 3..=5 aborted, the result is 0..=2 and 6..=9.
     fn archive_aborted(
         &mut self,
         out: &mut Outbox<'_>,
@@ -147,17 +163,21 @@ impl SharePartition {
             }
             kept.push(rest);
         }
+        // An aborted range at either end of a selected range has left an empty one behind.
         kept.retain(|records| records.first_offset <= records.last_offset);
         kept
     }
 }
 
-/// The delivery count from which each redelivery takes half as many records of a batch.
+/// The delivery count from which records are throttled: half the delivery limit, rounded up, and at least 2.
 fn throttle_threshold(config: &ShareConfig) -> i16 {
     (config.delivery_count_limit - config.delivery_count_limit / 2).max(2)
 }
 
 /// Selects at most `quota` records of one in-flight batch, up to the offset `readable`. Returns their number.
+///
+/// Throttling lowers the quota. With a delivery limit of 5 the threshold is 3, so a batch of 100 records is delivered
+/// whole three times, then 50 records at a time, and then record by record.
 fn select_in_batch(
     config: &ShareConfig,
     available: &[&Range],
@@ -175,10 +195,10 @@ fn select_in_batch(
             quota = 1;
         } else if halvings > 0 && !is_throttled {
             is_throttled = true;
-            // Kafka ignores a share that the earlier records have already used up.
-            let share = (range.batch.size >> halvings.min(63)).max(1);
-            if share > count {
-                quota = quota.min(share);
+            // As in Kafka, the reduced size is ignored if that many records of the batch are already selected.
+            let reduced_size = (range.batch.size >> halvings.min(63)).max(1);
+            if reduced_size > count {
+                quota = quota.min(reduced_size);
             }
         }
 
@@ -186,6 +206,8 @@ fn select_in_batch(
         if taken <= 0 {
             break;
         }
+
+        // Adjacent ranges of this batch with the same delivery count become one entry.
         let first_offset = range.first;
         let last_offset = range.first + taken - 1;
         match selected

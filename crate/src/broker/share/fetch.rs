@@ -1,5 +1,5 @@
-//! The fetch of a ShareFetch: waits until records can be acquired, and divides the request's limits among its
-//! partitions (`DelayedShareFetch`).
+//! The fetching part of a ShareFetch, which also carries acknowledgements. Waits until records can be acquired, and
+//! divides the request's limits among its partitions (`DelayedShareFetch`).
 
 use std::sync::Arc;
 
@@ -15,6 +15,7 @@ use crate::node::Duration;
 use crate::wire::ErrorCode;
 use crate::wire::messages::share::fetch::{PartitionData, ShareFetchRequest};
 
+/// The values of `share_acquire_mode` (KIP-1206).
 const BATCH_OPTIMIZED: i8 = 0;
 const RECORD_LIMIT: i8 = 1;
 
@@ -63,6 +64,7 @@ impl ShareHandler<'_> {
             return;
         }
 
+        // A request with a limit of zero only acknowledges. A negative byte limit fails for each partition.
         if body.max_records != 0 && body.max_bytes != 0 {
             for key in existing {
                 match self.load(request.token, &(key, Arc::clone(&request.session.group)), request.id.cause) {
@@ -80,7 +82,8 @@ impl ShareHandler<'_> {
         }
     }
 
-    /// The session's partitions, rotated by its epoch so that none starves. Those that do not exist fail.
+    /// The session's partitions that exist, rotated by the session epoch so that each comes first in turn. For each
+    /// partition that does not exist, an error is recorded in `fetch`.
     fn existing_partitions(&self, request: &ShareRequest, fetch: &mut Fetch) -> Vec<PartitionKey> {
         let Some(session) = self.shares.sessions.open.get(&request.session) else { return Vec::new() };
         let mut existing = Vec::new();
@@ -92,8 +95,9 @@ impl ShareHandler<'_> {
             }
         }
 
-        let (last, first) = existing.split_at(usize::try_from(request.epoch).unwrap_or(0) % existing.len().max(1));
-        [first, last].concat()
+        let rotation = usize::try_from(request.epoch).unwrap_or(0) % existing.len().max(1);
+        let (head, tail) = existing.split_at(rotation);
+        [tail, head].concat()
     }
 
     pub(super) fn delay(&mut self, cx: &Context<'_>, request: &mut ShareRequest, fetch: Fetch) {
@@ -127,7 +131,8 @@ impl ShareHandler<'_> {
 
     /// A read for each partition that can deliver records, with an equal share of `max_bytes`.
     fn reads(&self, request: &ShareRequest, fetch: &Fetch) -> Vec<(PartitionKey, ReadParams)> {
-        let isolation = Isolation::of(true, request.config.is_read_committed.into());
+        let is_consumer = true;
+        let isolation = Isolation::of(is_consumer, request.config.is_read_committed.into());
         let mut reads = Vec::new();
         for &key in &fetch.partitions {
             let partition = self.shares.partitions.get(&(key, Arc::clone(&request.session.group)));
@@ -141,6 +146,7 @@ impl ShareHandler<'_> {
         reads
     }
 
+    /// Whether the partitions together have `min_bytes` to deliver, or one of them ends the wait for another reason.
     fn has_enough(&self, cx: &Context<'_>, request: &ShareRequest, fetch: &Fetch) -> bool {
         let mut available = 0;
         self.reads(request, fetch).iter().any(|(key, read)| {
@@ -152,10 +158,12 @@ impl ShareHandler<'_> {
     }
 
     fn finish_fetch(&mut self, cx: &mut Context<'_>, request: &mut ShareRequest, mut fetch: Fetch) {
-        // A request on another connection may have overtaken this one. Its records would be locked but not read.
+        // If the session's epoch has changed, a request on another connection has overtaken this one. This one then
+        // acquires nothing, because the client would not read the records, and they would stay locked.
         let session = self.shares.sessions.open.get(&request.session);
         match session.map(|session| session.epoch) {
             Some(epoch) if epoch == request.epoch => self.acquire_all(cx, request, &mut fetch),
+            // The session was opened again or closed.
             Some(INITIAL_EPOCH | FINAL_EPOCH) | None => return,
             Some(_) => {
                 request.error = (request.epoch != INITIAL_EPOCH).then_some(ErrorCode::INVALID_SHARE_SESSION_EPOCH);
@@ -174,8 +182,8 @@ impl ShareHandler<'_> {
         }
     }
 
-    /// Acquires records from all partitions. As in Kafka, those that delivered records since their last read come last,
-    /// in a pass of their own.
+    /// Acquires records from all partitions, in two passes as in Kafka: first from the partitions whose fetch offset is
+    /// the same as at their last read, then from those where it has moved. Records the new offsets for next time.
     fn acquire_all(&mut self, cx: &mut Context<'_>, request: &ShareRequest, fetch: &mut Fetch) {
         let (unmoved, moved): (Vec<_>, Vec<_>) = self.reads(request, fetch).into_iter().partition(|(key, read)| {
             let partition = self
@@ -244,7 +252,8 @@ impl ShareHandler<'_> {
             }
         }
 
-        // Aborted and compacted records get no acknowledgement that would make room.
+        // The start offset normally advances after an acknowledgement, but aborted and compacted records never get one.
+        // If they fill the window of records in flight, it must advance here.
         if partition.ranges.in_flight() >= request.config.max_record_locks {
             partition.advance_start_offset(out);
         }
@@ -254,7 +263,8 @@ impl ShareHandler<'_> {
     }
 }
 
-/// The bytes that a read would return. `None` if it need not wait, whatever their number.
+/// The number of bytes that a read would return. Returns `None` if the fetch should complete without counting: any
+/// record is enough, or the offset is before the log start, in an older segment, or cannot be looked up.
 fn readable_bytes(cx: &Context<'_>, replica: &Partition, read: &ReadParams, min_bytes: u64) -> Option<u64> {
     let log = &replica.log;
     let end = replica.read_limit(read.isolation);

@@ -1,5 +1,7 @@
 //! A partition leader's part of share groups (KIP-932, `SharePartitionManager`).
 //!
+//! A share partition is one group's delivery state of one partition. The persister stores it in the share coordinator.
+//!
 //! In: ShareFetch and ShareAcknowledge, results of the persister, leadership changes and closed connections. Out:
 //! responses, reads and writes for the persister, and a note for each transition.
 //!
@@ -51,6 +53,7 @@ impl Shares {
         self.expiry_check
     }
 
+    /// Makes sure that locks are checked no later than `expiry`.
     fn check_expiry_by(&mut self, expiry: Option<Instant>) {
         self.expiry_check = earliest(&[self.expiry_check, expiry]);
     }
@@ -76,9 +79,11 @@ impl Shares {
             .map(|partition| partition.leader_epoch());
 
         let mut stale = Vec::new();
+        // The empty group name sorts first, so this range starts at the partition's first group.
         let cached = self.partitions.range_mut((key, Arc::from(""))..);
         for (share_key, partition) in cached.take_while(|(other, _)| other.0 == key) {
-            // Another broker may have led in an epoch that was skipped.
+            // The state stays valid if this broker leads in the same or the next epoch. If an epoch was skipped, another
+            // broker may have led in it and changed the stored state.
             match epoch.filter(|epoch| *epoch <= partition.leader_epoch.saturating_add(1)) {
                 Some(epoch) => partition.leader_epoch = epoch,
                 None => stale.push(share_key.clone()),
@@ -158,6 +163,7 @@ impl ShareHandler<'_> {
             .share()
     }
 
+    /// Releases the records of a share partition whose lock `which` selects, and writes their new states.
     fn release(&mut self, cx: &mut Context<'_>, key: &ShareKey, cause: TransitionCause, which: &dyn Fn(&Lock) -> bool) {
         let token = self.shares.next_token();
         let limit = self.config(&key.1).delivery_count_limit;
@@ -167,7 +173,8 @@ impl ShareHandler<'_> {
         }
     }
 
-    /// Releases the member's records. As in Kafka, those of forgotten partitions stay locked.
+    /// Closes a session and releases its member's records. As in Kafka, records stay locked in partitions that the
+    /// member had already removed from the session.
     fn close_session(&mut self, cx: &mut Context<'_>, session: &SessionKey) {
         let Some(closed) = self.shares.sessions.open.remove(session) else { return };
         for key in closed.partitions {
@@ -193,6 +200,7 @@ impl ShareHandler<'_> {
             self.close_session(cx, &session);
         }
 
+        // These groups have no session left on this broker.
         let groups = self.shares.sessions.remove_connection(conn);
         for key in self
             .shares

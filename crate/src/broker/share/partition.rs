@@ -1,4 +1,7 @@
 //! One group's delivery state of one partition (`SharePartition`): loading, lock expiry, writes and the start offset.
+//!
+//! Most changes are first marked as pending, with the token of the write that stores them. When that write ends,
+//! [`SharePartition::commit`] applies them or [`SharePartition::roll_back`] discards them.
 
 use std::sync::Arc;
 
@@ -9,6 +12,8 @@ use crate::wire::messages::share::state::{StateBatch, WritePartition};
 /// The wait before records at their delivery limit are archived again, after a failed write.
 const ARCHIVE_BACKOFF: Duration = Duration::from_ms(1000);
 
+/// Identifies a share partition in notes. [`Self::transition`] is defined here, and not on [`SharePartition`], so that it
+/// can be called while the partition's ranges are borrowed mutably.
 #[derive(Clone)]
 pub(super) struct SharePartitionName {
     pub group: Arc<str>,
@@ -64,6 +69,7 @@ pub(super) struct SharePartition {
     pub leader_epoch: i32,
     state_epoch: i32,
     pub ranges: Ranges,
+    /// The offset at which the last fetch read. It decides the order in which a ShareFetch reads its partitions.
     pub last_read_offset: Option<i64>,
     pub is_loaded: bool,
     /// The tokens of its operations in the persister: the read, and later the writes.
@@ -94,6 +100,7 @@ impl SharePartition {
                 return None;
             }
             let state = match delivery_state {
+                // 1 is ACQUIRED, but locks do not survive a reload.
                 0 | 1 => RecordState::Available,
                 2 => RecordState::Acknowledged,
                 // 3 is ARCHIVING (KIP-1191).
@@ -131,7 +138,7 @@ impl SharePartition {
             .min()
     }
 
-    /// Releases the records whose lock matches, and returns the states to write.
+    /// Releases the records whose lock matches, and returns the states to write. `token` identifies that write.
     pub fn release(
         &mut self,
         out: &mut Outbox<'_>,
@@ -148,7 +155,8 @@ impl SharePartition {
             .filter(|range| range.active_lock().is_some_and(matches))
         {
             let state = range.released_state(delivery_count_limit);
-            // Archiving always waits for its write. It moves the start offset, below which acknowledgements succeed.
+            // An expired lock frees its records at once. Any other change waits for its write. That includes archiving
+            // at the delivery limit: it moves the start offset, and late acknowledgements below that offset succeed.
             if cause == TransitionCause::LockExpired && state == RecordState::Available {
                 self.name.transition(out, range, state, None, cause);
             } else {
@@ -181,7 +189,8 @@ impl SharePartition {
         self.advance_start_offset(out);
     }
 
-    /// Discards pending changes. Their records stay acquired, and a lock that has run out expires next.
+    /// Discards the pending changes of the write `token`. Their records stay acquired. A lock that ran out in the
+    /// meantime expires now. If the change was itself caused by an expiry, it is retried after [`ARCHIVE_BACKOFF`].
     pub fn roll_back(&mut self, token: u64, now: Instant) {
         for range in &mut self.ranges.all {
             if let Some(change) = range.pending.take_if(|change| change.token == token)

@@ -1,4 +1,6 @@
-//! DescribeClientQuotas (`ClientQuotasImage.describe`, KIP-546).
+//! DescribeClientQuotas: lists the quotas whose entity matches a filter (`ClientQuotasImage.describe`, KIP-546).
+//!
+//! An entity has one or more components, each with a type and a name, such as `user=alice, client-id=app`.
 
 use crate::broker::metadata_cache::MetadataCache;
 use crate::metadata::QuotaEntityKey;
@@ -66,9 +68,9 @@ fn matches_filter(entity: &QuotaEntityKey, wanted: &BTreeMap<&str, Wanted<'_>>, 
         return false;
     }
 
-    wanted.iter().all(|(kind, wanted)| match (entity.get(*kind), wanted) {
+    wanted.iter().all(|(kind, filter)| match (entity.get(*kind), filter) {
         (Some(_), Wanted::Any) => true,
-        (Some(name), Wanted::Exactly(wanted)) => name.as_deref() == *wanted,
+        (Some(name), Wanted::Exactly(wanted_name)) => name.as_deref() == *wanted_name,
         (None, _) => false,
     })
 }

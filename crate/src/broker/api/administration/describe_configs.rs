@@ -1,4 +1,7 @@
 //! DescribeConfigs and ListConfigResources: config values and their sources (`kafka.server.ConfigHelper`).
+//!
+//! A key can be set in several layers, such as the topic, the broker and the cluster-wide default. Its synonyms are its
+//! values in those layers, in order of precedence.
 
 use crate::broker::api::INVALID_REQUEST_TEXT;
 use crate::broker::api::alter_configs::ROOT_LOGGER;
@@ -51,9 +54,9 @@ impl Configured<'_> {
             } else {
                 self.describe(resource, body.include_synonyms)
             };
-            let (configs, (error, text)) = match described {
-                Ok(configs) => (configs, (ErrorCode::NONE, String::new())),
-                Err(refusal) => (Vec::new(), refusal),
+            let (configs, error, text) = match described {
+                Ok(configs) => (configs, ErrorCode::NONE, String::new()),
+                Err((error, text)) => (Vec::new(), error, text),
             };
             DescribeConfigsResult {
                 error_code: error.0,
@@ -109,6 +112,7 @@ impl Configured<'_> {
             }
             CLIENT_METRICS_RESOURCE => self.describe_client_metrics(name),
             GROUP_RESOURCE if name.is_empty() => return invalid("Group name must not be empty"),
+            // Only GROUP_RESOURCE is left, because the caller has rejected unknown types.
             _ => self.describe_group(name),
         };
 
@@ -167,9 +171,10 @@ impl Configured<'_> {
         });
         let mut described: Described = known.collect();
 
+        // Keys that are set, but are not broker configs, are listed too.
         for name in layers.set_beside_the_known() {
             if !described.iter().any(|entry| entry.name == name) {
-                described.push(unknown(name, layers.value(name), layers.synonyms(name)));
+                described.push(non_broker_entry(name, layers.value(name), layers.synonyms(name)));
             }
         }
         described
@@ -183,14 +188,14 @@ impl Configured<'_> {
             match BROKER_KEYS.find(name) {
                 Some(key) => {
                     let mut described = entry(&key, Some(value), synonyms);
-                    // The value is shown as it was set, unless `entry` has hidden it.
+                    // `entry` normalizes the value, and omits a sensitive one. Here a value is shown as it was set.
                     if described.value.is_some() {
                         described.value = Some(value.clone());
                     }
                     described.read_only = !key.is_dynamic();
                     described
                 }
-                None => unknown(name, Some(value), synonyms),
+                None => non_broker_entry(name, Some(value), synonyms),
             }
         });
         set.collect()
@@ -201,14 +206,17 @@ impl Configured<'_> {
         let layers = self.broker_configs();
         let keys = GROUP_KEYS.keys().map(|key| {
             let (value, broker_name) = group_value(&key, overrides, layers);
-            let set = overrides.and_then(|overrides| overrides.get(key.name));
-            let set = set.map(|value| synonym(key.name, &described_value(&key, value), ConfigSource::Group));
-            let default = match (broker_name, key.default) {
+            let overridden = overrides.and_then(|overrides| overrides.get(key.name));
+            let group_synonym =
+                overridden.map(|value| synonym(key.name, &described_value(&key, value), ConfigSource::Group));
+
+            // Without an override, the value comes from the corresponding broker key, or else from the key's default.
+            let fallbacks = match (broker_name, key.default) {
                 (Some(name), _) => layers.synonyms(name),
                 (None, Some(default)) => vec![synonym(key.name, default, ConfigSource::Default)],
                 (None, None) => Vec::new(),
             };
-            entry(&key, value.as_deref(), set.into_iter().chain(default).collect())
+            entry(&key, value.as_deref(), group_synonym.into_iter().chain(fallbacks).collect())
         });
         keys.collect()
     }
@@ -294,8 +302,9 @@ fn entry(key: &Key, value: Option<&str>, synonyms: Vec<Synonym>) -> DescribeConf
     }
 }
 
-/// The entry for a key that is not a broker config: a throttle, or an unknown key, which may be a password.
-fn unknown(name: &str, value: Option<&str>, synonyms: Vec<Synonym>) -> DescribeConfigsResourceResult {
+/// The entry for a key that is not a broker config. A throttle is described as usual. Any other key might hold a
+/// password, so its value is hidden.
+fn non_broker_entry(name: &str, value: Option<&str>, synonyms: Vec<Synonym>) -> DescribeConfigsResourceResult {
     if let Some(key) = QUOTA_KEYS.find(name) {
         return entry(&key, value, synonyms);
     }

@@ -136,8 +136,8 @@ fn describe_log_dir<'a>(
         let is_future_key = log.directory() != partition.log.directory();
         // A future log's lag is relative to the current log. A current log's is relative to the high watermark, so it
         // is 0 on a leader.
-        let ahead = if is_future_key { partition.log.log_end_offset() } else { partition.high_watermark() };
-        let offset_lag = (ahead - log.log_end_offset()).max(0);
+        let target_offset = if is_future_key { partition.log.log_end_offset() } else { partition.high_watermark() };
+        let offset_lag = (target_offset - log.log_end_offset()).max(0);
         topics
             .entry(&partition.topic)
             .or_default()

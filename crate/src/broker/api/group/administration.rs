@@ -32,6 +32,7 @@ pub fn list_groups(api: &GroupApi<'_>, shards: Vec<i32>, body: &ListGroupsReques
         for result in results {
             match result {
                 Ok(GroupResponse::List(groups)) => response.groups.extend(groups),
+                // This broker has stopped coordinating the shard, so its groups are not listed here.
                 Err(ErrorCode::NOT_COORDINATOR) => {}
                 other => return ListGroupsResponse { error_code: error_code(&other), ..Default::default() },
             }
@@ -59,6 +60,7 @@ pub fn describe_groups(api: &GroupApi<'_>, body: DescribeGroupsRequest) -> Group
 pub fn consumer_group_describe(api: &GroupApi<'_>, body: ConsumerGroupDescribeRequest) -> GroupCall {
     let enabled = api.check_consumer_protocol();
     let parts = each_group(api, &body.group_ids, |group_id| Operation::DescribeConsumerGroup { group_id });
+    // If the consumer protocol is disabled, that error replaces every operation.
     Call::many(parts.into_iter().map(|part| enabled.and(part)).collect(), move |results, _| {
         let groups = results
             .into_iter()

@@ -16,12 +16,13 @@ const FIRST_BATCHED_LEAVE: i16 = 3;
 pub fn join_group(api: &GroupApi<'_>, mut body: JoinGroupRequest) -> GroupCall {
     let version = api.version;
     if version == 0 {
+        // Version 0 has no rebalance timeout.
         body.rebalance_timeout_ms = body.session_timeout_ms;
     }
 
     let member_id = body.member_id.clone();
     let part = api.part(api.shard_of(&body.group_id), Operation::Join(body));
-    // Kafka echoes the member id of an invalid request only.
+    // Kafka returns the request's member id if the request fails validation. Other errors have an empty member id.
     let member_id = if part.is_err() { member_id } else { String::new() };
     Call::one(part, move |result| {
         let mut response = match result {
@@ -31,6 +32,7 @@ pub fn join_group(api: &GroupApi<'_>, mut body: JoinGroupRequest) -> GroupCall {
             }
         };
 
+        // A missing protocol name is sent as null, or as an empty string in versions that do not allow null.
         if response.protocol_name.as_ref().is_none_or(String::is_empty) {
             response.protocol_name = (version < FIRST_JOIN_WITH_NULL_PROTOCOL).then(String::new);
         }
@@ -54,7 +56,7 @@ pub fn sync_group(api: &GroupApi<'_>, body: SyncGroupRequest) -> GroupCall {
 pub fn heartbeat(api: &GroupApi<'_>, body: HeartbeatRequest) -> GroupCall {
     Call::one(api.part(api.shard_of(&body.group_id), Operation::Heartbeat(body)), |result| match result {
         Ok(GroupResponse::Heartbeat(response)) => response,
-        // Sessions restart when loading ends, so the member has nothing to do.
+        // The coordinator restarts all session timers when it has loaded, so the heartbeat can simply succeed.
         Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS) => HeartbeatResponse::default(),
         other => HeartbeatResponse { error_code: error_code(&other), ..Default::default() },
     })
@@ -69,6 +71,7 @@ pub fn leave_group(api: &GroupApi<'_>, mut body: LeaveGroupRequest) -> GroupCall
     Call::one(api.part(api.shard_of(&body.group_id), Operation::Leave(body)), move |result| {
         let error_code = match result {
             Ok(GroupResponse::Leave(response)) if is_batched => return response,
+            // Older versions have one member and one error code, so the member's error becomes the response's.
             Ok(GroupResponse::Leave(response)) => response
                 .members
                 .first()

@@ -1,5 +1,5 @@
 //! The group APIs. A handler converts old versions, checks topics against the metadata, and routes each group to its
-//! shard.
+//! shard: the part of the group coordinator that serves one partition of `__consumer_offsets`.
 
 mod administration;
 mod membership;
@@ -24,7 +24,7 @@ use crate::wire::ErrorCode;
 
 type GroupCall = Call<GroupShard>;
 
-/// What a group handler knows beside the request's body.
+/// The context of a group request: everything that a handler needs apart from the request's body.
 pub(crate) struct GroupApi<'a> {
     pub version: i16,
     pub client_id: &'a str,

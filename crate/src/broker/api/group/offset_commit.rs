@@ -61,7 +61,7 @@ impl Partitions {
         !partitions.is_empty()
     }
 
-    /// The operation, unless no partition is left for it.
+    /// Addresses the operation to `shard`, or rejects it if none of the request's partitions exists.
     fn part(&self, api: &GroupApi<'_>, shard: i32, operation: Operation) -> Part<GroupShard> {
         if self.known.is_empty() { Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION) } else { api.part(shard, operation) }
     }
@@ -184,6 +184,8 @@ pub fn offset_delete(api: &GroupApi<'_>, mut body: OffsetDeleteRequest) -> Group
         partitions.retain_known(key, image, &mut topic.partitions, |partition| partition.partition_index)
     });
 
+    // Unlike a commit, the operation goes to the shard even if no partition exists, because the response also has an
+    // error code for the group itself.
     Call::one(api.part(api.shard_of(&body.group_id), Operation::DeleteOffsets(body)), move |result| {
         let topics = match result {
             Ok(GroupResponse::DeleteOffsets(response)) if response.error_code != 0 => return response,

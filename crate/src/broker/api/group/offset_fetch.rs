@@ -21,6 +21,7 @@ pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
     let by_id = version >= FIRST_WITH_TOPIC_IDS;
     let groups = if version >= FIRST_BATCHED { body.groups } else { vec![single_group(body)] };
 
+    // `requested` keeps each group's request, with the error responses for its unknown topic ids.
     let mut parts = Vec::new();
     let mut requested = Vec::new();
     for mut group in groups {
@@ -59,7 +60,8 @@ pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
     })
 }
 
-/// Names the group's topics. Those with an unknown id are removed, and their responses returned.
+/// Fills in the name of each requested topic from its id. Removes the topics whose id is unknown, and returns error
+/// responses for them.
 fn resolve_topic_ids(group: &mut OffsetFetchRequestGroup, image: &MetadataImage) -> Vec<OffsetFetchResponseTopics> {
     let Some(topics) = &mut group.topics else { return Vec::new() };
     for topic in topics.iter_mut() {

@@ -28,7 +28,8 @@ fn failure(result: Result<GroupResponse, ErrorCode>) -> (i16, Option<String>) {
     (error.0, message.or_else(|| Some(error.message().to_owned())))
 }
 
-/// Kafka's describe requests have no message for a group that does not reach its shard.
+/// Like [`failure`], for the describe requests. Kafka sends no message there if share groups are disabled or the group
+/// id is invalid.
 fn describe_failure(result: Result<GroupResponse, ErrorCode>) -> (i16, Option<String>) {
     match result {
         Err(error @ (DISABLED | ErrorCode::INVALID_GROUP_ID)) => (error.0, None),

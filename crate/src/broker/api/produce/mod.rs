@@ -91,6 +91,7 @@ impl ProduceHandler<'_> {
             return;
         }
 
+        // acks=all always checks replication. acks=1 waits only if `flush.messages` requires a flush first.
         let must_wait = waiting
             .iter()
             .any(|(key, slot)| acks == -1 || self.replicas.awaits_flush(*key, slot.required_offset));
@@ -230,6 +231,7 @@ impl ProduceHandler<'_> {
         self.check_replication(&mut produce);
         if !produce.waiting.is_empty() {
             if produce.waiting.len() < before {
+                // Some partitions have finished, so the trace lists this event as a cause of the later response.
                 produce.causes.push(cx.event());
             }
             return Some(produce);

@@ -41,6 +41,8 @@ pub(super) struct TopicBatches {
 impl TopicBatches {
     /// If a partition is listed twice, the last entry counts, as in Kafka, which keeps them in a map.
     fn remove_duplicates(&mut self) {
+        // Strictly ascending indexes, the usual case, cannot have duplicates. Otherwise the list is filtered in
+        // reverse, so that the last entry of each partition is the one seen first.
         if !self.partitions.is_sorted_by(|a, b| a.index < b.index) {
             let mut seen = BTreeSet::new();
             self.partitions.reverse();
@@ -54,6 +56,7 @@ impl TopicBatches {
 pub(super) struct PartitionBatch {
     pub index: i32,
     pub batch: Result<Batch<Bytes>, Rejection>,
+    /// Set while the transaction coordinator verifies this partition. The append then checks that it is still valid.
     pub guard: Option<VerificationGuard>,
 }
 
@@ -82,10 +85,13 @@ impl PendingProduce {
         }
         produce.topics.iter_mut().for_each(TopicBatches::remove_duplicates);
 
-        let producer = produce.transactional_producers().next();
+        let first_producer = produce.transactional_producers().next();
         if body.transactional_id.is_none() && has_transactional_records(body) {
             produce.reject_all(&Rejection::of(ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
-        } else if produce.transactional_producers().any(|other| Some(other) != producer) {
+        } else if produce
+            .transactional_producers()
+            .any(|other| Some(other) != first_producer)
+        {
             let message = "Transactional records contained more than one producer ID";
             produce.reject_all(&Rejection::with_message(ErrorCode::INVALID_PRODUCER_ID_MAPPING, message));
         }
@@ -105,7 +111,8 @@ impl PendingProduce {
 
     /// Adds the partitions of `data`. A topic that the request lists twice gets one entry.
     ///
-    /// `positions` indexes all of `self.topics` but the first, so that a request for one topic allocates no index.
+    /// `positions` maps a topic's id and name to its index in `self.topics`. The first topic is compared directly and
+    /// is not in the map, so that the usual request for a single topic does not allocate one.
     fn add_topic<'a>(
         &mut self,
         image: &'a MetadataImage,
@@ -133,13 +140,15 @@ impl PendingProduce {
         }
 
         let partitions = &mut self.topics[position].partitions;
-        for data in &data.partition_data {
+        for partition in &data.partition_data {
             let batch = match known {
-                Some(topic) if topic.partitions.contains_key(&data.index) => single_batch(&data.records, version),
+                Some(topic) if topic.partitions.contains_key(&partition.index) => {
+                    single_batch(&partition.records, version)
+                }
                 None if version >= FIRST_BY_ID => Err(Rejection::of(ErrorCode::UNKNOWN_TOPIC_ID)),
                 _ => Err(Rejection::of(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)),
             };
-            partitions.push(PartitionBatch { index: data.index, batch, guard: None });
+            partitions.push(PartitionBatch { index: partition.index, batch, guard: None });
         }
     }
 

@@ -1,5 +1,8 @@
 //! Holds a transactional Produce until the transaction coordinator has confirmed its partitions (KIP-890;
 //! `ReplicaManager.handleProduceAppend`).
+//!
+//! Each partition to be confirmed first gets a verification guard. The append checks this token, and so detects a
+//! transaction that ended while the coordinator's response was on its way.
 
 use std::collections::VecDeque;
 
@@ -26,6 +29,7 @@ pub(crate) struct VerificationRequest {
     pub producer_id: i64,
     pub producer_epoch: i16,
     pub partitions: Vec<TopicPartition>,
+    /// Whether the coordinator only checks that the partitions are in the transaction, instead of adding them.
     pub verify_only: bool,
     pub cause: EventId,
 }
@@ -158,8 +162,8 @@ impl ProduceHandler<'_> {
 
     /// When to retry after CONCURRENT_TRANSACTIONS, or `None` if the error goes to the producer.
     ///
-    /// A version 2 producer often writes before its previous transaction has completed. The leader retries briefly, which
-    /// is faster than the producer's own backoff.
+    /// With transaction.version 2, a producer often writes before its previous transaction has completed. The leader
+    /// retries for a short time, which is faster than the producer's own backoff.
     fn retry_time(&self, now: Instant, unverified: &Unverified) -> Option<Instant> {
         let config = &self.metadata.config;
         let limit = config.get(broker_key!("add.partitions.to.txn.retry.backoff.max.ms" as Duration));

@@ -1,4 +1,5 @@
-//! AddPartitionsToTxn and AddOffsetsToTxn.
+//! AddPartitionsToTxn and AddOffsetsToTxn: add partitions to a producer's transaction. AddOffsetsToTxn adds the
+//! `__consumer_offsets` partition of a group. A partition leader can also just verify that partitions were added.
 
 use super::{TransactionApi, TransactionCall};
 use crate::broker::coordinators::{Call, InternalTopic, error_code};
@@ -33,6 +34,8 @@ pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnR
         let operation = if transaction.verify_only {
             Operation::Verify { producer, partitions }
         } else {
+            // Only under transaction.version 2 does a broker add partitions. A client that adds them itself uses the
+            // older protocol, version 0.
             let client_version = if is_from_broker { EPOCH_BUMP_VERSION } else { 0 };
             Operation::AddPartitions { producer, partitions, client_version }
         };
@@ -51,6 +54,7 @@ pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnR
             .map(|(result, (transaction, rejected))| {
                 transaction_result(transaction, |partition| match (rejected.get(partition), result) {
                     (Some(error), _) => error.0,
+                    // A verification found that the partition is not in the transaction.
                     (_, Ok(TransactionResponse::Missing(missing))) if missing.contains(partition) => {
                         ErrorCode::TRANSACTION_ABORTABLE.0
                     }

@@ -1,4 +1,4 @@
-//! EndTxn.
+//! EndTxn: commits or aborts a transaction. From version 5 on, the response has the producer's next id and epoch.
 
 use super::{TransactionApi, TransactionCall};
 use crate::broker::coordinators::{Call, error_code};

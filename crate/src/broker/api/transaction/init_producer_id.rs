@@ -18,6 +18,7 @@ pub fn init_producer_id(
     out: &mut Outbox<'_>,
     body: InitProducerIdRequest,
 ) -> TransactionCall {
+    // A producer that already has an id and epoch sends both, so that the coordinator can check them.
     let expected = match (body.producer_id, body.producer_epoch) {
         (NO_PRODUCER_ID, NO_PRODUCER_EPOCH) => None,
         (NO_PRODUCER_ID, _) | (_, NO_PRODUCER_EPOCH) => return Call::ready(failed(ErrorCode::INVALID_REQUEST.0)),

@@ -19,7 +19,7 @@ use crate::wire::ErrorCode;
 
 type TransactionCall = Call<TransactionShard>;
 
-/// What a transaction handler knows beside the request's body.
+/// The context of a transaction request: everything that a handler needs apart from the request's body.
 pub(crate) struct TransactionApi<'a> {
     pub version: i16,
     pub config: &'a ServerConfig,
