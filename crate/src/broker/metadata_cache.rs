@@ -19,7 +19,8 @@ pub(crate) struct MetadataCache {
     pub image: MetadataImage,
     /// The addresses that this broker's listeners are bound to.
     pub bound: BTreeMap<ListenerId, Address>,
-    /// The addresses of a port forwarder in front of a listener, by listener and broker. They replace the registered ones.
+    /// The addresses of a port forwarder in front of a listener, by listener and broker. They replace the registered
+    /// ones.
     pub forwarded: BTreeMap<(ListenerId, i32), Address>,
 }
 

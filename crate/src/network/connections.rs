@@ -44,8 +44,11 @@ struct Connection {
     /// The event that delivered the latest data.
     last_bytes: EventId,
     last_active: Instant,
+    /// A request is being handled.
     in_flight: bool,
+    /// Reading from the socket is paused.
     paused: bool,
+    /// [`Connections::next_closed`] reports this connection when it closes.
     is_watched: bool,
     /// The total bytes of all responses, and how many of them the send buffer has accepted.
     sent: u64,
@@ -64,7 +67,8 @@ impl Connection {
         self.in_flight || self.written < self.sent || self.served >= REQUESTS_PER_SLICE
     }
 
-    /// The request to handle in place of one that was received.
+    /// Returns the request to handle: the received one, or a substitute if an error is injected into it. `None` means
+    /// that the connection must be closed.
     fn apply_injected_error(&mut self, request: RequestFrame) -> Option<RequestFrame> {
         let correlation_id = request.correlation_id();
         let Some((_, error)) = self.injected_errors.pop_front_if(|(id, _)| *id == correlation_id) else {
@@ -133,6 +137,7 @@ impl Connections {
     pub fn push(&mut self, conn: ConnId, bytes: Bytes, event: EventId, now: Instant) {
         let Some(connection) = self.open.get_mut(&conn) else { return };
         if connection.frames.buffered() == 0 {
+            // No earlier requests are waiting, so the connection starts a new count.
             connection.served = 0;
         }
         connection.frames.push(bytes);
@@ -170,6 +175,7 @@ impl Connections {
         self.open.get(&conn).map_or("", |connection| &connection.peer_host)
     }
 
+    /// Unmutes the connections that reached [`REQUESTS_PER_SLICE`] in the previous slice.
     pub fn begin_slice(&mut self) {
         for conn in std::mem::take(&mut self.next_slice) {
             if let Some(connection) = self.open.get_mut(&conn) {
@@ -324,6 +330,7 @@ impl Connections {
 
     fn send(&mut self, cx: &mut Context<'_>, request: RequestId, mut chunks: Vec<Slice>) {
         if let Some(connection) = self.open.get_mut(&request.conn) {
+            // The handler responded to a substitute request. The injector turns that into the client's response.
             if request.correlation_id == SUBSTITUTE_CORRELATION_ID {
                 match without_size(chunks)
                     .and_then(|frame| connection.injector.on_response(frame))

@@ -256,7 +256,7 @@ impl Peers {
         };
 
         self.by_conn.insert(conn, channel);
-        // A follower derives the leader's API versions from the cluster metadata.
+        // Connections begin with ApiVersions, except a follower's, which knows the versions from the cluster metadata.
         let negotiates = !matches!(channel, Channel::Replicas(_));
         let body = api_versions_request();
         let version = ApiVersionsRequest::SCHEMA.last_version;
@@ -270,6 +270,7 @@ impl Peers {
                 version,
                 correlation_id: header.correlation_id,
                 api_key: header.request_api_key,
+                // ApiVersions has no timeout of its own. It shares that of the requests that wait behind it.
                 deadline: peer.deadline().unwrap_or(out.at().now.mono),
                 cause: out.at().event,
             };
@@ -279,12 +280,13 @@ impl Peers {
         self.flush(out, channel);
     }
 
+    /// Completes the requests whose responses have arrived. A malformed or unexpected frame closes the connection.
     fn received(&mut self, out: &mut Outbox<'_>, channel: Channel, bytes: Bytes) {
         let Some(peer) = self.peers.get_mut(&channel) else { return };
         peer.received.push(bytes);
 
         let mut completed = Vec::new();
-        let in_order = loop {
+        let is_valid = loop {
             match peer.received.next_frame() {
                 Ok(None) => break true,
                 Ok(Some(frame)) => {
@@ -307,7 +309,7 @@ impl Peers {
             self.finish(channel, request, Some(frame));
         }
 
-        if in_order {
+        if is_valid {
             self.flush(out, channel);
         } else {
             self.disconnect(out, channel);

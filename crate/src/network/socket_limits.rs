@@ -1,21 +1,24 @@
-//! The thresholds and warnings of the limits on clients' sockets, which the native shell and the embedded cluster each
-//! enforce. docs/reference/limits.md has the rules.
+//! Thresholds and warnings for the limits on client connections: their number, and the memory that their requests and
+//! responses use. The native broker and the embedded cluster both enforce them. docs/reference/limits.md has the rules.
 
 use crate::node::Duration;
 
-/// Heartbeats, commits and fetch requests are no larger, so frames up to this size are not counted.
+/// Frames up to this size do not count towards the memory limits. Heartbeats, commits and fetch requests are this
+/// small.
 pub(crate) const SMALL_BYTES_MAX: u32 = 64 << 10;
 
-/// Every Produce with default settings is no larger.
+/// The largest size of an ordinary request. Every Produce with default settings fits in it.
 pub(crate) const ORDINARY_BYTES_MAX: u32 = 2 << 20;
 
-/// A connection that has been used is idle after this long. One that never sent a byte is idle at once.
+/// A connection counts as idle after this long without use. One that has never sent a byte counts as idle at once.
 pub(crate) const IDLE_AFTER: Duration = Duration::from_ms(5_000);
 
-/// A client has stalled if its request, or the reading of its response, makes no progress for this long.
+/// A client has stalled if a request that it has begun to send makes no progress for this long.
 pub(crate) const REQUEST_STALLED_AFTER: Duration = Duration::from_ms(3_000);
+/// A client has stalled if it reads nothing of a pending response for this long.
 pub(crate) const RESPONSE_STALLED_AFTER: Duration = Duration::from_ms(1_000);
 
+/// A limit that has been reached.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SocketLimit {
     Sockets,

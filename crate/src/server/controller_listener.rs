@@ -22,6 +22,7 @@ use crate::wire::{ApiKey, ErrorCode, RequestFrame};
 pub(crate) enum Requester {
     /// A role in this process, with its request number.
     Local(Role, u64),
+    /// Another node or a client. The request is kept in case it must be rejected with NOT_CONTROLLER.
     Peer(RequestId, RequestFrame),
     /// A broker that forwards a client's request.
     Envelope(RequestId),

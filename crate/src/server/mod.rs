@@ -43,7 +43,7 @@ pub struct Server<D: Disk> {
     disk: D,
     rng: Rng,
     stage: Stage,
-    /// The end of the metadata when the memory limit was last read.
+    /// The metadata end offset at which the memory limit was last read. The limit can only change with the metadata.
     memory_limit_offset: Option<i64>,
 }
 
@@ -221,19 +221,18 @@ impl Server<crate::disk::MemoryDisk> {
 impl<D: Disk> Node for Server<D> {
     fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         let mut cx = Context { disk: &mut self.disk, out: Outbox::new(at, out) };
-        let ended = match std::mem::replace(&mut self.stage, Stage::Ended) {
-            Stage::New => match input {
-                Input::Started => match Router::start(&mut cx, Arc::clone(&self.config), &self.rng) {
-                    Ok(router) => {
-                        self.stage = Stage::Running(router);
-                        None
-                    }
-                    Err(why) => Some(why),
-                },
-                _ => {
-                    self.stage = Stage::New;
+        // The stage is taken out, and stays `Ended` unless a branch puts another one back.
+        let exit_reason = match std::mem::replace(&mut self.stage, Stage::Ended) {
+            Stage::New if !matches!(input, Input::Started) => {
+                self.stage = Stage::New;
+                None
+            }
+            Stage::New => match Router::start(&mut cx, Arc::clone(&self.config), &self.rng) {
+                Ok(router) => {
+                    self.stage = Stage::Running(router);
                     None
                 }
+                Err(why) => Some(why),
             },
             Stage::Running(mut router) => match router.handle(&mut cx, input) {
                 Ok(()) if router.is_stopping() => Some(match router.stop(&mut cx) {
@@ -249,7 +248,7 @@ impl<D: Disk> Node for Server<D> {
             Stage::Ended => None,
         };
 
-        if let Some(why) = ended {
+        if let Some(why) = exit_reason {
             let code = if why == ExitReason::Shutdown { 0 } else { 1 };
             cx.out.emit(EffectKind::Exit { code, why });
         }

@@ -1,5 +1,8 @@
 //! Routes the inputs of a running server to its broker, controller and quorum member, and the messages between them
 //! and other nodes.
+//!
+//! Each input is first passed to the component that it concerns, which may queue events, requests and responses. `pump`
+//! then delivers those, in the order of priority in `advance`, until none is left.
 
 use std::sync::Arc;
 
@@ -62,11 +65,11 @@ impl Router {
 
         let mut rng = seed.fork("broker");
         let (identity, log_dirs) = identify(cx.disk, &config, &mut rng).map_err(|error| error.exit_reason(&config))?;
-        let quorum = QuorumConfig::of(&config, &identity.cluster_id, identity.directory_id);
-        let quorum = Quorum::open(cx.disk, quorum, seed.fork("quorum"), cx.out.at().now).map_err(unreadable)?;
+        let quorum_config = QuorumConfig::of(&config, &identity.cluster_id, identity.directory_id);
+        let quorum = Quorum::open(cx.disk, quorum_config, seed.fork("quorum"), cx.out.at().now).map_err(unreadable)?;
 
-        let ProcessRoles { broker, controller } = config.process_roles;
-        let controller = controller.then(|| {
+        let ProcessRoles { broker: is_broker, controller: is_controller } = config.process_roles;
+        let controller = is_controller.then(|| {
             let rng = seed.fork("controller");
             Controller::new(Arc::clone(&config), identity.cluster_id.clone(), rng)
         });
@@ -76,12 +79,10 @@ impl Router {
         let mut router = Router {
             quorum,
             peers: Peers::new(config.node_id),
-            registration: controller
-                .is_some()
-                .then(|| ControllerRegistration::new(seed.fork("registration"))),
+            registration: is_controller.then(|| ControllerRegistration::new(seed.fork("registration"))),
             controller,
             controller_listener: ControllerListener::new(connections.clone()),
-            broker: broker.then(|| Broker::new(config.clone(), rng, identity, log_dirs, connections, now)),
+            broker: is_broker.then(|| Broker::new(config.clone(), rng, identity, log_dirs, connections, now)),
             config: Arc::clone(&config),
             quorum_numbers: BTreeMap::new(),
             shutdown_requested: false,
@@ -157,7 +158,8 @@ impl Router {
                 self.controller_listener.connections.written(conn, up_to, now);
             }
             Input::Flushed { token, result } => {
-                if token.0 & FLUSH_TOKEN_BIT != 0 {
+                let is_metadata_log = token.0 & FLUSH_TOKEN_BIT != 0;
+                if is_metadata_log {
                     result.map_err(|error| ExitReason::StorageFailed(error.to_string()))?;
                     self.quorum
                         .flushed(cx.disk, &mut cx.out, token)
@@ -215,6 +217,7 @@ impl Router {
         }
 
         if self.broker.is_none() {
+            // A controller-only node is serving from now on. It has no broker epoch.
             cx.out.note(Note::Serving { broker_epoch: -1 });
         }
     }
@@ -306,6 +309,7 @@ impl Router {
             }
             QuorumEvent::Leader { leader, epoch } => {
                 cx.out.note(Note::QuorumLeader { leader, epoch });
+                // Close the connections to controllers other than the new leader, and to nodes that are not voters.
                 let voters = &self.config.voters;
                 self.peers.disconnect_unless(&mut cx.out, |channel| match channel {
                     Channel::Controller(_, node) => Some(node) == leader || leader.is_none(),
@@ -519,6 +523,7 @@ impl Router {
                     self.quorum.leader(),
                 );
             }
+            // Some admin requests, such as DescribeConfigs, are served whether or not the controller is active.
             (_, Some(controller))
                 if let frame @ Some(_) = crate::broker::api::administration::handle_as_controller(
                     request,

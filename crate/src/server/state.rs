@@ -74,8 +74,9 @@ pub struct BatchState {
 /// every frame.
 #[derive(Debug, Clone, Copy)]
 pub struct PartitionEnds<'a> {
-    /// The partition's metadata on this node, as of the metadata log offset `heard`.
+    /// The partition's metadata on this node.
     pub registration: &'a PartitionRegistration,
+    /// The offset up to which this node has applied the metadata log.
     pub heard: i64,
     /// The start offset of each leader epoch.
     pub epochs: &'a [EpochEntry],
@@ -90,14 +91,14 @@ impl PartitionEnds<'_> {
     pub(super) fn of<'a>(broker: &'a Broker, topic: &str, partition: i32) -> Option<PartitionEnds<'a>> {
         let topic = broker.metadata.image.topic(topic)?;
         let registration = topic.partitions.get(&partition)?;
-        let held = broker.replicas.partition((topic.id, partition)).ok();
-        let log = held.map(|partition| &partition.log);
+        let replica = broker.replicas.partition((topic.id, partition)).ok();
+        let log = replica.map(|partition| &partition.log);
         Some(PartitionEnds {
             registration,
             heard: broker.metadata.image.end_offset,
             epochs: log.map_or(&[][..], |log| log.leader_epochs().entries()),
             log_start_offset: log.map_or(0, Log::log_start_offset),
-            high_watermark: held.map_or(0, Partition::high_watermark),
+            high_watermark: replica.map_or(0, Partition::high_watermark),
             log_end_offset: log.map_or(0, Log::log_end_offset),
             active_segment: log.and_then(|log| log.segment_base_offsets().next_back()),
         })
@@ -142,8 +143,8 @@ impl ServerState {
 impl TopicState {
     fn of(disk: &dyn Disk, broker: Option<&Broker>, topic: &TopicImage) -> TopicState {
         let partitions = topic.partitions.iter().map(|(index, registration)| {
-            let held = broker.and_then(|broker| broker.replicas.partition((topic.id, *index)).ok());
-            let log = held.map(|partition| &partition.log);
+            let replica = broker.and_then(|broker| broker.replicas.partition((topic.id, *index)).ok());
+            let log = replica.map(|partition| &partition.log);
             PartitionState {
                 partition: *index,
                 leader: registration.leader,
@@ -151,7 +152,7 @@ impl TopicState {
                 replicas: registration.replicas.clone(),
                 in_sync_replicas: registration.isr.clone(),
                 log_start_offset: log.map_or(0, Log::log_start_offset),
-                high_watermark: held.map_or(0, Partition::high_watermark),
+                high_watermark: replica.map_or(0, Partition::high_watermark),
                 log_end_offset: log.map_or(0, Log::log_end_offset),
                 segments: log.map(|log| segments(disk, log)).unwrap_or_default(),
             }
@@ -165,7 +166,10 @@ fn segments(disk: &dyn Disk, log: &Log) -> Vec<SegmentState> {
     let bases = log.segment_base_offsets();
     let segment = |base_offset: i64| {
         let from = base_offset.max(log.log_start_offset());
-        let read = log.read(disk, from, u64::MAX, log.log_end_offset(), true).ok();
+        let min_one_batch = true;
+        let read = log
+            .read(disk, from, u64::MAX, log.log_end_offset(), min_one_batch)
+            .ok();
         // A read at a segment that compaction has emptied returns the next segment.
         let read = read.filter(|read| read.fetch_offset.segment_base_offset == base_offset);
         let size = read.as_ref().map_or(0, |read| read.size);

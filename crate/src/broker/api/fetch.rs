@@ -293,7 +293,8 @@ impl FetchHandler<'_> {
         Ok(ReadOne { data, bytes: if fits { read.size } else { 0 }, immediate: false, start: Some(read.fetch_offset) })
     }
 
-    /// A response without records, if the reader should use a closer replica (KIP-392) or must truncate first (KIP-595).
+    /// A response without records, if the reader should use a closer replica (KIP-392) or must truncate first
+    /// (KIP-595).
     fn redirect(
         &self,
         now: Instant,
@@ -322,8 +323,8 @@ impl FetchHandler<'_> {
         }
 
         if reader.replica_id() >= 0 && !partition.followers.contains_key(&reader.replica_id()) {
-            // The fetcher is not a known follower, so one of the two brokers has stale metadata. If the request has a
-            // leader epoch, it passed the epoch check, and the error makes the fetcher retry.
+            // The fetcher is not a known follower, so one of the two brokers has stale metadata. Without a leader
+            // epoch in the request, it is unknown which one.
             let has_epoch = requested.current_leader_epoch >= 0;
             return Err(if has_epoch { ErrorCode::UNKNOWN_LEADER_EPOCH } else { ErrorCode::NOT_LEADER_OR_FOLLOWER });
         }

@@ -1,5 +1,5 @@
-//! Encodes the persister's operations as requests to the share coordinator on another broker, and decodes the responses.
-//! Each kind of operation has its own API.
+//! Encodes the persister's operations as requests to the share coordinator on another broker, and decodes the
+//! responses. Each kind of operation has its own API.
 
 use std::collections::VecDeque;
 

@@ -97,8 +97,8 @@ impl LogManager {
     }
 }
 
-/// Frees `path` for a new log, and returns whether it is free. Whatever is there is renamed as a stray, as Kafka does at
-/// start-up, because it would otherwise be deleted together with the new log.
+/// Frees `path` for a new log, and returns whether it is free. Whatever is there is renamed as a stray, as Kafka does
+/// at start-up, because it would otherwise be deleted together with the new log.
 ///
 /// On a file system that ignores case, `orders-0` may lead to the directory `Orders-0` of another topic. That
 /// directory is left alone, and the result is false.

@@ -121,7 +121,8 @@ impl LogManager {
         Ok(())
     }
 
-    /// Leaves an unknown path in a log directory as it is, and lists it in the load report. Kafka would refuse to start.
+    /// Leaves an unknown path in a log directory as it is, and lists it in the load report. Kafka would refuse to
+    /// start.
     #[cfg_attr(target_arch = "wasm32", expect(unused_variables))]
     fn ignore(&mut self, path: &str, contents: &PathContents) {
         #[cfg(not(target_arch = "wasm32"))]

@@ -228,8 +228,8 @@ impl LogManager {
         Ok(dir_index)
     }
 
-    /// Closes the logs of the partitions, given with their high watermarks, and the unclaimed logs, then marks each directory
-    /// as cleanly shut down. Returns the first error; the other directories are still closed.
+    /// Closes the logs of the partitions, given with their high watermarks, and the unclaimed logs, then marks each
+    /// directory as cleanly shut down. Returns the first error; the other directories are still closed.
     pub fn close(
         &mut self,
         cx: &mut Context<'_>,

@@ -18,7 +18,7 @@ use super::partition::{Partition, PartitionKey};
 /// After deletions, the files are rewritten once there is one deleted log for this many remaining ones. That keeps the
 /// average cost of a deletion constant, however many partitions there are.
 const ENTRIES_PER_DELETION: usize = 64;
-/// With more entries than this in `deleted_names`, the files are made durable so that the set can be cleared.
+/// The size limit of `deleted_names`. Beyond it, the files are made durable so that the set can be cleared.
 const DELETED_NAMES_MAX: usize = 1 << 16;
 
 #[derive(Debug, Clone, Default)]

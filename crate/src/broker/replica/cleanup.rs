@@ -288,7 +288,8 @@ impl ReplicaManager {
                 .note(Note::CleaningStarted { partition, first_dirty_offset, end_offset, dirty_bytes, total_bytes });
             cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG));
             // Compaction leaves gaps in the offsets. The log's entry in the cleaner checkpoint tells recovery that they
-            // are not damage, even if `cleanup.policy` changes later. So the entry must be durable before the first gap.
+            // are not damage, even if `cleanup.policy` changes later. So the entry must be durable before the first
+            // gap.
             if is_first_pass {
                 self.checkpoint_cleaner(cx);
                 self.flush_checkpoints(cx);

@@ -52,8 +52,8 @@ impl ReplicaManager {
         self.fetchers.values_mut().for_each(|fetcher| fetcher.remove(key));
     }
 
-    /// Sends the next request to each leader that has none in flight, and disconnects from leaders of which no partition
-    /// is followed any more. Returns whether any work was done.
+    /// Sends the next request to each leader that has none in flight, and disconnects from leaders of which no
+    /// partition is followed any more. Returns whether any work was done.
     pub fn run_fetchers(&mut self, cx: &mut Context<'_>, metadata: &MetadataCache, peers: &mut Peers) -> bool {
         let now = cx.now();
         let fetchers = self

@@ -26,8 +26,9 @@ pub(crate) struct IsrChange {
     number: u64,
     /// The replica that is being added, if any.
     ///
-    /// While a change is pending, the high watermark waits for the maximal ISR (KIP-497): it already waits for a joining
-    /// replica, and still waits for a leaving one. That is safe whether or not the controller commits the change.
+    /// While a change is pending, the high watermark waits for the maximal ISR (KIP-497): it already waits for a
+    /// joining replica, and still waits for a leaving one. That is safe whether or not the controller commits the
+    /// change.
     pub joining: Option<i32>,
 }
 

@@ -202,9 +202,9 @@ impl Partition {
         self.registration.isr.contains(&id) || self.joining() == Some(id)
     }
 
-    /// Advances the leader's high watermark to the lowest log end offset in the ISR, at most to `limit`. Returns whether it
-    /// moved. A caught-up follower outside the ISR counts too, or it could never join. The high watermark does not advance
-    /// while the ISR is below its minimum (KIP-966).
+    /// Advances the leader's high watermark to the lowest log end offset in the ISR, at most to `limit`. Returns
+    /// whether it moved. A caught-up follower outside the ISR counts too, or it could never join. The high watermark
+    /// does not advance while the ISR is below its minimum (KIP-966).
     pub fn raise_high_watermark(&mut self, isr_context: &IsrContext<'_>, limit: i64) -> bool {
         let needs_min_isr = isr_context.rules.holds(Rule::HighWatermarkNeedsMinIsr);
         if !self.is_leader() || (needs_min_isr && !self.has_enough_replicas()) {

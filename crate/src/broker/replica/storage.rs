@@ -41,8 +41,8 @@ pub(super) struct StorageTasks {
 
 impl StorageTasks {
     pub fn new(config: &ServerConfig, now: Instant) -> StorageTasks {
-        // Kafka's default interval is `i64::MAX`, with which it never checks `flush.ms`. Here that value, like a negative
-        // one, becomes 0, so that a log is flushed as soon as `flush.ms` has passed.
+        // Kafka's default interval is `i64::MAX`, with which it never checks `flush.ms`. Here that value, like a
+        // negative one, becomes 0, so that a log is flushed as soon as `flush.ms` has passed.
         let configured_ms = config.get(broker_key!("log.flush.scheduler.interval.ms" as i64));
         let interval_ms = if (0..i64::MAX).contains(&configured_ms) { configured_ms } else { 0 };
         let flush_scheduler = Periodic::new(now, Duration::from_ms(interval_ms.unsigned_abs()));

@@ -101,8 +101,8 @@ impl Partition {
 }
 
 impl ReplicaManager {
-    /// `transaction.partition.verification.enable`. Producers on transaction.version 2 need the coordinator in any case,
-    /// because the same request adds the partition to their transaction.
+    /// `transaction.partition.verification.enable`. Producers on transaction.version 2 need the coordinator in any
+    /// case, because the same request adds the partition to their transaction.
     pub fn is_verification_enabled(&self, image: &MetadataImage) -> bool {
         self.config.rules.holds(Rule::TransactionVerification)
             && image

@@ -129,8 +129,8 @@ impl SharePartition {
         selected
     }
 
-    /// Creates in-flight batches for the records in the hole `first..end`, up to the log batch in which `max_records` is
-    /// reached. Returns false if the read ends before the hole.
+    /// Creates in-flight batches for the records in the hole `first..end`, up to the log batch in which `max_records`
+    /// is reached. Returns false if the read ends before the hole.
     fn add_batches(&mut self, limits: AcquireLimits, mut first: i64, end: i64, reader: &mut BatchReader<'_>) -> bool {
         let last = reader
             .read_through(end.min(first.saturating_add(limits.max_records)) - 1)

@@ -82,8 +82,8 @@ impl Shares {
         // The empty group name sorts first, so this range starts at the partition's first group.
         let cached = self.partitions.range_mut((key, Arc::from(""))..);
         for (share_key, partition) in cached.take_while(|(other, _)| other.0 == key) {
-            // The state stays valid if this broker leads in the same or the next epoch. If an epoch was skipped, another
-            // broker may have led in it and changed the stored state.
+            // The state stays valid if this broker leads in the same or the next epoch. If an epoch was skipped,
+            // another broker may have led in it and changed the stored state.
             match epoch.filter(|epoch| *epoch <= partition.leader_epoch.saturating_add(1)) {
                 Some(epoch) => partition.leader_epoch = epoch,
                 None => stale.push(share_key.clone()),

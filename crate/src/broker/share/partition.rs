@@ -12,8 +12,8 @@ use crate::wire::messages::share::state::{StateBatch, WritePartition};
 /// The wait before records at their delivery limit are archived again, after a failed write.
 const ARCHIVE_BACKOFF: Duration = Duration::from_ms(1000);
 
-/// Identifies a share partition in notes. [`Self::transition`] is defined here, and not on [`SharePartition`], so that it
-/// can be called while the partition's ranges are borrowed mutably.
+/// Identifies a share partition in notes. [`Self::transition`] is defined here, and not on [`SharePartition`], so that
+/// it can be called while the partition's ranges are borrowed mutably.
 #[derive(Clone)]
 pub(super) struct SharePartitionName {
     pub group: Arc<str>,

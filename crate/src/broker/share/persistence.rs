@@ -1,4 +1,7 @@
-//! Reads and writes of share partitions' state, and their results.
+//! Loads and stores the state of share partitions through the persister, and applies the results.
+//!
+//! A share partition's first operation reads its state. All later ones write changes. Each has a token, which also
+//! identifies the request that waits for it, if there is one.
 
 use std::sync::Arc;
 
@@ -62,6 +65,8 @@ impl ShareHandler<'_> {
         }
     }
 
+    /// Applies the result of a read or write to the share partition. Unloads the partition if its group has left, or if
+    /// the error means that its state cannot be trusted.
     fn update_partition(
         &mut self,
         cx: &mut Context<'_>,
@@ -69,7 +74,8 @@ impl ShareHandler<'_> {
         key: &ShareKey,
         result: StateResult,
     ) -> Result<(), ApiError> {
-        // The partition may have been unloaded since, and even loaded again.
+        // The partition may have been unloaded since the operation began, and even loaded again. The result then does
+        // not concern it.
         let current = self
             .shares
             .partitions
@@ -81,10 +87,12 @@ impl ShareHandler<'_> {
         let was_loaded = partition.is_loaded;
         let is_unused = partition.is_unused && partition.operations.is_empty();
         let result = match result {
+            // A write has succeeded.
             Ok(_) if was_loaded => {
                 partition.commit(&mut cx.out, token);
                 Ok(())
             }
+            // The initial read has succeeded.
             Ok(state) => self.finish_load(cx, key, &state).map_err(|code| (code, None)),
             Err(error) => {
                 partition.roll_back(token, cx.now());

@@ -11,7 +11,7 @@ use crate::node::{EventId, Instant, RecordState, TransitionCause};
 pub(super) struct InFlightBatch {
     pub last: i64,
     pub size: i64,
-    /// Whether Kafka would track its offsets singly, which shows in error messages.
+    /// Whether Kafka would track the batch's state for each offset. This only affects the wording of error messages.
     pub is_split: bool,
 }
 
@@ -24,12 +24,14 @@ pub(super) struct Lock {
 /// A change that takes effect once the share coordinator has stored it.
 #[derive(Clone, Copy)]
 pub(super) struct PendingChange {
+    /// Identifies the write that stores the change.
     pub token: u64,
     pub state: RecordState,
     pub cause: TransitionCause,
     pub event: EventId,
 }
 
+/// The offsets `first..=last`, which are all in the same state and the same in-flight batch.
 #[derive(Clone)]
 pub(super) struct Range {
     pub first: i64,
@@ -88,7 +90,8 @@ pub(super) fn is_terminal(state: RecordState) -> bool {
 pub(super) struct Ranges {
     /// The share-partition start offset. No range is below it.
     pub start_offset: i64,
-    /// Disjoint and ascending. Acquisitions are not stored, so a loaded state has holes, whose records are available.
+    /// The ranges, disjoint and ascending. There can be holes between them after loading, because records that were
+    /// only acquired are not stored. The records in a hole are available.
     pub all: Vec<Range>,
 }
 
@@ -102,6 +105,7 @@ impl Ranges {
         self.end_offset() - self.start_offset
     }
 
+    /// The index of the first range that ends at or after `offset`.
     fn index_of(&self, offset: i64) -> usize {
         self.all.partition_point(|range| range.last < offset)
     }
@@ -117,7 +121,8 @@ impl Ranges {
         self.all.get(after.checked_sub(1)?)
     }
 
-    /// The first offset that is in no range, or whose state fails `is_skipped`.
+    /// Skips ranges from the start offset on while `is_skipped` accepts their state. Returns the first offset that is
+    /// not skipped, which may be in a hole.
     pub fn skip_while(&self, is_skipped: fn(RecordState) -> bool) -> i64 {
         let mut offset = self.start_offset;
         for range in &self.all {
@@ -137,6 +142,7 @@ impl Ranges {
                 Some(range) if range.first <= first => first = range.last + 1,
                 next => {
                     let hole_last = next.map_or(last, |next| last.min(next.first - 1));
+                    // The next iteration finds this new range, and moves past it.
                     self.all.insert(index, Range::new(first, hole_last));
                 }
             }

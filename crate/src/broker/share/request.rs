@@ -22,15 +22,18 @@ use crate::wire::{ApiKey, ErrorCode};
 /// The length of a UUID with hyphens.
 const MEMBER_ID_LENGTH_MAX: usize = 36;
 
-/// A request in progress. Its fetch does not wait for its writes, but its response waits for both.
+/// A ShareFetch or ShareAcknowledge in progress. Acknowledgements are stored while the fetch waits for records, and the
+/// response is sent when both are done.
 #[derive(Clone)]
 pub(super) struct ShareRequest {
     pub id: RequestId,
     pub api: ApiKey,
     pub token: u64,
     pub session: SessionKey,
+    /// The session epoch in the request.
     pub epoch: i32,
     pub config: ShareConfig,
+    /// The error of the request as a whole.
     pub error: Option<ErrorCode>,
     pub results: BTreeMap<PartitionKey, PartitionData>,
     /// The partitions whose acknowledgements are being stored.
@@ -44,7 +47,8 @@ impl ShareRequest {
         Lock { member: Arc::clone(&self.session.member), expiry: now + self.config.record_lock_duration }
     }
 
-    /// Takes the result of its write or read of a partition.
+    /// Records the result of a persister operation on a partition: either the write of this request's acknowledgements,
+    /// or the read that loads the partition for its fetch.
     pub fn on_completion(&mut self, key: PartitionKey, error: Option<ApiError>) {
         if self.writes.remove(&key) {
             self.set_acknowledged(key, error);
@@ -79,6 +83,7 @@ impl ShareHandler<'_> {
         }
 
         match request.error {
+            // A request that renews locks or closes the session fetches nothing.
             None if !body.is_renew_ack && request.epoch != FINAL_EPOCH => self.begin_fetch(cx, &mut request, body),
             // The delay keeps the client from retrying at once.
             Some(ErrorCode::SHARE_SESSION_LIMIT_REACHED) => self.delay(cx, &mut request, self.new_fetch(body)),
@@ -143,6 +148,7 @@ impl ShareHandler<'_> {
         body: &ShareFetchRequest,
         acknowledges: bool,
     ) -> Result<(), ErrorCode> {
+        // A request that renews locks must have all fetch limits set to 0.
         if body.is_renew_ack && [body.max_bytes, body.min_bytes, body.max_records, body.max_wait_ms] != [0; 4] {
             return Err(ErrorCode::INVALID_REQUEST);
         }
@@ -171,7 +177,8 @@ impl ShareHandler<'_> {
         is_renew_ack: bool,
     ) {
         let mut is_any_attempted = false;
-        // Of a partition that is listed twice, the last entry counts.
+        // If a partition is listed twice, its last entry counts. So the request is read backwards, and a partition that
+        // already has a result is skipped.
         for topic in topics.iter().rev() {
             for partition in topic.partitions.iter().rev() {
                 let key = (topic.topic_id, partition.partition_index);
@@ -189,7 +196,7 @@ impl ShareHandler<'_> {
             }
         }
 
-        // Kafka lists the partitions without acknowledgements only beside one that has valid ones.
+        // If no partition had valid acknowledgements, Kafka lists only the partitions that failed.
         if !is_any_attempted {
             request
                 .results

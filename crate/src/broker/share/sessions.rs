@@ -9,6 +9,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::share::fetch::{PartitionData, ShareFetchRequest};
 use crate::wire::{ErrorCode, REQUEST_ELEMENTS_MAX};
 
+/// The session epochs of a request that opens a session, and of one that closes it.
 pub(super) const INITIAL_EPOCH: i32 = 0;
 pub(super) const FINAL_EPOCH: i32 = -1;
 
@@ -46,6 +47,7 @@ impl Session {
                     return Err(ErrorCode::INVALID_REQUEST);
                 }
                 self.partitions.push(key);
+                // The response to the opening request lists every partition anyway.
                 if self.epoch != INITIAL_EPOCH {
                     self.unreported.insert(key);
                 }
@@ -64,7 +66,8 @@ impl Session {
         Ok(())
     }
 
-    /// Whether the response includes a partition's result.
+    /// Returns whether the response must include a partition's result, and updates the session to match. A partition
+    /// that returned records moves to the end of the read order.
     pub fn report(&mut self, key: PartitionKey, data: &PartitionData) -> bool {
         if self.epoch == INITIAL_EPOCH {
             return true;
@@ -114,7 +117,8 @@ impl Sessions {
     /// Accepts the next or the final request of a session.
     pub fn advance(&mut self, key: &SessionKey, epoch: i32) -> Result<&mut Session, ErrorCode> {
         let session = self.open.get_mut(key).ok_or(ErrorCode::SHARE_SESSION_NOT_FOUND)?;
-        if epoch != FINAL_EPOCH && epoch != session.epoch.checked_add(1).unwrap_or(1) {
+        let next_epoch = session.epoch.checked_add(1).unwrap_or(1);
+        if epoch != FINAL_EPOCH && epoch != next_epoch {
             return Err(ErrorCode::INVALID_SHARE_SESSION_EPOCH);
         }
         session.epoch = epoch;

@@ -1,9 +1,13 @@
 //! Injected errors on one connection, for the simulated broker and for the native proxy.
 //!
-//! The broker handles a substitute for the request, without the parts that fail, and the error is added to its response.
-//! So responses stay in order, sessions stay valid, and a paused broker stays silent.
+//! To make a request fail, the injector gives the broker a substitute: the same request without the parts that must
+//! fail, or a request without effect if all of it fails. It then adds the error to the broker's response.
+//!
+//! Since the broker still handles one request for each that the client sent, responses stay in order, sessions stay
+//! valid, and a paused broker sends nothing.
 
-/// A struct whose other fields have their defaults.
+/// Builds a struct with defaults for the fields that are not listed: `new!(Foo { a })` is
+/// `Foo { a, ..Default::default() }`.
 macro_rules! new {
     ($name:ident { $($field:ident $(: $value:expr)?),* $(,)? }) => {
         $name { $($field $(: $value)?,)* ..Default::default() }
@@ -40,6 +44,7 @@ struct Failure {
 }
 
 impl Failure {
+    /// A substitute with this body, in the version of the original request.
     fn substitute<M: Message>(&self, body: &M) -> Option<RequestFrame> {
         with_body(&self.request, self.request.version(), SUBSTITUTE_CORRELATION_ID, body)
     }
@@ -54,6 +59,7 @@ impl Failure {
     }
 }
 
+/// A request frame with `body` and the client id of `request`.
 fn with_body<M: Message>(request: &RequestFrame, version: i16, correlation_id: i32, body: &M) -> Option<RequestFrame> {
     let header = new!(RequestHeader {
         request_api_key: M::SCHEMA.kind.key(),
@@ -67,9 +73,10 @@ fn with_body<M: Message>(request: &RequestFrame, version: i16, correlation_id: i
 /// Makes the client's response from the broker's response to the substitute.
 type Respond = fn(&Failure, &Bytes) -> Option<Bytes>;
 
-/// A substitute, and what to do with its response.
+/// A substitute, and the function that converts its response. `None` means that the connection must be closed.
 type Plan = Option<(RequestFrame, Respond)>;
 
+/// Ignores the response to the substitute, and fails the whole request.
 const FAIL_WHOLE: Respond = |failure, _| whole::error_response(&failure.request, failure.error);
 
 /// Replaces the requests that must fail, and the responses to them.
@@ -85,7 +92,8 @@ pub(crate) struct ErrorInjector {
 }
 
 impl ErrorInjector {
-    /// The request that the broker must handle. An error affects its partitions, or the whole request if it has none.
+    /// Returns the request that the broker must handle. `error` is the error to inject, if any, with the partitions
+    /// that it affects. If no partitions are given, the whole request fails.
     pub fn on_request(
         &mut self,
         mut request: RequestFrame,
@@ -109,7 +117,7 @@ impl ErrorInjector {
         Some(substitute)
     }
 
-    /// The response that the client gets for one with [`SUBSTITUTE_CORRELATION_ID`].
+    /// Converts the broker's response to the oldest pending substitute into the response for the client.
     pub fn on_response(&mut self, response: Bytes) -> Option<Bytes> {
         let Some((failure, respond)) = self.pending.pop_front() else { return Some(response) };
         respond(&failure, &response)

@@ -24,16 +24,22 @@ impl Part {
     }
 }
 
-/// Splits a request by partition. The broker handles one part, the other fails as a whole, and the responses are merged.
+/// Evaluates to the [`Plan`] for a request that lists topics with partitions. The substitute has only the partitions
+/// that do not fail. An error response is built for the others, and merged into the broker's response.
 ///
-/// `$key` is a topic's id and name. The two paths name the fields that lead to the partitions.
+/// `key` gives a topic's id and name, and is applied to topics of both the request and the response. `request` and
+/// `response` give the message's type and the fields that lead to its partitions. For example,
+/// `ProduceRequest.topic_data.partition_data.index` names the list of topics, each topic's list of partitions, and each
+/// partition's index.
 macro_rules! split {
     (
-        $failure:ident, |$topic:ident| $key:expr,
-        $request:ident.$topics:ident.$partitions:ident.$index:ident,
-        $response:ident.$results:ident.$partition_results:ident
+        $failure:ident,
+        key: |$topic:ident| $key:expr,
+        request: $request:ident.$topics:ident.$partitions:ident.$index:ident,
+        response: $response:ident.$response_topics:ident.$response_partitions:ident
     ) => {{
-        fn part(failure: &Failure, part: Part) -> Option<$request> {
+        /// The request with only the partitions of one part.
+        fn request_part(failure: &Failure, part: Part) -> Option<$request> {
             let mut request: $request = failure.request.read()?;
             request.$topics.retain_mut(|$topic| {
                 let (id, name) = $key;
@@ -45,60 +51,61 @@ macro_rules! split {
             Some(request)
         }
 
-        let rest = part($failure, Part::Handled)?;
-        if rest.$topics.is_empty() {
-            return Some(($failure.placeholder()?, super::FAIL_WHOLE));
-        }
-        Some(($failure.substitute(&rest)?, |failure, response| {
+        fn add_errors(failure: &Failure, response: &Bytes) -> Option<Bytes> {
             let mut response: $response = failure.decode(response)?;
-            for $topic in failure
-                .response_to::<$response>(&part(failure, Part::Failing)?)?
-                .$results
-            {
-                let key = $key;
-                match response.$results.iter_mut().find(|$topic| $key == key) {
-                    Some(handled) => handled.$partition_results.extend($topic.$partition_results),
-                    None => response.$results.push($topic),
+            let errors: $response = failure.response_to(&request_part(failure, Part::Failing)?)?;
+            for $topic in errors.$response_topics {
+                let failed_key = $key;
+                match response.$response_topics.iter_mut().find(|$topic| $key == failed_key) {
+                    Some(handled) => handled.$response_partitions.extend($topic.$response_partitions),
+                    None => response.$response_topics.push($topic),
                 }
             }
             failure.request.response(&response)
-        }))
+        }
+
+        let handled = request_part($failure, Part::Handled)?;
+        if handled.$topics.is_empty() {
+            return Some(($failure.placeholder()?, super::FAIL_WHOLE));
+        }
+        Some(($failure.substitute(&handled)?, add_errors))
     }};
 }
 
+/// Chooses the substitute for a request that fails in part, and the function that adds the errors to its response.
 pub(super) fn plan(failure: &Failure) -> Plan {
     match failure.request.api_key() {
         ApiKey::PRODUCE => split!(
             failure,
-            |topic| (topic.topic_id, &topic.name),
-            ProduceRequest.topic_data.partition_data.index,
-            ProduceResponse.responses.partition_responses
+            key: |topic| (topic.topic_id, &topic.name),
+            request: ProduceRequest.topic_data.partition_data.index,
+            response: ProduceResponse.responses.partition_responses
         ),
         ApiKey::LIST_OFFSETS => split!(
             failure,
-            |topic| (Uuid::ZERO, &topic.name),
-            ListOffsetsRequest.topics.partitions.partition_index,
-            ListOffsetsResponse.topics.partitions
+            key: |topic| (Uuid::ZERO, &topic.name),
+            request: ListOffsetsRequest.topics.partitions.partition_index,
+            response: ListOffsetsResponse.topics.partitions
         ),
         ApiKey::OFFSET_FOR_LEADER_EPOCH => split!(
             failure,
-            |topic| (Uuid::ZERO, &topic.topic),
-            OffsetForLeaderEpochRequest.topics.partitions.partition,
-            OffsetForLeaderEpochResponse.topics.partitions
+            key: |topic| (Uuid::ZERO, &topic.topic),
+            request: OffsetForLeaderEpochRequest.topics.partitions.partition,
+            response: OffsetForLeaderEpochResponse.topics.partitions
         ),
         ApiKey::OFFSET_COMMIT => split!(
             failure,
-            |topic| (topic.topic_id, &topic.name),
-            OffsetCommitRequest.topics.partitions.partition_index,
-            OffsetCommitResponse.topics.partitions
+            key: |topic| (topic.topic_id, &topic.name),
+            request: OffsetCommitRequest.topics.partitions.partition_index,
+            response: OffsetCommitResponse.topics.partitions
         ),
         ApiKey::TXN_OFFSET_COMMIT => split!(
             failure,
-            |topic| (Uuid::ZERO, &topic.name),
-            TxnOffsetCommitRequest.topics.partitions.partition_index,
-            TxnOffsetCommitResponse.topics.partitions
+            key: |topic| (Uuid::ZERO, &topic.name),
+            request: TxnOffsetCommitRequest.topics.partitions.partition_index,
+            response: TxnOffsetCommitResponse.topics.partitions
         ),
-        // An error ends the wait for records.
+        // A broker responds at once if a partition has an error, so the substitute must not wait for records.
         ApiKey::FETCH => {
             Some((failure.substitute(&FetchRequest { max_wait_ms: 0, ..failure.request.read()? })?, fetch))
         }
@@ -124,8 +131,10 @@ impl Failure {
     }
 }
 
-/// Replaces the results of the failing partitions, which is safe because a read has no effect. The response of a
-/// session may not list a partition, so each is removed and then added.
+/// Replaces the results of the failing partitions with errors. The broker has read them too, which is harmless.
+///
+/// An incremental response omits unchanged partitions, so a failing one may be absent. Therefore all failing partitions
+/// are first removed, and then all are added with the error.
 fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: FetchResponse = failure.decode(response)?;
     response
@@ -161,6 +170,8 @@ fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     failure.request.response(&response)
 }
 
+/// Replaces the offsets of the failing partitions with errors. Older versions list topics directly, and newer ones
+/// list them by group.
 fn offset_fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response = failure.decode::<OffsetFetchResponse>(response)?;
     let error_code = failure.error.0;
@@ -223,15 +234,17 @@ fn metadata(failure: &Failure) -> Plan {
         Some(request)
     }
 
-    if matches!(failure.error, ErrorCode::REPLICA_NOT_AVAILABLE | ErrorCode::LISTENER_NOT_FOUND)
-        || failure.failing.0.values().any(|indexes| !indexes.is_empty())
-    {
+    // Some errors are reported for each partition and not for the topic. The broker then handles the whole request.
+    let is_partition_error = matches!(failure.error, ErrorCode::REPLICA_NOT_AVAILABLE | ErrorCode::LISTENER_NOT_FOUND);
+    let selects_partitions = failure.failing.0.values().any(|indexes| !indexes.is_empty());
+    if is_partition_error || selects_partitions {
         return Some((failure.substitute::<MetadataRequest>(&failure.request.read()?)?, metadata_of_partitions));
     }
 
     Some((failure.substitute(&part(failure, Part::Handled)?)?, |failure, response| {
         let mut response: MetadataResponse = failure.decode(response)?;
-        // In version 0, a request for no topics is one for all.
+        // If all topics fail, the substitute lists none. Version 0 takes that as a request for all topics, which the
+        // client must not get.
         if part(failure, Part::Handled)?.topics?.is_empty() {
             response.topics.clear();
         }
@@ -244,6 +257,8 @@ fn metadata(failure: &Failure) -> Plan {
     }))
 }
 
+/// Sets the error on the selected partitions, or on all partitions of a topic for which none is selected. They also
+/// lose their leader, except with REPLICA_NOT_AVAILABLE, which is about other replicas.
 fn metadata_of_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: MetadataResponse = failure.decode(response)?;
     for MetadataResponseTopic { topic_id, name, partitions, .. } in &mut response.topics {

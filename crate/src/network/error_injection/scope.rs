@@ -4,7 +4,8 @@ use super::share;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 
-/// Partitions by topic. A key has the topic's id or its name, as the request has. A topic may have no partitions listed.
+/// Partition indexes by topic. A topic is identified as in the request: by `(id, "")` or by `(Uuid::ZERO, name)`. Its
+/// set of partitions may be empty.
 #[derive(Debug, Clone, Default, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Partitions(pub BTreeMap<(Uuid, String), BTreeSet<i32>>);
 
@@ -13,6 +14,7 @@ impl Partitions {
         self.0.is_empty()
     }
 
+    /// The partitions of a topic, looked up by its id and then by its name.
     pub fn of_topic(&self, id: Uuid, name: &str) -> Option<&BTreeSet<i32>> {
         self.0
             .get(&(id, String::new()))
@@ -75,7 +77,8 @@ impl Scope {
         if is_partial { Scope::Partitions } else { Scope::Request }
     }
 
-    /// The `selected` partitions that fail. Returns `None` if the response would have no place for the error.
+    /// Narrows the `selected` partitions to those that fail in this scope. An empty result means that the whole request
+    /// fails. `None` means that the error cannot be injected, because it would apply to no partition.
     pub fn failing(self, request: &RequestFrame, selected: Partitions) -> Option<Partitions> {
         let failing = match self {
             Scope::Request => return Some(Partitions::default()),

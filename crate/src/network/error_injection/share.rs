@@ -1,5 +1,10 @@
-//! An error of ShareFetch or ShareAcknowledge. The broker still gets a request, because the client advances the session's
-//! epoch. A failing partition has no records acquired or acknowledged.
+//! Injects an error into ShareFetch or ShareAcknowledge.
+//!
+//! The client advances its session epoch with every request, so the broker must get a request of the same API, or their
+//! epochs would differ. That substitute must not acquire or acknowledge records in the failing partitions.
+//!
+//! A ShareFetch reads every partition of its session, listed or not. So the substitute removes the failing partitions
+//! from the session. They are then called suspended, and [`resume`] adds them back in the next ShareFetch.
 
 use bytes::Bytes;
 
@@ -31,7 +36,7 @@ pub(super) fn acknowledged(request: &ShareFetchRequest, partitions: &Partitions)
     found
 }
 
-/// Adds the partitions to the session again, unless the request forgets them.
+/// Returns the request with the suspended partitions added, except for those that it lists or forgets itself.
 pub(super) fn resume(frame: &RequestFrame, mut suspended: Partitions) -> Option<RequestFrame> {
     let mut request: ShareFetchRequest = frame.read()?;
     for topic in &request.topics {
@@ -74,9 +79,11 @@ fn unknown_leader() -> LeaderIdAndEpoch {
     new!(LeaderIdAndEpoch { leader_id: -1, leader_epoch: -1 })
 }
 
+/// Plans the failure of a ShareFetch, and records in `suspended` the partitions that it removes from the session.
 pub(super) fn fetch(failure: &Failure, suspended: &mut Partitions) -> Plan {
     let mut request: ShareFetchRequest = failure.request.read()?;
     if failure.failing.is_empty() {
+        // The whole request fails, so the substitute acknowledges nothing and acquires nothing.
         let partitions = request.topics.iter_mut().flat_map(|topic| &mut topic.partitions);
         partitions.for_each(|partition| partition.acknowledgement_batches.clear());
         return Some((failure.substitute(&ShareFetchRequest { max_records: 0, ..request })?, FAIL_WHOLE));
@@ -95,9 +102,13 @@ pub(super) fn fetch(failure: &Failure, suspended: &mut Partitions) -> Plan {
     Some((failure.substitute(&request)?, fetch_response))
 }
 
-fn fetch_response(failure @ Failure { request, error, failing }: &Failure, response: &Bytes) -> Option<Bytes> {
+/// Adds the failing partitions to the broker's response, unless that has a top-level error.
+fn fetch_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+    let Failure { request, error, failing } = failure;
     let mut response: ShareFetchResponse = failure.decode(response)?;
     let acknowledged = acknowledged(&request.read()?, failing);
+
+    // A partition has separate error codes for its fetch and for its acknowledgements.
     let code_if = |fails: bool| if fails { error.0 } else { ErrorCode::NONE.0 };
     if response.error_code != 0 {
         return request.response(&response);

@@ -40,6 +40,7 @@ const RESPONDERS: &[(ApiKey, Responder)] = &[
     (ApiKey::OFFSET_FETCH, offset_fetch),
     (ApiKey::FIND_COORDINATOR, find_coordinator),
     (ApiKey::JOIN_GROUP, |frame, error_code| {
+        // Before version 7, the protocol name cannot be null.
         frame.response(&new!(JoinGroupResponse { error_code, protocol_name: (frame.version() < 7).then(String::new) }))
     }),
     (ApiKey::SYNC_GROUP, |frame, error_code| frame.response(&new!(SyncGroupResponse { error_code }))),
@@ -141,7 +142,8 @@ fn offset_commit(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {
     frame.response(&new!(OffsetCommitResponse { topics }))
 }
 
-/// Version 1 has an error code for each partition, 2 to 7 have one in all, and later versions one for each group.
+/// Version 1 has an error code for each partition, versions 2 to 7 have one for the whole response, and later versions
+/// have one for each group.
 fn offset_fetch(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {
     let request: OffsetFetchRequest = frame.read()?;
     let failed_topics = if frame.version() < 2 { request.topics.unwrap_or_default() } else { Vec::new() };
@@ -156,7 +158,8 @@ fn offset_fetch(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {
     frame.response(&new!(OffsetFetchResponse { topics, error_code, groups }))
 }
 
-/// Kafka also sends the error's default message, which clients know.
+/// Versions from 4 on have a result for each key. The error message is omitted: Kafka sends only the error's default
+/// message, which clients already know.
 fn find_coordinator(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {
     if frame.version() < 4 {
         return frame.response(&new!(FindCoordinatorResponse {
@@ -201,6 +204,7 @@ fn create_topics(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {
 
 fn delete_topics(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {
     let request: DeleteTopicsRequest = frame.read()?;
+    // Version 6 introduced topic ids, and a new list for them.
     let responses = if frame.version() < 6 {
         map(&request.topic_names, |name| new!(DeletableTopicResult { name: Some(name.clone()), error_code }))
     } else {
