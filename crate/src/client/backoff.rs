@@ -17,7 +17,8 @@ impl ExponentialBackoff {
         ExponentialBackoff { initial_ms: initial_ms.min(max_ms), max_ms }
     }
 
-    /// min(max, initial · 2^attempts · random(0.8 … 1.2)). Constant where max does not exceed initial.
+    /// The backoff after `attempts` failures: the initial value, doubled for each failure, times a random factor from
+    /// 0.8 to 1.2, and at most the maximum. It has no jitter if the maximum does not exceed the initial value.
     pub fn ms(&self, attempts: u32, rng: &mut Rng) -> i64 {
         if self.max_ms <= self.initial_ms {
             return self.initial_ms;

@@ -38,7 +38,9 @@ pub(super) struct Connection {
     pub state: State,
     pub address: Address,
     pub last_attempt_ms: i64,
+    /// The number of disconnects since the connection was last ready. It lengthens the reconnect backoff.
     failed_attempts: u32,
+    /// The number of consecutive attempts that failed before the socket connected. It lengthens the setup timeout.
     failed_connect_attempts: u32,
     pub reconnect_backoff_ms: i64,
     pub setup_timeout_ms: i64,
@@ -165,6 +167,7 @@ impl Connection {
                     .in_flight
                     .iter()
                     .map(|request| first_ms_after(request.sent_ms, request.timeout_ms));
+                // A negative connections.max.idle.ms disables the idle timeout.
                 let idle = (max_idle_ms >= 0).then(|| first_ms_after(self.last_used_ms, max_idle_ms));
                 requests.chain(idle).min()
             }

@@ -1,7 +1,7 @@
 //! Finds the coordinator of a group or transactional id, and finds it again after a failover.
 
 use super::exceptions;
-use super::network::{Completion, Network, Request, Sent};
+use super::network::{Completion, Network, Request, SendOptions};
 use super::outbox::Outbox;
 use crate::node::{Address, Exception};
 use crate::wire::ErrorCode;
@@ -21,9 +21,10 @@ pub(super) enum CoordinatorKey {
 enum State {
     Unknown,
     LookingUp,
-    /// `contacted`: a connection was open or being opened since the lookup, so losing it invalidates the lookup.
     Known {
         node: i32,
+        /// Whether a connection has been opened or attempted since the lookup. If so, a disconnected node means that
+        /// the connection was lost, and the coordinator must be looked up again.
         contacted: bool,
     },
 }
@@ -31,6 +32,7 @@ enum State {
 #[derive(Debug, Clone)]
 pub(super) struct Coordinator {
     pub key: CoordinatorKey,
+    /// Whether requests to the coordinator use a connection of their own.
     own_connection: bool,
     state: State,
     next_lookup_ms: i64,
@@ -50,7 +52,8 @@ impl Coordinator {
         matches!(self.state, State::Known { .. })
     }
 
-    /// The node, if a request can be sent to it now. Otherwise starts the lookup or connection that is missing.
+    /// Returns the coordinator's node id if a request can be sent to it now. Otherwise starts the lookup or the
+    /// connection that is missing.
     pub fn ready(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Option<i32> {
         if matches!(self.state, State::Known { node, contacted: true } if network.is_disconnected(node)) {
             self.state = State::Unknown;
@@ -81,7 +84,7 @@ impl Coordinator {
             CoordinatorKey::Transaction(key) => (TRANSACTION_KEY_TYPE, key),
         };
         let body = FindCoordinatorRequest { key_type, coordinator_keys: vec![key.clone()], ..Default::default() };
-        network.submit(Sent::to(node), Request::FindCoordinator(self.key.clone()), body, outbox);
+        network.submit(SendOptions::to(node), Request::FindCoordinator(self.key.clone()), body, outbox);
         self.state = State::LookingUp;
     }
 

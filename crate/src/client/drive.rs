@@ -39,25 +39,25 @@ pub(super) fn drive(client: &mut dyn Driven, input: Input, outbox: &mut Outbox<'
         _ => return,
     }
 
-    let mut first = true;
+    let mut is_first_poll = true;
     // Terminates because each iteration that makes progress consumes pending work.
     while !client.is_closed() {
         client.network().handle_unread(&mut done, outbox);
-        let mut acted = !done.is_empty();
+        let mut made_progress = !done.is_empty();
         for completion in std::mem::take(&mut done) {
             client.complete(completion, outbox);
         }
 
         client.network().clear_wakeup();
-        acted |= client.advance(outbox);
+        made_progress |= client.advance(outbox);
         if client.is_closed() {
             return;
         }
 
-        acted |= client.network().poll(first, &mut done, outbox);
-        first = false;
+        made_progress |= client.network().poll(is_first_poll, &mut done, outbox);
+        is_first_poll = false;
         client.end_round(outbox);
-        if !acted {
+        if !made_progress {
             return;
         }
     }

@@ -1,4 +1,4 @@
-//! The exceptions of Kafka's clients, and those for error codes.
+//! Builds and classifies the Java exceptions that Kafka's clients throw, including the one for each error code.
 
 use crate::node::{Exception, TopicPartition};
 use crate::wire::ErrorCode;

@@ -18,6 +18,7 @@ pub(super) const LAST_VERSION_BY_NAME: i16 = 9;
 
 pub(super) type Offsets = BTreeMap<TopicPartition, OffsetAndMetadata>;
 
+/// Converts plain offsets to `OffsetAndMetadata` values that have no leader epoch.
 pub(super) fn without_epochs<T: FromIterator<(TopicPartition, OffsetAndMetadata)>>(
     offsets: &[(TopicPartition, i64)],
 ) -> T {
@@ -62,7 +63,7 @@ pub(super) fn commit_request(member: GroupMetadata, offsets: &Offsets) -> Offset
     }
 }
 
-/// The first error of any partition.
+/// The result of an OffsetCommit request. It fails with the first error of any partition.
 pub(super) fn commit_result(done: &Completion) -> Result<(), ErrorCode> {
     let response: OffsetCommitResponse = done.response()?;
     response

@@ -5,7 +5,7 @@ use std::fmt::Arguments;
 use super::outbox::Outbox;
 use crate::node::{ExtendedReply, LogEvent};
 
-/// A class below `org.apache.kafka.clients`.
+/// A logger. Its name is that of a Java class, relative to the package `org.apache.kafka.clients`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Logger(&'static str);
 
@@ -36,6 +36,7 @@ impl Logger {
     fn log(self, is_warning: bool, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
         let Some(watcher) = outbox.log_watcher else { return };
         let is_in_application_thread = outbox.is_in_application_thread || Logger::OF_APPLICATION.contains(&self);
+        // The context is the prefix that names the client. ConsumerUtils is a static helper, and logs without one.
         let has_context = self != Logger::CONSUMER_UTILS;
         let event =
             LogEvent { is_warning, logger: self.0, is_in_application_thread, has_context, text: text.to_string() };

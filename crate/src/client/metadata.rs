@@ -41,7 +41,7 @@ impl TopicMetadata {
     }
 }
 
-/// Something that a client does at an interval.
+/// The schedule of a periodic task of a client: when it is next due, and its interval.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Timer {
     pub due_ms: i64,
@@ -84,20 +84,28 @@ pub(super) struct Metadata {
     allow_auto_topic_creation: bool,
     bootstrap: Vec<Address>,
 
+    /// Incremented by every response and every rebootstrap, so that a caller can wait for newer metadata.
     update_version: u32,
+    /// Incremented whenever topics are added, so that a response can be recognized as not covering them.
     request_version: u32,
     /// The `request_version` of the last response since the bootstrap.
     response_version: Option<u32>,
     /// Whether requests ask for all topics, as a pattern subscription needs.
     all_topics: bool,
+    /// When an update last succeeded or failed. The backoff counts from here.
     last_refresh_ms: i64,
+    /// When a full update last succeeded. metadata.max.age.ms counts from here.
     last_successful_refresh_ms: i64,
+    /// The number of consecutive failed updates.
     attempts: u32,
     /// How many responses in a row have brought no new leader epoch. They lengthen the backoff.
     equivalent_responses: u32,
+    /// An update of all topics in use has been requested.
     need_full: bool,
+    /// An update of only `new_topics` has been requested.
     need_partial: bool,
-    /// The jitter is chosen when the state changes, so that reading the deadline does not advance the RNG.
+    /// These two backoffs result from `attempts` and `equivalent_responses`. Their jitter is drawn when those counters
+    /// change, so that reading the deadline does not advance the RNG.
     attempts_backoff_ms: i64,
     equivalent_backoff_ms: i64,
 
@@ -110,6 +118,7 @@ pub(super) struct Metadata {
     last_seen_leader_epochs: BTreeMap<TopicPartition, i32>,
     /// The topics in use, with their expiry times.
     topics_in_use: BTreeMap<String, i64>,
+    /// The topics in use that no response has covered yet.
     new_topics: BTreeSet<String>,
     /// The event of the last change. It is a cause of anything that waited for metadata.
     pub changed_by: EventId,
@@ -297,8 +306,8 @@ impl Metadata {
     fn request_update_for_new_topics(&mut self) {
         // Overrides the back-off of the last refresh.
         self.last_refresh_ms = NEVER_MS;
-        // A consumer always requests all of its topics.
-        if self.idle_ms.is_some() {
+        // Only a producer makes partial updates. A consumer always requests all of its topics.
+        if self.is_producer() {
             self.need_partial = true;
         } else {
             self.need_full = true;
@@ -306,6 +315,11 @@ impl Metadata {
         self.equivalent_responses = 0;
         self.equivalent_backoff_ms = 0;
         self.request_version += 1;
+    }
+
+    /// Whether the client is a producer, which is the only kind with a metadata.max.idle.ms.
+    fn is_producer(&self) -> bool {
+        self.idle_ms.is_some()
     }
 
     /// When the next update is due, including any backoff.
@@ -323,6 +337,7 @@ impl Metadata {
         self.next_update_ms() <= now_ms
     }
 
+    /// Draws both backoffs with new jitter. The exponent is a counter minus 1, so the first retry has the base backoff.
     fn draw_backoffs(&mut self) {
         self.attempts_backoff_ms = self.backoff.ms(self.attempts.saturating_sub(1), &mut self.rng);
         self.equivalent_backoff_ms = match self.equivalent_responses {
@@ -331,10 +346,10 @@ impl Metadata {
         };
     }
 
+    /// Builds the next Metadata request. It names only the new topics if the others need no update.
     pub fn next_request(&self, now_ms: i64) -> (MetadataRequest, Update) {
-        let partial = !self.need_full
-            && self.idle_ms.is_some()
-            && self.last_successful_refresh_ms.saturating_add(self.max_age_ms) > now_ms;
+        let is_fresh = self.last_successful_refresh_ms.saturating_add(self.max_age_ms) > now_ms;
+        let partial = self.is_producer() && is_fresh && !self.need_full;
         let topic = |name: &String| MetadataRequestTopic { name: Some(name.clone()), ..Default::default() };
         let topics = if partial {
             self.new_topics.iter().map(topic).collect()
@@ -371,6 +386,7 @@ impl Metadata {
             self.need_full = false;
             self.last_successful_refresh_ms = now_ms;
         }
+        // `update_topic` resets this count if the response has a new leader epoch.
         self.equivalent_responses += 1;
 
         self.apply_response(update, response, now_ms);
@@ -422,6 +438,7 @@ impl Metadata {
             self.nodes = brokers.collect();
         }
 
+        // `reported` must describe the same topics as the cache, so those that were kept get their old descriptions.
         let omitted = self
             .reported
             .topics
@@ -438,7 +455,7 @@ impl Metadata {
         self.new_topics.retain(|topic| !returned.contains(topic));
     }
 
-    /// Whether the topic stays in the cache. A topic that has been idle for too long is no longer in use afterwards.
+    /// Whether the topic stays in the cache. Also removes a topic from `topics_in_use` if it has been idle too long.
     fn is_retained(&mut self, topic: &str, now_ms: i64) -> bool {
         match self.topics_in_use.get(topic) {
             None => self.all_topics,
@@ -451,6 +468,7 @@ impl Metadata {
         }
     }
 
+    /// Builds a topic's cache entry from a response, and records the leader epochs of its partitions.
     fn update_topic(
         &mut self,
         name: &str,

@@ -173,6 +173,7 @@ impl Node for Client {
             Input::Command(_, Command::Configure { keys, .. }) => {
                 // The sender of the command has already validated the configs.
                 let _ = self.configure(&keys);
+                // A tick lets the client act on the new configs at once.
                 Input::Tick
             }
             Input::Command(call, Command::Extended(ExtendedCommand::WatchLog)) => {

@@ -5,7 +5,7 @@ use crate::node::{At, CallId, Causes, Effect, EffectKind, EventId, Note, Reply};
 /// The time and the effects of one `handle` call.
 pub(super) struct Outbox<'a> {
     pub at: At,
-    /// The call that receives the log.
+    /// The `WatchLog` call, if there is one. Log lines are sent as replies to it.
     pub log_watcher: Option<CallId>,
     /// Whether Kafka's client would handle this input inside a call of the application.
     pub is_in_application_thread: bool,

@@ -4,7 +4,7 @@ use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::sorting::SharedSort;
 
-/// Groups per-partition entries by topic name.
+/// Groups per-partition entries by topic name. `topic` builds each element of the result from a name and its entries.
 pub(crate) fn by_topic<'a, P, T>(
     entries: impl IntoIterator<Item = (&'a TopicPartition, P)>,
     topic: impl Fn(String, Vec<P>) -> T,

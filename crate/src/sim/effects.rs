@@ -1,10 +1,10 @@
-//! Executes the effects that a node emits.
+//! Executes the effects that a node emits, as an operating system would: listen, connect, send, close, flush and exit.
 
 use bytes::{Bytes, BytesMut};
 
 use super::Machine;
 use super::fault::Fault;
-use super::link::{Connection, End, conn_of, split};
+use super::link::{CONNECTING, Connection, End, conn_of, opposite, split};
 use super::process::{ProcessId, ProcessState, link_rng};
 use super::queue::Item;
 use super::trace::{Cause, LostIn, LostWhy};
@@ -43,7 +43,7 @@ impl<M: Machine> World<M> {
                 if let Some(end) = self.own_end(process, *conn) {
                     end.reads_paused = false;
                     let (connection, side) = split(*conn);
-                    self.schedule_read(connection, 1 - side);
+                    self.schedule_read(connection, opposite(side));
                 }
             }
             EffectKind::Close(conn) => self.close(process, *conn, cause),
@@ -104,11 +104,12 @@ impl<M: Machine> World<M> {
         self.next_connection += 1;
         let specs = [self.link(process, target), self.link(target, process)];
         let opener = End::new(process, run);
+        // The target's run is not known until the SYN arrives, so 0 is a placeholder.
         let acceptor = End::new(target, 0);
         self.connections
             .insert(connection, Connection::new(opener, acceptor, specs, token, address.clone()));
 
-        if let Some(at) = self.arrival(connection, 0, self.now) {
+        if let Some(at) = self.arrival(connection, CONNECTING, self.now) {
             self.queue.push(at, Some(cause), Item::Syn { connection });
         }
     }
@@ -157,7 +158,7 @@ impl<M: Machine> World<M> {
         end.loss_reason = LostWhy::Closed(CloseReason::Finished);
 
         let (connection, side) = split(conn);
-        self.discard_unread(connection, 1 - side, LostWhy::Closed(CloseReason::Finished), cause);
+        self.discard_unread(connection, opposite(side), LostWhy::Closed(CloseReason::Finished), cause);
 
         if let Some(connection) = self.connections.get_mut(&connection) {
             connection.pipes[side].write_fin(cause);
@@ -187,6 +188,7 @@ impl<M: Machine> World<M> {
             latest.exit_code = Some(code);
         }
 
+        // Perform a start that was requested during the shutdown.
         if let Some(boot) = owner.next_boot.take() {
             let start = Item::Fault { fault: Fault::Start { process, boot }, earlier: Vec::new() };
             self.queue.push(now, Some(cause), start);
@@ -203,7 +205,7 @@ impl<M: Machine> World<M> {
     pub(super) fn arrival(&mut self, connection: u64, side: usize, departs: Instant) -> Option<Instant> {
         let rngs = &mut self.link_rngs;
         let connection = self.connections.get_mut(&connection)?;
-        let key = (connection.ends[side].process, connection.ends[1 - side].process);
+        let key = (connection.ends[side].process, connection.ends[opposite(side)].process);
         let rng = rngs
             .entry(key)
             .or_insert_with(|| link_rng(&self.rng, &self.processes, key));

@@ -93,6 +93,7 @@ impl<M: Machine> World<M> {
         trace: &mut dyn Trace,
     ) -> Stepped {
         if let Fault::Frame { write, .. } = fault {
+            // The event that wrote the frame is a cause of the fault.
             earlier.extend(self.in_transit(write).map(|write| write.cause.event));
         }
 
@@ -127,6 +128,7 @@ impl<M: Machine> World<M> {
                     self.restore_link(to, from, stepped.event);
                 }
             }
+            // This fault affects only the disk, which is handled below.
             Fault::FailLogDir { .. } => {}
         }
 

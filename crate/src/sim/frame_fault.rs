@@ -5,7 +5,7 @@
 //! already on the wire in the opposite direction is delivered, and then both ends receive FIN.
 
 use super::Machine;
-use super::link::{Write, conn_of};
+use super::link::{Write, conn_of, opposite};
 use super::process::ProcessId;
 use super::queue::Item;
 use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
@@ -63,6 +63,7 @@ impl WriteId {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Hold {
     until: Instant,
+    /// The fault event that began the hold.
     by: EventId,
     /// The number of arrivals postponed so far, including that of the held frame.
     due: u32,
@@ -73,6 +74,7 @@ pub(super) struct Hold {
 pub(super) struct Cut {
     /// The stream offset of the cut.
     after: u64,
+    /// The fault event that made the cut.
     by: EventId,
 }
 
@@ -89,6 +91,7 @@ pub(super) struct DuplicateResponse {
     correlation_id: i32,
     /// Whether the response to the original request has passed.
     original_seen: bool,
+    /// The fault event that duplicated the request.
     by: EventId,
 }
 
@@ -168,7 +171,8 @@ impl<M: Machine> World<M> {
     }
 
     /// Applies the fault, if any, that an arriving frame is marked with. Returns the frame if it is to be delivered.
-    /// Otherwise the error holds the step that records the loss, or `None` if there is no event, as for a FIN.
+    /// A frame is dropped if it follows a cut, or is the response to a duplicate. The `Err` then holds the step that
+    /// records the loss, or `None` if there is no event, as for a FIN.
     pub(super) fn apply_frame_fault(
         &mut self,
         connection: u64,
@@ -200,12 +204,13 @@ impl<M: Machine> World<M> {
             return Err(None);
         }
 
-        let conn = conn_of(connection, 1 - side);
+        let conn = conn_of(connection, opposite(side));
         let lost = EventKind::Lost { conn, write: write.cause, len: write.len(), place: LostIn::Flight, why };
         Err(Some(self.record_event(Some(by.into()), Vec::new(), lost, trace)))
     }
 
-    /// Cuts both directions. In the opposite direction, data already on the wire still arrives.
+    /// Cuts both directions: that of `side` at the stream offset `after`, and the opposite one behind the data that is
+    /// already on the wire. The connection closes after `silence`.
     fn cut(&mut self, connection: u64, side: usize, after: u64, silence: Duration, by: EventId) {
         let Some(link) = self.connections.get_mut(&connection) else { return };
         if link.pipes[side].cut.is_some() {
@@ -213,8 +218,8 @@ impl<M: Machine> World<M> {
         }
 
         link.pipes[side].cut = Some(Cut { after, by });
-        let after = link.pipes[1 - side].on_wire();
-        link.pipes[1 - side].cut = Some(Cut { after, by });
+        let after = link.pipes[opposite(side)].on_wire();
+        link.pipes[opposite(side)].cut = Some(Cut { after, by });
         self.queue
             .push(self.now + silence, Some(by.into()), Item::CloseCutConnection { connection });
     }
@@ -237,11 +242,9 @@ impl<M: Machine> World<M> {
         link.pipes[side].insert_next(Write::data(by.into(), write.bytes.clone(), write.up_to));
         self.queue.push(self.now, None, Item::Arrive { connection, side });
         if let Some(correlation_id) = int_at(&write.bytes, REQUEST_CORRELATION_ID_AT) {
-            link.pipes[1 - side].duplicate_responses.push(DuplicateResponse {
-                correlation_id,
-                original_seen: false,
-                by,
-            });
+            link.pipes[opposite(side)]
+                .duplicate_responses
+                .push(DuplicateResponse { correlation_id, original_seen: false, by });
         }
     }
 
@@ -250,14 +253,14 @@ impl<M: Machine> World<M> {
             && let Some(correlation_id) = int_at(&write.bytes, REQUEST_CORRELATION_ID_AT)
             && let Some(machine) = self.machine_mut(receiver)
         {
-            machine.inject_error(conn_of(connection, 1 - side), correlation_id, error_code);
+            machine.inject_error(conn_of(connection, opposite(side)), correlation_id, error_code);
         }
     }
 
     /// The sender and the receiver of the pipe `side`.
     pub(super) fn between(&self, connection: u64, side: usize) -> Option<(ProcessId, ProcessId)> {
         let ends = &self.connections.get(&connection)?.ends;
-        Some((ends[side].process, ends[1 - side].process))
+        Some((ends[side].process, ends[opposite(side)].process))
     }
 }
 
@@ -275,6 +278,7 @@ fn match_duplicate_response(duplicate_responses: &mut Vec<DuplicateResponse>, wr
     Some(duplicate_responses.remove(index).by)
 }
 
+/// The big-endian `i32` at this offset.
 pub(super) fn int_at(bytes: &[u8], at: usize) -> Option<i32> {
     bytes.get(at..)?.first_chunk().map(|bytes| i32::from_be_bytes(*bytes))
 }

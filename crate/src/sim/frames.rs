@@ -1,4 +1,7 @@
 //! Reconstructs frames from a trace by matching each write with its delivery or loss.
+//!
+//! Frames are numbered from 0 in the order in which they were sent. A long run prunes old frames, so a frame's number
+//! can differ from its index in the list.
 
 use super::ProcessId;
 use super::fault::Fault;
@@ -10,8 +13,8 @@ use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy
 use crate::numbered;
 use crate::ordered::BTreeMap;
 
-/// The limit for one connection's requests without a response. It is more than a client has in flight, so older
-/// requests were sent with acks=0.
+/// How many requests without a response are remembered for each connection. A client never has this many in flight, so
+/// any older ones were sent with acks=0, and will get no response.
 const OPEN_REQUESTS_MAX: usize = 16;
 
 /// One write from one process to another, which is one frame of the Kafka protocol.
@@ -65,12 +68,13 @@ pub struct Wire {
 #[derive(Debug, Clone, Default)]
 pub struct Frames {
     frames: Vec<Frame>,
-    /// The number of each frame in `frames`. Frames are numbered from 0 in the order in which they were sent.
+    /// The number of each frame in `frames`.
     numbers: Vec<usize>,
     /// The number of frames so far, including pruned ones.
     count: usize,
+    /// The number of the frame that each write has sent.
     by_write: BTreeMap<Cause, usize>,
-    /// Requests without a response yet, by the requester's end and correlation id.
+    /// The frame numbers of requests without a response yet, by the requester's end and correlation id.
     open_requests: BTreeMap<(ConnId, i32), usize>,
     /// Maps the number of a frame to the number of its duplicate.
     copies: BTreeMap<usize, usize>,
@@ -125,7 +129,7 @@ impl Frames {
         self.wires.contains_key(&connection_number(conn))
     }
 
-    /// Removes the exchanges and connections that ended before the event with ordinal `recent`.
+    /// Removes the frames and connections that ended before the event with ordinal `recent`.
     pub(crate) fn prune(&mut self, recent: u64) {
         self.wires
             .retain(|_, wire| wire.ends.last().is_none_or(|(event, ..)| event.ordinal >= recent));
@@ -142,6 +146,7 @@ impl Frames {
             *remaining.entry(*conn).or_default() += 1;
         }
 
+        // Each connection's requests are visited oldest first, so the count becomes the number of later requests.
         self.open_requests.retain(|(conn, _), _| {
             let later = remaining.entry(*conn).or_default();
             *later -= 1;
@@ -163,6 +168,7 @@ impl Frames {
             }
         }
 
+        // `retain` visits the elements in order, so each call consumes one flag per element.
         let mut of_frames = is_kept.iter();
         let mut of_numbers = is_kept.iter();
         self.frames.retain(|_| of_frames.next() == Some(&true));
@@ -218,10 +224,10 @@ impl Frames {
             EventKind::Lost { write, place, why, .. } => {
                 let lost = Outcome::Lost { event: event.id, at: event.at, place: *place, why: *why };
                 // If a frame is lost before it reaches the point of duplication, its duplicate is lost too.
-                let index = self.by_write.get(write).copied();
-                let copy = index.and_then(|index| self.copies.get(&index)).copied();
-                for index in index.into_iter().chain(copy) {
-                    if let Some(frame) = self.get_mut(index) {
+                let original = self.by_write.get(write).copied();
+                let copy = original.and_then(|number| self.copies.get(&number)).copied();
+                for number in original.into_iter().chain(copy) {
+                    if let Some(frame) = self.get_mut(number) {
                         frame.outcome = lost;
                     }
                 }
@@ -291,6 +297,7 @@ impl Frames {
         let to = if opened_here { wire.acceptor } else { Some(wire.opener) };
         let Some(to) = to else { return };
 
+        // The connecting end sends the requests, and the accepting end the responses.
         let start = first_bytes(chunks);
         let header = if opened_here { request_header(start) } else { self.response_header(start, peer) };
         if opened_here && let Some(header) = header {
@@ -336,6 +343,7 @@ impl Frames {
 
     /// A response header has no API key or version, so they come from the request with the same correlation id.
     fn response_header(&mut self, start: [u8; 12], requester: ConnId) -> Option<Header> {
+        // The correlation id follows the 4-byte size.
         let correlation_id = i32::from_be_bytes([start[4], start[5], start[6], start[7]]);
         let request = self.open_requests.remove(&(requester, correlation_id))?;
         // The duplicate gets a response with the same correlation id.
@@ -370,6 +378,7 @@ fn first_bytes(chunks: &[Slice]) -> [u8; 12] {
     start
 }
 
+/// Parses the start of a request: the size (4 bytes), API key (2), API version (2) and correlation id (4).
 fn request_header(start: [u8; 12]) -> Option<Header> {
     let length = i32::from_be_bytes([start[0], start[1], start[2], start[3]]);
     // A request header is at least the eight bytes that are read here.

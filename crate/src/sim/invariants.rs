@@ -3,6 +3,9 @@
 //!
 //! The checker consumes events in order and reports each violation with the event that caused it. It uses only
 //! [`Note`]s and replies to programs, never a node's internal state, so it can also check a recorded trace.
+//!
+//! From the notes, it builds a model of each replica's log. To bound its memory in a long run, it can "merge" that
+//! model: consecutive batches of one leader epoch become one entry (see [`Invariants::merge`]).
 
 use std::ops::Range;
 
@@ -12,7 +15,7 @@ use super::trace::{Event, EventKind};
 use crate::node::{AdminCommand, Command, EffectKind, EventId, Input, Note, Reply, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 
-/// How many of the latest ranges of acknowledged offsets another offset may extend.
+/// When acknowledged offsets are merged into ranges, only this many of the latest ranges are tried for an extension.
 const RECENT_RANGES: usize = 4;
 
 /// A violation of an invariant.
@@ -59,14 +62,14 @@ impl Replica {
     fn truncate(&mut self, log_end: i64) {
         let kept = self.batches.partition_point(|batch| batch.last_offset < log_end);
         // The truncation point can fall inside a merged batch, whose first part is then kept.
-        let cut = self
+        let straddling = self
             .batches
             .get(kept)
             .filter(|batch| batch.base_offset < log_end.min(self.merged_end));
-        let cut = cut.map(|batch| Batch { last_offset: log_end - 1, ..*batch });
+        let first_part = straddling.map(|batch| Batch { last_offset: log_end - 1, ..*batch });
 
         self.batches.truncate(kept);
-        self.batches.extend(cut);
+        self.batches.extend(first_part);
         self.merged_end = self.merged_end.min(log_end);
         self.compared = self.compared.min(log_end);
     }
@@ -88,7 +91,7 @@ impl Replica {
         batch_at(&self.batches, offset)
     }
 
-    /// Merges the batches that have been compared.
+    /// Merges consecutive batches of one epoch, as far as they have been compared with the committed log.
     fn merge(&mut self) {
         let compared = self
             .batches
@@ -126,6 +129,7 @@ struct Acknowledged {
 
 #[derive(Debug, Clone, Default)]
 struct Partition {
+    /// The leader of each leader epoch.
     leaders: BTreeMap<i32, ProcessId>,
     replicas: BTreeMap<ProcessId, Replica>,
     /// The batches that were below the high watermark of any replica, by base offset.
@@ -136,15 +140,18 @@ struct Partition {
     compacted_to: i64,
     /// The entries that [`Invariants::merge`] moved out of `committed`: one batch per epoch.
     committed_earlier: Vec<Batch>,
-    /// The entries that were moved out of `acknowledged`, except lost ones. Each range has its first offset's event.
+    /// The entries that were moved out of `acknowledged`, except lost ones, as ranges of offsets of one epoch. Each
+    /// range has the acknowledgement of its first offset.
     acknowledged_earlier: Vec<(Range<i64>, Acknowledged)>,
 }
 
 impl Partition {
+    /// Merges the replicas' logs, and moves `committed` and `acknowledged` into their compact `_earlier` forms.
     fn merge(&mut self) {
         self.replicas.values_mut().for_each(Replica::merge);
         for batch in std::mem::take(&mut self.committed).into_values() {
             match self.committed_earlier.last_mut() {
+                // An earlier merge already covers this batch.
                 Some(last) if batch.base_offset <= last.last_offset => {}
                 Some(last) if last.leader_epoch == batch.leader_epoch => {
                     last.absorb(&batch);
@@ -172,7 +179,8 @@ impl Partition {
 #[derive(Debug, Clone, Default)]
 pub struct Invariants {
     partitions: BTreeMap<TopicPartition, Partition>,
-    /// The process that handled each event, by ordinal. `None` unless the event sent data or emitted a log note.
+    /// The process that handled each event, by ordinal. `None` unless the event sent data or emitted a log note. It
+    /// tells which broker has sent the response that a producer reports as an acknowledgement.
     nodes: Vec<Option<ProcessId>>,
     /// The ordinal of `nodes[0]`.
     first_event: u64,
@@ -261,11 +269,11 @@ impl Invariants {
             _ => return,
         };
 
-        let mut is_node = false;
+        let mut may_be_responder = false;
         for effect in effects {
             match &effect.kind {
                 EffectKind::Note(note) => {
-                    is_node |= self.apply_note(event.id, *process, note);
+                    may_be_responder |= self.apply_note(event.id, *process, note);
                 }
                 EffectKind::Reply(_, Reply::Acked(metadata)) if metadata.offset >= 0 => {
                     let responder = event.cause.and_then(|cause| self.node_of(cause.event));
@@ -276,10 +284,10 @@ impl Invariants {
         }
 
         // Any send may be a Produce response, whose sender is looked up when the client reports the acknowledgement.
-        is_node |= effects
+        may_be_responder |= effects
             .iter()
             .any(|effect| matches!(effect.kind, EffectKind::Send { .. }));
-        if is_node {
+        if may_be_responder {
             let at = (event.id.ordinal - self.first_event) as usize;
             if self.nodes.len() <= at {
                 self.nodes.resize(at + 1, None);
@@ -356,9 +364,9 @@ impl Invariants {
             .take_while(|batch| batch.last_offset < high_watermark);
         let mut differs = None;
         for batch in newly_committed {
-            let first = committed.get(&batch.base_offset).copied();
-            let agrees = match first {
-                Some(first) => first == *batch,
+            let first_committed = committed.get(&batch.base_offset).copied();
+            let agrees = match first_committed {
+                Some(first_committed) => first_committed == *batch,
                 // Batches that have been merged can be compared only by their epoch.
                 None => batch_at(committed_earlier, batch.base_offset)
                     .is_none_or(|merged| merged.leader_epoch == batch.leader_epoch),
@@ -366,7 +374,7 @@ impl Invariants {
 
             if !agrees {
                 differs.get_or_insert(batch.base_offset);
-            } else if first.is_none() {
+            } else if first_committed.is_none() {
                 committed.insert(batch.base_offset, *batch);
             }
         }
@@ -417,8 +425,8 @@ impl Invariants {
 
         for (offset, ack) in acknowledged.iter_mut() {
             // A node that learns late of its leadership in an old epoch need not have records of later epochs.
-            let is_due = ack.leader_epoch <= leader_epoch;
-            if is_due && !replica.has(*offset, ack.leader_epoch, *compacted_to) && !ack.is_lost {
+            let is_required = ack.leader_epoch <= leader_epoch;
+            if is_required && !replica.has(*offset, ack.leader_epoch, *compacted_to) && !ack.is_lost {
                 ack.is_lost = true;
                 lost.get_or_insert((*offset, ack.event));
                 records += 1;

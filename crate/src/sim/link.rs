@@ -1,6 +1,8 @@
 //! A simulated TCP connection: two ends, and one pipe per direction with a send buffer, a wire and a receive window.
 //!
 //! A write is never split: it is buffered, transmitted and delivered as a unit. Each pipe preserves order.
+//!
+//! A `side` is the index of an end, [`CONNECTING`] or [`ACCEPTING`], and also of the pipe that this end writes to.
 
 use std::collections::VecDeque;
 
@@ -11,6 +13,16 @@ use super::frame_fault::{Cut, DuplicateResponse, FrameAction, Hold};
 use super::trace::{Cause, LostWhy};
 use crate::node::{Address, CloseReason, ConnId, ConnectToken, Duration, EventId, Instant, Rng};
 use crate::wire::ApiKey;
+
+/// The side of the end that opens a connection.
+pub(super) const CONNECTING: usize = 0;
+/// The side of the end that accepts a connection.
+pub(super) const ACCEPTING: usize = 1;
+
+/// The side of the peer.
+pub(super) const fn opposite(side: usize) -> usize {
+    1 - side
+}
 
 /// The properties of one direction of a link between two processes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -93,10 +105,15 @@ pub(super) struct Pipe {
     pub duplicate_responses: Vec<DuplicateResponse>,
     /// Whether the first write is an ApiVersions response.
     starts_with_api_versions: bool,
+    /// The total number of bytes that the sender has written.
     written: u64,
+    /// The bytes that occupy the send buffer.
     send_buffered: u64,
+    /// The bytes that occupy the receive window.
     window_used: u64,
+    /// When the wire has finished transmitting the earlier writes.
     wire_free_at: Instant,
+    /// The latest arrival time that has been scheduled. No later segment may arrive before it.
     pub last_arrival: Instant,
 }
 
@@ -133,13 +150,14 @@ impl Pipe {
 
         let write = self.unsent.pop_front()?;
         self.window_used += len;
-        let is_api_versions = self.starts_with_api_versions && write.up_to == len;
-        let len = if is_api_versions { timed_api_versions_len(&write.bytes) } else { len };
+        let is_first_write = write.up_to == len;
+        let is_api_versions = self.starts_with_api_versions && is_first_write;
+        let timed_len = if is_api_versions { timed_api_versions_len(&write.bytes) } else { len };
         self.in_flight.push_back(write);
 
         let on_wire = match self.spec.bytes_per_second {
             0 => Duration::ZERO,
-            rate => Duration::from_us(len.saturating_mul(1_000_000).div_ceil(rate)),
+            rate => Duration::from_us(timed_len.saturating_mul(1_000_000).div_ceil(rate)),
         };
         self.wire_free_at = self.wire_free_at.max(now) + on_wire;
         Some(self.arrival_after(self.wire_free_at, rng))
@@ -232,7 +250,7 @@ impl End {
     }
 }
 
-/// `ends[0]` is the connecting end and `ends[1]` the accepting end. `pipes[i]` carries what `ends[i]` writes.
+/// Both arrays are indexed by side: `pipes[side]` carries what `ends[side]` writes.
 #[derive(Debug, Clone)]
 pub(super) struct Connection {
     pub ends: [End; 2],
@@ -250,10 +268,11 @@ impl Connection {
     }
 
     pub fn write(&mut self, side: usize, cause: Cause, bytes: Bytes) {
-        let is_first_request = side == 0 && self.pipes[0].written == 0;
+        let is_first_request = side == CONNECTING && self.pipes[CONNECTING].written == 0;
         if is_first_request {
             // In a request, the API key follows the size.
-            self.pipes[1].starts_with_api_versions = bytes.get(4..6) == Some(&ApiKey::API_VERSIONS.0.to_be_bytes());
+            self.pipes[ACCEPTING].starts_with_api_versions =
+                bytes.get(4..6) == Some(&ApiKey::API_VERSIONS.0.to_be_bytes());
         }
         self.pipes[side].write(cause, bytes);
     }
@@ -274,25 +293,31 @@ impl Connection {
 /// connection by a microsecond and reorder events. That would break that release's share links, since they identify
 /// events by ordinal.
 fn timed_api_versions_len(response: &[u8]) -> u64 {
+    /// The number of APIs that release 0.1.0 listed.
     const TIMED_APIS: u8 = 42;
     const BYTES_PER_API: u64 = 7;
-    /// The bytes that `share.version` and `streams.version` took in that release, less the bytes that `share.version`
-    /// takes now. The index is how often the response lists it: as supported, and as finalized unless the node is
-    /// starting.
-    const UNSERVED_FEATURES_BYTES: [u64; 3] = [82, 62, 43];
-    const SERVED_FEATURE: &[u8] = b"share.version";
+    /// Release 0.1.0 always listed the features `share.version` and `streams.version`. These are the bytes that are
+    /// missing now, indexed by how often the response names `share.version`: not at all, once (as supported, while the
+    /// node is starting), or twice (as supported and as finalized).
+    const MISSING_FEATURE_BYTES: [u64; 3] = [82, 62, 43];
+    const SHARE_VERSION: &[u8] = b"share.version";
+    /// The length of the API array follows the size (4 bytes), correlation id (4) and error code (2).
+    const API_COUNT_AT: usize = 10;
 
-    let listed = response
-        .windows(SERVED_FEATURE.len())
-        .filter(|name| *name == SERVED_FEATURE)
+    let share_version_count = response
+        .windows(SHARE_VERSION.len())
+        .filter(|name| *name == SHARE_VERSION)
         .take(2)
         .count();
+    let missing_bytes = MISSING_FEATURE_BYTES[share_version_count];
 
-    // The compact array length (the count plus one) follows the size, correlation id and error code.
-    let added = response
-        .get(10)
+    // A compact array stores its count plus one.
+    let added_apis = response
+        .get(API_COUNT_AT)
         .map_or(0, |length| length.saturating_sub(TIMED_APIS + 1));
-    (response.len() as u64 + UNSERVED_FEATURES_BYTES[listed]).saturating_sub(u64::from(added) * BYTES_PER_API)
+    let added_bytes = u64::from(added_apis) * BYTES_PER_API;
+
+    (response.len() as u64 + missing_bytes).saturating_sub(added_bytes)
 }
 
 /// Each end of connection `n` has its own [`ConnId`]: 2n for the connecting end, 2n + 1 for the accepting end.

@@ -49,6 +49,7 @@ mod world;
 pub(crate) use link::peer_of;
 pub use trace::{NoTrace, Trace};
 
+// The names that earlier releases used.
 #[doc(hidden)]
 pub use self::{
     EventKind as What, InvariantViolation as Broken, ProcessRun as Life, ReplayDiverged as Astray, Violation as Breach,

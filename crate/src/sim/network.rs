@@ -1,9 +1,12 @@
 //! Simulated TCP: handshakes, delivery, reads, resets and data loss.
+//!
+//! A `side` is the index of one end of a connection (see `link`). In the functions that move or discard data, it is
+//! the side of the sender, so the receiver is at `opposite(side)`.
 
 use std::mem;
 
 use super::Machine;
-use super::link::{Connection, End, Write, conn_of, split};
+use super::link::{ACCEPTING, CONNECTING, Connection, End, Write, conn_of, opposite, split};
 use super::process::{ProcessId, ProcessState, link_rng};
 use super::queue::Item;
 use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
@@ -31,8 +34,8 @@ impl<M: Machine> World<M> {
     /// Handles a SYN that arrives at the target's host, which accepts or refuses the connection.
     pub(super) fn syn(&mut self, connection: u64, cause: Option<Cause>, trace: &mut dyn Trace) -> Option<Stepped> {
         let Connection { ends, address, token, .. } = self.connections.get(&connection)?;
-        let from = ends[0].process;
-        let run = ends[0].run;
+        let from = ends[CONNECTING].process;
+        let run = ends[CONNECTING].run;
         let token = *token;
         if !self.is_current_run(from, run) {
             self.connections.remove(&connection);
@@ -46,7 +49,7 @@ impl<M: Machine> World<M> {
             .filter(|process| process.is_alive())
             .filter(|process| !(self.refuses_while_paused && process.state == ProcessState::Stopped))
             .and_then(|process| process.listeners.get(&port).copied());
-        let back_at = self.arrival(connection, 1, self.now)?;
+        let back_at = self.arrival(connection, ACCEPTING, self.now)?;
         let Some(listener) = listener else {
             self.connections.remove(&connection);
             let stepped =
@@ -58,13 +61,13 @@ impl<M: Machine> World<M> {
         };
 
         let target_run = self.process(target)?.run_number();
-        let end = &mut self.connections.get_mut(&connection)?.ends[1];
+        let end = &mut self.connections.get_mut(&connection)?.ends[ACCEPTING];
         *end = End { open: true, ..End::new(target, target_run) };
 
         let host = self.spec(from)?.host.clone();
         let port = (FIRST_CONNECTING_PORT + connection % CONNECTING_PORTS) as u16;
         let input = Input::Opened {
-            conn: conn_of(connection, 1),
+            conn: conn_of(connection, ACCEPTING),
             by: OpenedBy::Listener(listener),
             peer: Address { host, port },
         };
@@ -77,23 +80,24 @@ impl<M: Machine> World<M> {
 
     /// Handles a SYN-ACK that arrives at the connecting end.
     pub(super) fn syn_ack(&mut self, connection: u64, cause: Option<Cause>, trace: &mut dyn Trace) -> Option<Stepped> {
-        let end = self.end(connection, 0)?;
+        let end = self.end(connection, CONNECTING)?;
         let process = end.process;
         let run = end.run;
         if !self.is_current_run(process, run) {
             // The connecting process has gone down, so its kernel responds with RST.
-            let at = self.arrival(connection, 0, self.now)?;
-            self.queue.push(at, cause, Item::Reset { connection, side: 1 });
+            let at = self.arrival(connection, CONNECTING, self.now)?;
+            self.queue
+                .push(at, cause, Item::Reset { connection, side: ACCEPTING });
             return None;
         }
 
-        let established = self.connections.get_mut(&connection)?;
-        established.established = true;
-        established.ends[0].open = true;
+        let link = self.connections.get_mut(&connection)?;
+        link.established = true;
+        link.ends[CONNECTING].open = true;
         let input = Input::Opened {
-            conn: conn_of(connection, 0),
-            by: OpenedBy::Connect(established.token),
-            peer: established.address.clone(),
+            conn: conn_of(connection, CONNECTING),
+            by: OpenedBy::Connect(link.token),
+            peer: link.address.clone(),
         };
         self.feed_or_stall(process, input, cause, trace)
     }
@@ -104,7 +108,7 @@ impl<M: Machine> World<M> {
     pub(super) fn pump(&mut self, connection: u64, side: usize) {
         let rngs = &mut self.link_rngs;
         let Some(link) = self.connections.get_mut(&connection) else { return };
-        let key = (link.ends[side].process, link.ends[1 - side].process);
+        let key = (link.ends[side].process, link.ends[opposite(side)].process);
         let rng = rngs
             .entry(key)
             .or_insert_with(|| link_rng(&self.rng, &self.processes, key));
@@ -130,7 +134,7 @@ impl<M: Machine> World<M> {
         let write = link.pipes[side].arrive()?;
         // The sender can use the freed buffer space only after the ACK has travelled back.
         if link.pipes[side].blocked() {
-            let back = self.now + link.pipes[1 - side].spec.delay;
+            let back = self.now + link.pipes[opposite(side)].spec.delay;
             self.queue.push(back, None, Item::Acknowledge { connection, side });
         }
 
@@ -140,14 +144,15 @@ impl<M: Machine> World<M> {
         };
 
         let link = self.connections.get_mut(&connection)?;
-        let end = &link.ends[1 - side];
-        let conn = conn_of(connection, 1 - side);
+        let end = &link.ends[opposite(side)];
+        let conn = conn_of(connection, opposite(side));
         let len = write.len();
         let cause = write.cause;
+        // The receiver has closed its end, so the data is lost.
         if !end.open {
             let why = end.loss_reason;
             link.pipes[side].read(len);
-            self.reset_after_power_cut(connection, 1 - side);
+            self.reset_after_power_cut(connection, opposite(side));
             self.remove_if_finished(connection);
             if write.fin {
                 return None;
@@ -185,22 +190,24 @@ impl<M: Machine> World<M> {
         if !self.process(host).is_some_and(|host| host.powered_off)
             && let Some(at) = self.arrival(connection, side, now)
         {
-            self.queue.push(at, None, Item::Reset { connection, side: 1 - side });
+            self.queue
+                .push(at, None, Item::Reset { connection, side: opposite(side) });
         }
     }
 
     /// Schedules a read of buffered data, unless reads are paused or one is already scheduled.
     pub(super) fn schedule_read(&mut self, connection: u64, side: usize) {
         let Some(link) = self.connections.get_mut(&connection) else { return };
-        let end = &mut link.ends[1 - side];
+        let end = &mut link.ends[opposite(side)];
         if end.open && !end.reads_paused && !end.reading && !link.pipes[side].unread.is_empty() {
             end.reading = true;
             self.queue.push(self.now, None, Item::Read { connection, side });
         }
     }
 
+    /// Executes a read that `schedule_read` has queued: delivers one write, and schedules the next read.
     pub(super) fn read(&mut self, connection: u64, side: usize, trace: &mut dyn Trace) -> Option<Stepped> {
-        let end = &mut self.connections.get_mut(&connection)?.ends[1 - side];
+        let end = &mut self.connections.get_mut(&connection)?.ends[opposite(side)];
         end.reading = false;
         if !end.open || end.reads_paused {
             return None;
@@ -218,24 +225,25 @@ impl<M: Machine> World<M> {
 
         // The window update takes one link delay to reach the sender.
         if !link.pipes[side].unsent.is_empty() {
-            let back = self.now + link.pipes[1 - side].spec.delay;
+            let back = self.now + link.pipes[opposite(side)].spec.delay;
             self.queue.push(back, None, Item::Acknowledge { connection, side });
         }
 
-        let end = &mut link.ends[1 - side];
+        let end = &mut link.ends[opposite(side)];
         let process = end.process;
-        let conn = conn_of(connection, 1 - side);
+        let conn = conn_of(connection, opposite(side));
         if !write.fin {
             let input = Input::Bytes { conn, bytes: write.bytes };
             let earlier = write.held_by.into_iter().collect();
             return Some(self.feed(process, input, Some(write.cause), earlier, trace));
         }
 
+        // The write is a FIN, which closes the receiving end.
         end.open = false;
         let why = CloseReason::Finished;
         end.loss_reason = if link.pipes[side].cut.is_some() { LostWhy::Cut } else { LostWhy::Closed(why) };
         let loss_reason = end.loss_reason;
-        self.discard_unsent(connection, 1 - side, loss_reason, write.cause);
+        self.discard_unsent(connection, opposite(side), loss_reason, write.cause);
         self.remove_if_finished(connection);
         Some(self.feed(process, Input::Closed { conn, why }, Some(write.cause), Vec::new(), trace))
     }
@@ -243,23 +251,23 @@ impl<M: Machine> World<M> {
     /// The other end of a connection, and its process.
     pub(crate) fn peer(&self, conn: ConnId) -> Option<(ProcessId, ConnId)> {
         let (connection, side) = split(conn);
-        Some((self.end(connection, 1 - side)?.process, conn_of(connection, 1 - side)))
+        Some((self.end(connection, opposite(side))?.process, conn_of(connection, opposite(side))))
     }
 
-    /// What the peer has written, and this end has not read.
+    /// The number of bytes that the peer has written, and that the end `conn` has not read.
     pub(crate) fn undelivered_bytes(&self, conn: ConnId) -> Option<u64> {
         let (connection, side) = split(conn);
-        let pipe = &self.connections.get(&connection)?.pipes[1 - side];
+        let pipe = &self.connections.get(&connection)?.pipes[opposite(side)];
         Some(pipe.in_transit().chain(&pipe.unread).map(Write::len).sum())
     }
 
     // --- teardown ---
 
-    /// Resets both ends, and frees at once what this one has not read.
+    /// Resets both ends of a connection. The data that the end `conn` has not read is discarded at once.
     pub(crate) fn reset_connection(&mut self, conn: ConnId) {
         let (connection, side) = split(conn);
         let Some(link) = self.connections.get_mut(&connection) else { return };
-        let pipe = mem::take(&mut link.pipes[1 - side]);
+        let pipe = mem::take(&mut link.pipes[opposite(side)]);
         for write in pipe.unread.iter().chain(pipe.in_transit()).filter(|write| !write.fin) {
             self.lose(conn, write.cause, write.len(), LostIn::Flight, LostWhy::Closed(CloseReason::Reset), write.cause);
         }
@@ -277,7 +285,7 @@ impl<M: Machine> World<M> {
         trace: &mut dyn Trace,
     ) -> Option<Stepped> {
         // An RST must not overtake a held frame.
-        if let Some(at) = self.held_until(connection, 1 - side) {
+        if let Some(at) = self.held_until(connection, opposite(side)) {
             self.queue.push(at, cause, Item::Reset { connection, side });
             return None;
         }
@@ -297,7 +305,7 @@ impl<M: Machine> World<M> {
 
         let because = Cause::from(stepped.event);
         self.discard_unsent(connection, side, LostWhy::Closed(why), because);
-        self.discard_unread(connection, 1 - side, LostWhy::Closed(why), because);
+        self.discard_unread(connection, opposite(side), LostWhy::Closed(why), because);
         self.remove_if_finished(connection);
         Some(stepped)
     }
@@ -310,17 +318,18 @@ impl<M: Machine> World<M> {
         link.ends[side].loss_reason = why;
 
         // A connecting end that has not received the SYN-ACK yet is about to open, so it needs the RST too.
-        let peer_needs_reset = link.ends[1 - side].open || (side == 1 && !link.established);
+        let peer_needs_reset = link.ends[opposite(side)].open || (side == ACCEPTING && !link.established);
         let is_silent = link.ends[side].silent;
+        // `why` describes the data sent to this end. For the data that it was sending, the dead process is the sender.
         let unsent_why = if why == LostWhy::ReceiverDied { LostWhy::SenderDied } else { why };
         self.discard_unsent(connection, side, unsent_why, cause);
-        self.discard_unread(connection, 1 - side, why, cause);
+        self.discard_unread(connection, opposite(side), why, cause);
 
         if !peer_needs_reset {
             self.remove_if_finished(connection);
         } else if !is_silent && let Some(at) = self.arrival(connection, side, self.now) {
             self.queue
-                .push(at, Some(cause), Item::Reset { connection, side: 1 - side });
+                .push(at, Some(cause), Item::Reset { connection, side: opposite(side) });
         }
     }
 
@@ -333,7 +342,7 @@ impl<M: Machine> World<M> {
             .flatten();
         let lost: Vec<_> = unsent.filter(|write| !write.fin).collect();
         for write in lost {
-            self.lose(conn_of(connection, 1 - side), write.cause, write.len(), LostIn::SendBuffer, why, cause);
+            self.lose(conn_of(connection, opposite(side)), write.cause, write.len(), LostIn::SendBuffer, why, cause);
         }
     }
 
@@ -345,7 +354,7 @@ impl<M: Machine> World<M> {
             link.pipes[side].read(write.len());
         }
         for write in lost.into_iter().filter(|write| !write.fin) {
-            let conn = conn_of(connection, 1 - side);
+            let conn = conn_of(connection, opposite(side));
             self.lose(conn, write.cause, write.len(), LostIn::SendBuffer, LostWhy::SenderDied, cause);
         }
         self.remove_if_finished(connection);
@@ -360,7 +369,7 @@ impl<M: Machine> World<M> {
             pipe.read(write.len());
         }
         for write in lost.into_iter().filter(|write| !write.fin) {
-            self.lose(conn_of(connection, 1 - side), write.cause, write.len(), LostIn::ReceiveBuffer, why, cause);
+            self.lose(conn_of(connection, opposite(side)), write.cause, write.len(), LostIn::ReceiveBuffer, why, cause);
         }
     }
 

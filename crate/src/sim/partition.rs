@@ -2,6 +2,7 @@
 //! exponential backoff. As in TCP, no data is reordered, or dropped while its sender has power.
 
 use super::Machine;
+use super::link::{ACCEPTING, CONNECTING, opposite};
 use super::process::ProcessId;
 use super::queue::Item;
 use super::trace::Cause;
@@ -24,6 +25,7 @@ pub(super) struct Outages {
 
 #[derive(Debug, Clone)]
 struct Undelivered {
+    /// When the first segment failed to arrive. The retransmission backoff counts from here.
     since: Instant,
     /// The segments in their original order of arrival.
     items: Vec<(Item, Option<Cause>)>,
@@ -53,8 +55,8 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// Schedules the retransmissions to a host that has power again. Those on connections from before the power cut get
-    /// an RST.
+    /// Schedules the retransmissions to a host that has power again. The host no longer knows the connections from
+    /// before the power cut, so a peer that retransmits on one of them gets an RST.
     pub(super) fn restore_power(&mut self, host: ProcessId, by: EventId) {
         self.schedule_retransmissions(|(_, to)| to == host, by);
 
@@ -65,17 +67,17 @@ impl<M: Machine> World<M> {
                 {
                     let at = next_retransmission(since, self.now, DATA_TIMEOUT);
                     self.queue
-                        .push(at, Some(by.into()), Item::Reset { connection: *connection, side: 1 - side });
+                        .push(at, Some(by.into()), Item::Reset { connection: *connection, side: opposite(side) });
                 }
             }
         }
     }
 
-    /// Schedules the next retransmission on each pipe for whose sender and receiver `concerns` holds.
-    fn schedule_retransmissions(&mut self, concerns: impl Fn((ProcessId, ProcessId)) -> bool, by: EventId) {
+    /// Schedules the next retransmission on each pipe that `selects` accepts. Its argument is (sender, receiver).
+    fn schedule_retransmissions(&mut self, selects: impl Fn((ProcessId, ProcessId)) -> bool, by: EventId) {
         let undelivered: Vec<(u64, usize)> = self.outages.undelivered.keys().copied().collect();
         for (connection, side) in undelivered {
-            if !self.between(connection, side).is_some_and(&concerns) {
+            if !self.between(connection, side).is_some_and(&selects) {
                 continue;
             }
 
@@ -91,26 +93,27 @@ impl<M: Machine> World<M> {
     /// Keeps a segment for retransmission if its link is cut or it is a SYN to a powered-off host. Otherwise returns
     /// the item.
     pub(super) fn defer_if_unreachable(&mut self, item: Item, cause: Option<Cause>) -> Option<Item> {
+        // The fast path: without an outage, only a SYN can be undeliverable, if its target is powered off.
         if self.outages.cuts.is_empty() && self.outages.undelivered.is_empty() && !matches!(item, Item::Syn { .. }) {
             return Some(item);
         }
 
+        // `side` is that of the segment's sender. A `Reset` item names its receiver.
         let (connection, side) = match item {
-            Item::Syn { connection } => (connection, 0),
-            Item::SynAck { connection } => (connection, 1),
+            Item::Syn { connection } => (connection, CONNECTING),
+            Item::SynAck { connection } => (connection, ACCEPTING),
             Item::Arrive { connection, side } => (connection, side),
-            Item::Reset { connection, side } => (connection, 1 - side),
+            Item::Reset { connection, side } => (connection, opposite(side)),
             _ => return Some(item),
         };
 
         let Some((from, to)) = self.between(connection, side) else { return Some(item) };
         let is_powered_off = matches!(item, Item::Syn { .. }) && self.process(to).is_some_and(|host| host.powered_off);
         let outages = &mut self.outages;
+        let is_cut = outages.cuts.contains_key(&(from, to));
         // Even on a restored link, a segment must queue behind those that still await retransmission.
-        if !is_powered_off
-            && !outages.cuts.contains_key(&(from, to))
-            && !outages.undelivered.contains_key(&(connection, side))
-        {
+        let has_backlog = outages.undelivered.contains_key(&(connection, side));
+        if !is_powered_off && !is_cut && !has_backlog {
             return Some(item);
         }
 

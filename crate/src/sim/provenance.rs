@@ -3,9 +3,13 @@
 use super::trace::{Event, EventKind, Events};
 use crate::node::{EffectKind, EventId, Note};
 
-/// The direct causes of `event`, without duplicates. The event that scheduled it comes first. Then come the additional
-/// causes recorded on the event and on the effect that scheduled it, the write that it concerns, and the causes of its
-/// own effects for which `followed` returns true.
+/// The direct causes of `event`, without duplicates, in this order:
+///
+/// 1. the event that scheduled it;
+/// 2. the additional causes recorded on `event`;
+/// 3. the additional causes recorded on the effect that scheduled it;
+/// 4. for lost or buffered data, the event that wrote the data;
+/// 5. the targets of its `FollowsFrom` notes, and the causes of those of its effects that `followed` accepts.
 ///
 /// Every cause precedes `event`, so a traversal always terminates.
 pub fn causes(events: &impl Events, event: &Event, followed: impl Fn(&EffectKind) -> bool) -> Vec<EventId> {

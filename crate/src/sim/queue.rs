@@ -167,6 +167,7 @@ impl Queue {
         Some(Entry { at, cause, item })
     }
 
+    /// Removes every scheduled fault, and frees its slot.
     pub fn remove_faults(&mut self) {
         self.heap.retain(|Reverse((_, _, slot))| {
             let removed = self.slots[*slot as usize].take_if(|(_, item)| matches!(item, Item::Fault { .. }));

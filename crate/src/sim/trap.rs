@@ -6,6 +6,7 @@
 use super::Machine;
 use super::fault::Fault;
 use super::frame_fault::{FrameAction, REQUEST_CORRELATION_ID_AT, RESPONSE_CORRELATION_ID_AT, WriteId, int_at};
+use super::link::ACCEPTING;
 use super::process::ProcessId;
 use super::queue::Item;
 use super::trace::Cause;
@@ -13,8 +14,8 @@ use super::world::World;
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
 
-/// When the connection closes after a response that the reader has chosen to lose: late enough to see the producer
-/// wait.
+/// How long after `lose_next_response` has dropped a response the connection closes. It is long enough for the user to
+/// see the producer wait.
 const CLOSES_AFTER: Duration = Duration::from_ms(1_000);
 
 /// Selects a frame and the fault to inject. `client` is the process that opened the connection.
@@ -23,6 +24,7 @@ pub struct Trap {
     pub client: ProcessId,
     pub server: ProcessId,
     pub api_key: i16,
+    /// Whether the fault affects a response, rather than a request.
     pub response: bool,
     /// Which of the matching frames is affected, counted from 1.
     pub nth: u64,
@@ -35,7 +37,9 @@ struct TrapState {
     /// Whether the trap's `client` is ignored.
     is_for_any_client: bool,
     armed: bool,
+    /// The number of matching frames since the trap was armed.
     seen: u64,
+    /// The frame that has triggered the trap.
     triggered_by: Option<WriteId>,
 }
 
@@ -75,7 +79,8 @@ impl<M: Machine> World<M> {
         self.traps.set.len() - 1
     }
 
-    /// Cuts the connection in place of the server's next response of this API. Each further call loses one more.
+    /// Drops the server's next response of this API, to any client, and cuts its connection. If earlier calls are still
+    /// pending, this one applies to the response after theirs.
     pub(crate) fn lose_next_response(&mut self, server: ProcessId, api_key: i16) {
         let nth = 1 + self.responses_to_lose(server) as u64;
         let action = FrameAction::CutBefore(CLOSES_AFTER);
@@ -86,6 +91,7 @@ impl<M: Machine> World<M> {
             .push(TrapState { trap, is_for_any_client: true, armed: true, seen: 0, triggered_by: None });
     }
 
+    /// How many calls of `lose_next_response` for this server are still pending.
     pub(crate) fn responses_to_lose(&self, server: ProcessId) -> usize {
         self.traps
             .set
@@ -101,7 +107,8 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// Drops the scheduled faults, and disarms the traps. A paused process then never resumes, so nothing waits for it.
+    /// Drops the scheduled faults, and disarms the traps. That includes any scheduled resumption, so paused processes
+    /// refuse connections from now on. Otherwise clients would wait for them.
     pub(crate) fn cancel_faults(&mut self) {
         self.queue.remove_faults();
         self.refuses_while_paused = true;
@@ -133,7 +140,7 @@ impl<M: Machine> World<M> {
             return;
         }
 
-        let is_response = side == 1;
+        let is_response = side == ACCEPTING;
         let (client, server) = if is_response { (receiver, sender) } else { (sender, receiver) };
         let traps = &mut self.traps;
         let api_key = if is_response { traps.take_open_request(connection, bytes) } else { request_api_key(bytes) };
@@ -146,6 +153,7 @@ impl<M: Machine> World<M> {
                 continue;
             }
 
+            // A trap for responses remembers each matching request, to recognize its response later.
             if trap.response
                 && !is_response
                 && let Some(correlation_id) = int_at(bytes, REQUEST_CORRELATION_ID_AT)

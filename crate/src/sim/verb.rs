@@ -5,6 +5,7 @@
 use super::{Fault, FrameAction, ProcessId};
 use crate::node::Duration;
 
+/// Declares `Verb` and the conversions to and from its names. Each row is `Variant = "name" | "alias" | ...`.
 macro_rules! verbs {
     ($($variant:ident = $name:literal $(| $alias:literal)*,)*) => {
         /// A [`Fault`] without its target and parameters.

@@ -1,7 +1,7 @@
 //! The simulation state (processes, links, clock and queue) and the step function.
 
 use super::hash::TraceHash;
-use super::link::{Connection, LinkSpec};
+use super::link::{Connection, LinkSpec, opposite};
 use super::partition::Outages;
 use super::process::{Process, ProcessId, ProcessRun, ProcessSpec, ProcessState};
 use super::queue::{Entry, Item, Queue, QueuedCommand};
@@ -72,9 +72,11 @@ pub struct World<M> {
     pub(super) setup: WorldSetup,
     pub(super) rng: Rng,
     pub(super) now: Instant,
+    /// The branch of the timeline that new events belong to.
     branch: u32,
     next_ordinal: u64,
     hash: TraceHash,
+    /// Whether `hash` covers the inputs and effects of nodes. See `skip_hashing`.
     hashes_inputs: bool,
     pub(super) queue: Queue,
     pub(super) processes: Vec<Process<M>>,
@@ -244,6 +246,7 @@ impl<M: Machine> World<M> {
                 stepped.change = Some(Change::CommandLost { process, call });
                 Some(stepped)
             }
+            // The process has closed the connection since it wrote.
             Item::Written { process, conn, .. } if self.own_end(process, conn).is_none() => None,
             Item::Written { process, conn, up_to, .. } => {
                 Some(self.feed(process, Input::Written { conn, up_to }, cause, Vec::new(), trace))
@@ -296,7 +299,7 @@ impl<M: Machine> World<M> {
             | Item::Slice { process, .. }
             | Item::Tick { process, .. } => Some(*process),
             Item::Command(queued) => Some(queued.process),
-            Item::Read { connection, side } => self.end(*connection, 1 - *side).map(|end| end.process),
+            Item::Read { connection, side } => self.end(*connection, opposite(*side)).map(|end| end.process),
             Item::Reset { connection, side } => self.end(*connection, *side).map(|end| end.process),
             _ => None,
         };
@@ -349,7 +352,7 @@ impl<M: Machine> World<M> {
         let mut effects = std::mem::take(&mut self.scratch);
         effects.clear();
         // The node consumes the input, so the trace needs a copy.
-        let kept = trace.keeps().then(|| input.clone());
+        let input_copy = trace.keeps().then(|| input.clone());
         let now = self.clock(process);
         if let Some(owner) = self.processes.get_mut(process.0 as usize) {
             owner.machine.handle(At { event: id, now }, input, &mut effects);
@@ -364,7 +367,7 @@ impl<M: Machine> World<M> {
         }
         self.set_timer(process, id);
 
-        match kept {
+        match input_copy {
             Some(input) => {
                 let what = EventKind::Handled { process, input, effects };
                 trace.event(Event { id, at: self.now, cause, earlier, what });
@@ -407,12 +410,12 @@ impl<M: Machine> World<M> {
             timer.queued = None;
         }
 
-        let (wanted, since) = timer.wanted?;
+        let (wanted, set_by) = timer.wanted?;
         if wanted > now {
             self.queue_tick(process);
             return None;
         }
-        Some(self.feed(process, Input::Tick, Some(since.into()), Vec::new(), trace))
+        Some(self.feed(process, Input::Tick, Some(set_by.into()), Vec::new(), trace))
     }
 
     /// Asks the node for its deadline after `event`, and makes sure that a tick is queued for it.
@@ -431,6 +434,7 @@ impl<M: Machine> World<M> {
         self.queue_tick(process);
     }
 
+    /// Queues a tick for the process's deadline, unless one is already queued for that time or earlier.
     fn queue_tick(&mut self, process: ProcessId) {
         let now = self.now;
         let Some(owner) = self.process_mut(process) else { return };
@@ -577,6 +581,7 @@ impl<M: Machine> World<M> {
     }
 }
 
+/// Splits causes into the one that schedules an item, and the additional ones.
 fn causes(because: Option<Causes>) -> (Option<Cause>, Vec<EventId>) {
     match because {
         None => (None, Vec::new()),

@@ -1,4 +1,8 @@
 //! One attempt of an admin call: its requests, and the lookups of leaders and coordinators that route them.
+//!
+//! A call is written as straight-line code that sends requests through an [`Attempt`]. That code is run again from the
+//! start after each response. A request that already has a response returns it at once. The first one that has none
+//! returns `Failure::Send`, which `?` passes up to the client, and the client then sends it.
 
 use std::sync::Arc;
 
@@ -33,7 +37,8 @@ impl From<Exception> for Failure {
 pub type Attempted<T> = Result<T, Failure>;
 pub type PartitionResults<T> = BTreeMap<TopicPartition, Result<T, Exception>>;
 
-/// Starts the attempt over if the error is retriable. An unknown topic is reported at once.
+/// Starts the attempt over if the error is retriable. Any other error is left to the caller. That includes
+/// UNKNOWN_TOPIC_OR_PARTITION, so that an unknown topic is reported at once.
 pub fn retry_if_possible(error_code: i16) -> Attempted<()> {
     let error = ErrorCode(error_code);
     if error.is_retriable() && error != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION { Err(Failure::Retry) } else { Ok(()) }
@@ -59,7 +64,8 @@ impl<'a> Attempt<'a> {
         Attempt(responses.iter())
     }
 
-    /// Sends the request that `build` makes from the API version and the milliseconds left until the deadline.
+    /// Returns the next recorded response. If there is none, asks the client to send the request that `build` makes
+    /// from the API version and the milliseconds left until the deadline.
     pub(super) fn exchange<M: Message>(
         &mut self,
         route: Route,
@@ -112,6 +118,7 @@ impl<'a> Attempt<'a> {
         if response.brokers.is_empty() { Err(Failure::Retry) } else { Ok(response) }
     }
 
+    /// The brokers by id, from a Metadata request for no topics.
     pub fn brokers(&mut self) -> Attempted<BTreeMap<i32, ClusterNode>> {
         Ok(brokers(&self.metadata(Some(BTreeSet::new()))?))
     }
@@ -143,12 +150,13 @@ impl<'a> Attempt<'a> {
             }
         }
 
+        // Every partition starts with an error as its result, which its leader's response then replaces.
         let mut by_leader: BTreeMap<i32, Vec<TopicPartition>> = BTreeMap::new();
         for partition in partitions {
             let error = match leaders.get(&(&*partition.topic, partition.partition)) {
                 Some(leader) if brokers.contains_key(leader) => {
                     by_leader.entry(*leader).or_default().push(partition.clone());
-                    ErrorCode::UNKNOWN_SERVER_ERROR // Until the response has an entry for it.
+                    ErrorCode::UNKNOWN_SERVER_ERROR
                 }
                 Some(_) => ErrorCode::LEADER_NOT_AVAILABLE,
                 None => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,

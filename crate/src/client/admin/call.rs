@@ -3,13 +3,13 @@
 use super::attempt::{Attempt, Attempted, Failure};
 use super::outgoing::{Outgoing, Route};
 use crate::client::coordinator::Coordinator;
-use crate::client::network::{Completion, Network, Request, Sent, UnsupportedVersion};
+use crate::client::network::{Completion, Network, Request, SendOptions, UnsupportedVersion};
 use crate::client::outbox::Outbox;
 use crate::node::{AdminCommand, At, CallId, Duration, EventId, Exception, ExtendedAdminCommand, Instant};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum State {
-    /// The function runs next at this time.
+    /// The call's function (see `attempt`) runs next at this time. `Instant::ZERO` means at once.
     Due(Instant),
     /// The request waits to be sent. `contacted` says whether a connection to its broker has been attempted.
     Unsent {
@@ -18,15 +18,17 @@ enum State {
     InFlight,
 }
 
-/// The details of timing and causes in which calls differ. Trace hashes and share links depend on them.
+/// Details of timing and of recorded causes that differ between the calls of tools and of commands. They must not be
+/// unified, because trace hashes and share links depend on them.
 #[derive(Debug, Clone, Copy)]
 struct Policy {
-    /// Timers count whole multiples of this.
+    /// The resolution of the call's timers, in microseconds.
     tick_us: u64,
     backoff_min: Duration,
     /// Whether the call sets a timer of its own while no broker is available.
     waits_for_broker: bool,
-    /// Whether the call has a single request. It is then that request's cause, and an unsupported version fails it.
+    /// Whether the call has only one request. The trace then names the call as that request's cause, and an
+    /// unsupported version fails the call at once.
     has_one_request: bool,
 }
 
@@ -41,6 +43,7 @@ impl Policy {
         Policy { backoff_min: Duration::from_ms(1), has_one_request: false, ..self }
     }
 
+    /// The current time, rounded down to the resolution of the timers.
     fn now(self, at: At) -> Instant {
         Instant(at.now.mono.0 / self.tick_us * self.tick_us)
     }
@@ -65,6 +68,7 @@ pub(super) struct Call {
 impl Call {
     pub fn new(id: CallId, command: Option<AdminCommand>, timeout: Duration, backoff: Duration, at: At) -> Call {
         use ExtendedAdminCommand::{AlterConfigs, CreatePartitions, CreateTopic};
+        // Extended commands are timed like a tool's calls, except for these three, which extend ordinary commands.
         let policy = match command {
             Some(AdminCommand::Extended(CreateTopic { .. } | CreatePartitions { .. } | AlterConfigs { .. })) => {
                 Policy::COMMAND
@@ -171,6 +175,7 @@ impl Call {
                     .get_or_insert_with(|| Coordinator::new(key.clone()))
                     .ready(network, outbox)
             }
+            // The connection attempt has failed, so the broker is looked up again.
             Route::Resolved(broker) if contacted && network.is_disconnected(broker.id) => {
                 self.start_over(network, outbox.at);
                 return Ok(true);
@@ -181,6 +186,7 @@ impl Call {
             }
         };
 
+        // There is no node to send to yet.
         let Some(node) = node else {
             match request.route {
                 Route::Broker(_) | Route::Leader(_) => network.metadata.request_update(),
@@ -198,9 +204,9 @@ impl Call {
         let left = Duration(self.deadline.0.saturating_sub(self.policy.now(outbox.at).0));
         let timeout_ms = i32::try_from(left.as_ms()).unwrap_or(i32::MAX);
         let earlier = self.policy.has_one_request.then_some(self.called_by);
-        let sent = Sent { earlier: earlier.as_slice(), ..Sent::to(node) };
+        let options = SendOptions { earlier: earlier.as_slice(), ..SendOptions::to(node) };
 
-        match request.body.send(network, sent, self.id, timeout_ms, outbox) {
+        match request.body.send(network, options, self.id, timeout_ms, outbox) {
             Err(unsupported) if self.policy.has_one_request => return Err(unsupported),
             Err(UnsupportedVersion) => network.fail_unsupported(node, Request::Admin(self.id), outbox),
             Ok(()) => {}

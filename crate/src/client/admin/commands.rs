@@ -1,4 +1,5 @@
-//! Each [`AdminCommand`] as a function of its responses. The commands for a coordinator are in `coordinated`.
+//! Runs each [`AdminCommand`]: it sends the command's requests through an [`Attempt`], and builds the reply. The
+//! commands for a coordinator are in `coordinated`.
 //!
 //! Two commands have no equivalent in Kafka's Admin API: listing the offsets of a specific replica, as Kafka's
 //! debugging tools do, and fetching from a specific replica, as consumers fetch from followers.
@@ -39,7 +40,7 @@ use crate::wire::{ErrorCode, Message};
 const FIRST_DELETION_BY_ID: i16 = 6;
 
 /// The `replica_id` with which ListOffsets reads any replica's log.
-const DEBUGGING: i32 = -2;
+const DEBUGGING_REPLICA_ID: i32 = -2;
 
 pub(super) const READ_UNCOMMITTED: i8 = 0;
 pub(super) const READ_COMMITTED: i8 = 1;
@@ -53,17 +54,21 @@ const GROUP_RESOURCE: i8 = 32;
 const FETCH_BYTES_MAX: i32 = 1_048_576;
 
 pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    // Only the extended commands can ask for validation alone.
+    let validate_only = false;
     match command {
-        AdminCommand::CreateTopics { topics } => create_topics(topics, false, attempt).map(|_| Reply::Done),
+        AdminCommand::CreateTopics { topics } => create_topics(topics, validate_only, attempt).map(|_| Reply::Done),
         AdminCommand::DeleteTopics { topics } => delete_topics(topics, attempt),
-        AdminCommand::CreatePartitions { topic, total } => create_partitions(topic, total, None, false, attempt),
+        AdminCommand::CreatePartitions { topic, total } => {
+            create_partitions(topic, total, None, validate_only, attempt)
+        }
         AdminCommand::DescribeCluster => describe_cluster(attempt),
         AdminCommand::DescribeConfigs { resource } => {
             let configs = describe_configs(resource, attempt)?;
             Ok(Reply::Configs(configs.into_iter().map(|config| config.entry).collect()))
         }
         AdminCommand::AlterConfigs { resource, changes } => {
-            alter_configs(resource, changes, Vec::new(), false, attempt)
+            alter_configs(resource, changes, Vec::new(), validate_only, attempt)
         }
         AdminCommand::ElectLeaders { partition, unclean } => elect_leader(partition, unclean, attempt),
         AdminCommand::DeleteRecords { partition, offset } => delete_records(partition, offset, attempt),
@@ -106,13 +111,14 @@ fn first<T>(entries: Vec<T>) -> Attempted<T> {
     entries.into_iter().next().ok_or(Failure::Retry)
 }
 
-/// Fails on any error. Unlike [`check`], it keeps an empty message.
+/// Fails on any error, without a retry. Unlike [`check`], it does not replace an empty message with the default one.
 fn check_final(error_code: i16, message: Option<&str>) -> Attempted<()> {
     exceptions::check(error_code).map_err(|error| exception_with(error, message).into())
 }
 
-/// The first error among the results of a controller operation. Other than the two errors below, even a retriable error
-/// is final, because the operation may have been applied.
+/// The reply for a controller operation, from the error code and message of each of its results. NOT_CONTROLLER and
+/// THROTTLING_QUOTA_EXCEEDED are retried. Any other error fails the call, even a retriable one, because the operation
+/// may have been applied.
 fn controller_reply(results: impl IntoIterator<Item = (i16, Option<String>)>) -> Attempted<Reply> {
     for (error_code, message) in results {
         if matches!(ErrorCode(error_code), ErrorCode::NOT_CONTROLLER | ErrorCode::THROTTLING_QUOTA_EXCEEDED) {
@@ -212,7 +218,8 @@ fn locate(resource: ConfigResource) -> (Route, i8, String) {
 
 pub(super) fn describe_configs(resource: ConfigResource, attempt: &mut Attempt<'_>) -> Attempted<Vec<DescribedConfig>> {
     let (route, resource_type, name) = locate(resource);
-    let build = move |_, _| requests::describe_configs(resource_type, slice::from_ref(&name), false);
+    let include_synonyms = false;
+    let build = move |_, _| requests::describe_configs(resource_type, slice::from_ref(&name), include_synonyms);
     let response: DescribeConfigsResponse = send(attempt, route, build)?;
     let result = first(response.results)?;
     check(result.error_code, result.error_message.as_deref())?;
@@ -226,7 +233,8 @@ pub(super) fn describe_configs(resource: ConfigResource, attempt: &mut Attempt<'
     Ok(entries.collect())
 }
 
-/// Applies each change with the operation at its index. A change without one sets its value or deletes its key.
+/// Changes the configs of a resource. `operations[i]`, if present, is the `AlterConfigOp.OpType` of `changes[i]`.
+/// Otherwise a change with a value sets its key, and one without a value deletes it.
 pub(super) fn alter_configs(
     resource: ConfigResource,
     changes: Vec<(String, Option<String>)>,
@@ -358,23 +366,23 @@ fn describe_quorum(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     Ok(Reply::Quorum(state.unwrap_or_default()))
 }
 
-/// Lists an offset on the partition's leader or, if `of` is given, on that broker, whose errors are not retried.
+/// Lists an offset on the partition's leader or, if `broker` is given, on that broker, whose errors are not retried.
 pub(super) fn list_offset(
     partition: TopicPartition,
     timestamp: i64,
     isolation_level: i8,
-    of: Option<i32>,
+    broker: Option<i32>,
     attempt: &mut Attempt<'_>,
 ) -> Attempted<OffsetAndTimestamp> {
-    let route = of.map_or_else(|| Route::Leader(partition.clone()), Route::Broker);
+    let route = broker.map_or_else(|| Route::Leader(partition.clone()), Route::Broker);
     let response: ListOffsetsResponse = send(attempt, route, move |_, timeout_ms| ListOffsetsRequest {
-        replica_id: if of.is_some() { DEBUGGING } else { requests::CONSUMER },
+        replica_id: if broker.is_some() { DEBUGGING_REPLICA_ID } else { requests::CONSUMER },
         isolation_level,
         ..requests::list_offsets(slice::from_ref(&partition), timestamp, timeout_ms)
     })?;
 
     let found = first(first(response.topics)?.partitions)?;
-    if of.is_none() {
+    if broker.is_none() {
         retry_if_possible(found.error_code)?;
     }
     check_final(found.error_code, None)?;
@@ -387,8 +395,8 @@ pub(in crate::client) fn found_offset(found: &ListOffsetsPartitionResponse) -> O
     OffsetAndTimestamp { offset: found.offset, timestamp: found.timestamp, leader_epoch }
 }
 
-fn fetch_replica(partition: TopicPartition, offset: i64, of: i32, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
-    let response: FetchResponse = send(attempt, Route::Broker(of), move |_, _| {
+fn fetch_replica(partition: TopicPartition, offset: i64, broker: i32, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let response: FetchResponse = send(attempt, Route::Broker(broker), move |_, _| {
         let partitions = vec![FetchPartition {
             partition: partition.partition,
             fetch_offset: offset,

@@ -19,7 +19,8 @@ use crate::wire::messages::describe_groups::{DescribeGroupsRequest, DescribeGrou
 use crate::wire::messages::describe_transactions::{DescribeTransactionsRequest, DescribeTransactionsResponse};
 use crate::wire::messages::offset_commit::OffsetCommitResponse;
 
-/// Describes a group of any protocol. As in Kafka, it tries ConsumerGroupDescribe first, then DescribeGroups.
+/// Describes a group of any protocol. As in Kafka, it tries ConsumerGroupDescribe first, then DescribeGroups. A group
+/// that exists and is neither a consumer group nor a classic group is then described as a share group.
 pub(super) fn describe_group(group: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let request = ConsumerGroupDescribeRequest { group_ids: vec![group.to_owned()], ..Default::default() };
     let mut described = consumer_group(attempt.send_to(group_route(group), request)?);
@@ -126,6 +127,7 @@ fn failure(error: ErrorCode, message: Option<String>) -> Failure {
     }
 }
 
+/// The exception's message if the error is GROUP_ID_NOT_FOUND. Other errors keep their default messages.
 fn not_found(error: ErrorCode, group: &str) -> Option<String> {
     (error == ErrorCode::GROUP_ID_NOT_FOUND).then(|| format!("Group {group} not found."))
 }
@@ -167,6 +169,7 @@ fn consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
             rack: member.rack_id,
             target_assignment: Some(assigned_partitions(member.target_assignment)),
             epoch: Some(member.member_epoch),
+            // The member type is −1 if unknown, 0 for the classic protocol and 1 for the consumer protocol.
             is_upgraded: (member.member_type >= 0).then_some(member.member_type == 1),
         },
     });

@@ -1,4 +1,4 @@
-//! Each [`ExtendedAdminCommand`] as a function of its responses.
+//! Runs each [`ExtendedAdminCommand`]: it sends the command's requests through an [`Attempt`], and builds the reply.
 
 use super::attempt::{Attempt, Attempted, Failure, check, result};
 use super::commands::{
@@ -32,11 +32,11 @@ pub(super) fn run(command: ExtendedAdminCommand, attempt: &mut Attempt<'_>) -> A
         }
         ExtendedAdminCommand::ListGroups => ExtendedReply::Groups(list_groups(attempt)?),
         ExtendedAdminCommand::DeleteGroup { group } => return delete_group(group, attempt),
-        ExtendedAdminCommand::ListGroupOffsets { group } => ExtendedReply::Offsets(
-            coordinated::list_offsets(&group, false, attempt)?
-                .into_iter()
-                .collect(),
-        ),
+        ExtendedAdminCommand::ListGroupOffsets { group } => {
+            let require_stable = false;
+            let offsets = coordinated::list_offsets(&group, require_stable, attempt)?;
+            ExtendedReply::Offsets(offsets.into_iter().collect())
+        }
         ExtendedAdminCommand::AlterGroupOffsets { group, offsets } => {
             return coordinated::alter_offsets(&group, &offsets, attempt);
         }
@@ -69,6 +69,7 @@ fn create_topic(topic: NewTopic, validate_only: bool, attempt: &mut Attempt<'_>)
         .map(|config| DescribedConfig {
             entry: ConfigEntry { name: config.name, value: config.value, is_sensitive: config.is_sensitive },
             source: config.config_source,
+            // CreateTopics does not report the type, and 0 is `ConfigType.UNKNOWN`.
             config_type: 0,
             is_read_only: config.read_only,
         });

@@ -45,7 +45,8 @@ pub(crate) struct AdminClient {
 
 impl AdminClient {
     pub fn new(client_id: String, config: &AdminConfig, rng: &Rng) -> AdminClient {
-        let metadata = Metadata::new(&config.connection, None, false, rng.fork("metadata"));
+        let allow_auto_topic_creation = false;
+        let metadata = Metadata::new(&config.connection, None, allow_auto_topic_creation, rng.fork("metadata"));
         let duration = |ms: i64| Duration::from_ms(ms.max(0).unsigned_abs());
         AdminClient {
             default_timeout: duration(config.default_api_timeout_ms),
@@ -82,6 +83,7 @@ impl AdminClient {
         at: At,
     ) -> Option<Result<T, Exception>> {
         let new_call = || Call::new(id, None, timeout.unwrap_or(self.default_timeout), self.retry_backoff, at);
+        // A tool has one call at a time, so a pending call is the one to continue.
         let mut call = self.calls.pop().unwrap_or_else(new_call);
 
         if let Some(result) = call.resume(function, &mut self.network, at) {
@@ -139,6 +141,7 @@ impl AdminClient {
         });
     }
 
+    /// Passes a FindCoordinator response to the calls that wait for it, and fails them if the lookup has failed.
     fn on_lookup(&mut self, key: &CoordinatorKey, done: &Completion, outbox: &mut Outbox<'_>) {
         self.calls.retain_mut(|call| {
             let coordinator = call
@@ -200,11 +203,11 @@ impl Driven for AdminClient {
         let before = self.calls.len();
         self.expire_commands(outbox);
         self.resume_commands(outbox);
-        let mut acted = self.calls.len() < before;
+        let mut made_progress = self.calls.len() < before;
 
         for (index, call) in self.calls.iter_mut().enumerate() {
             match call.send(&mut self.network, outbox) {
-                Ok(progress) => acted |= progress,
+                Ok(progress) => made_progress |= progress,
                 // Do not retry: the other nodes are assumed to support the same APIs.
                 Err(UnsupportedVersion) => {
                     let failure = attempt::unsupported(call.command.as_ref().map_or("", AdminCommand::name));
@@ -214,6 +217,6 @@ impl Driven for AdminClient {
                 }
             }
         }
-        acted
+        made_progress
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::client::coordinator::CoordinatorKey;
 use crate::client::group_offsets::LAST_VERSION_BY_NAME;
-use crate::client::network::{Network, Request, Sent, UnsupportedVersion};
+use crate::client::network::{Network, Request, SendOptions, UnsupportedVersion};
 use crate::client::outbox::Outbox;
 use crate::node::{CallId, ClusterNode, TopicPartition};
 use crate::wire::{ApiKey, Message};
@@ -38,7 +38,7 @@ pub(super) trait Body: Send + Sync {
     fn send(
         &self,
         network: &mut Network,
-        sent: Sent<'_>,
+        options: SendOptions<'_>,
         call: CallId,
         timeout_ms: i32,
         outbox: &mut Outbox<'_>,
@@ -49,17 +49,23 @@ impl<M: Message, F: Fn(i16, i32) -> M + Send + Sync> Body for F {
     fn send(
         &self,
         network: &mut Network,
-        sent: Sent<'_>,
+        options: SendOptions<'_>,
         call: CallId,
         timeout_ms: i32,
         outbox: &mut Outbox<'_>,
     ) -> Result<(), UnsupportedVersion> {
+        // These requests name their topics, so they cannot use the later versions that require topic ids.
         let latest = match ApiKey(M::SCHEMA.kind.key()) {
             ApiKey::OFFSET_COMMIT | ApiKey::OFFSET_FETCH => LAST_VERSION_BY_NAME,
             ApiKey::FETCH => LAST_FETCH_BY_NAME,
             _ => i16::MAX,
         };
-        network.send(Sent { latest, ..sent }, Request::Admin(call), |version| self(version, timeout_ms), outbox)
+        network.send(
+            SendOptions { latest, ..options },
+            Request::Admin(call),
+            |version| self(version, timeout_ms),
+            outbox,
+        )
     }
 }
 

@@ -41,6 +41,7 @@ pub(crate) fn list_offsets(
     for topic in &group.topics {
         for entry in topic.partitions.iter().filter(|entry| entry.error_code == 0) {
             let partition = TopicPartition { topic: topic.topic_name.clone(), partition: entry.partition_index };
+            // Insert in sorted order.
             let index = offsets.partition_point(|other| other.partition < partition);
             let offset = ShareOffset {
                 partition,

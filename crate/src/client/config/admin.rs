@@ -23,6 +23,7 @@ impl AdminConfig {
 
     /// All admin client config keys.
     pub fn known_keys() -> Vec<KnownKey> {
+        // Reading a minimal valid config records every key, with its default.
         let given = BTreeMap::from([("bootstrap.servers".to_owned(), "localhost:9092".to_owned())]);
         read(&given).map(|(_, known)| known).unwrap_or_default()
     }

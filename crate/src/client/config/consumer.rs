@@ -44,7 +44,8 @@ impl ConsumerConfig {
     /// Reads Kafka's keys for a consumer without a group: group keys are validated and listed in `no_effect`. Use
     /// [`ConsumerSettings::parse`] for groups and `auto.offset.reset=by_duration`.
     pub fn parse(given: &BTreeMap<String, String>) -> Result<ConsumerConfig, ConfigError> {
-        let (settings, _) = read(given, false)?;
+        let use_group = false;
+        let (settings, _) = read(given, use_group)?;
         if settings.reset_by_duration_ms.is_some() {
             let key = "auto.offset.reset";
             return Err(ConfigError::NotServed { key, value: given.get(key).cloned().unwrap_or_default() });
@@ -76,13 +77,16 @@ pub struct ConsumerSettings {
 impl ConsumerSettings {
     /// Reads Kafka's keys. `bootstrap.servers` is the only one without a default.
     pub fn parse(given: &BTreeMap<String, String>) -> Result<ConsumerSettings, ConfigError> {
-        read(given, true).map(|(settings, _)| settings)
+        let use_group = true;
+        read(given, use_group).map(|(settings, _)| settings)
     }
 
     /// All consumer config keys.
     pub fn known_keys() -> Vec<KnownKey> {
+        // Reading a minimal valid config records every key, with its default.
         let given = BTreeMap::from([("bootstrap.servers".to_owned(), "localhost:9092".to_owned())]);
-        read(&given, true).map(|(_, known)| known).unwrap_or_default()
+        let use_group = true;
+        read(&given, use_group).map(|(_, known)| known).unwrap_or_default()
     }
 }
 

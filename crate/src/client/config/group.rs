@@ -140,8 +140,8 @@ impl GroupConfig {
     }
 }
 
-/// Validates `group.instance.id`. Kafka does so when it derives the `client.id`, or else in the constructor, which
-/// wraps the exception.
+/// Validates `group.instance.id`, which has the same rules as a topic name. Without a `client.id`, Kafka checks it
+/// while it derives one, and throws the exception directly. Otherwise the constructor checks it, and wraps it.
 fn check_instance_id(id: &str, keys: &Reader<'_>) -> Result<(), ConfigError> {
     let Err(why) = check_topic_name(id) else { return Ok(()) };
     let invalid = Exception::new("InvalidConfigurationException", why.replacen("Topic name", "Group instance id", 1));

@@ -30,7 +30,7 @@ impl NoEffect {
     }
 }
 
-/// Keys of producers and consumers: security, metrics, buffers.
+/// Keys that all clients share: security, metrics, buffers.
 pub const BOTH: &[NoEffect] = &[
     NoEffect::new(
         "client.dns.lookup",

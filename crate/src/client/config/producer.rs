@@ -83,6 +83,7 @@ impl ProducerSettings {
 
     /// All producer config keys.
     pub fn known_keys() -> Vec<KnownKey> {
+        // Reading a minimal valid config records every key, with its default.
         let given = BTreeMap::from([("bootstrap.servers".to_owned(), "localhost:9092".to_owned())]);
         read(&given).map(|(_, known)| known).unwrap_or_default()
     }
@@ -158,14 +159,14 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
 
 /// The delivery timeout must cover `linger.ms` and one request. A shorter timeout is an error if it was set
 /// explicitly, and is raised otherwise.
-fn check_delivery_timeout(config: &mut ProducerConfig, given: bool) -> Result<(), ConfigError> {
+fn check_delivery_timeout(config: &mut ProducerConfig, is_explicit: bool) -> Result<(), ConfigError> {
     let one_attempt_ms = config.linger_ms.saturating_add(config.connection.request_timeout_ms);
     let minimum_ms = one_attempt_ms.min(i32::MAX.into());
     if config.delivery_timeout_ms >= minimum_ms {
         return Ok(());
     }
 
-    if given {
+    if is_explicit {
         let message = "delivery.timeout.ms should be equal to or larger than linger.ms + request.timeout.ms".to_owned();
         return Err(ConfigError::construction("producer", Exception::new("ConfigException", message)));
     }
@@ -180,6 +181,7 @@ fn compression(keys: &mut Reader<'_>) -> Result<Compression, ConfigError> {
     let lz4 = keys.int(Codec::Lz4.level_key(), default(Codec::Lz4), 1..=17)?;
     let zstd = keys.int(Codec::Zstd.level_key(), default(Codec::Zstd), -131_072..=22)?;
 
+    // `Compression::named` looks up the level by its config key, such as `compression.gzip.level`.
     let levels = [(Codec::Gzip, gzip), (Codec::Lz4, lz4), (Codec::Zstd, zstd)];
     let level = |key: &str| Some(levels.iter().find(|(codec, _)| codec.level_key() == key)?.1);
     Ok(Compression::named(&name, level).unwrap_or(Compression::NONE))
@@ -200,13 +202,13 @@ fn partitioner_class(keys: &mut Reader<'_>) -> Result<bool, ConfigError> {
 
 /// Conflicting acks or retries are an error if idempotence was enabled explicitly, and disable it otherwise. The
 /// in-flight limit is checked in both cases (ProducerConfig.postProcessAndValidateIdempotenceConfigs).
-fn check_idempotence(config: &mut ProducerConfig, given: bool) -> Result<(), ConfigError> {
+fn check_idempotence(config: &mut ProducerConfig, is_explicit: bool) -> Result<(), ConfigError> {
     if !config.idempotence {
         return Ok(());
     }
 
     if config.retries == 0 {
-        if given {
+        if is_explicit {
             let text = "Must set retries to non-zero when using the idempotent producer.";
             return Err(ConfigError::config(text.to_owned()));
         }
@@ -214,7 +216,7 @@ fn check_idempotence(config: &mut ProducerConfig, given: bool) -> Result<(), Con
     }
 
     if config.acks != -1 {
-        if given {
+        if is_explicit {
             let text = "Must set acks to all in order to use the idempotent producer. \
                         Otherwise we cannot guarantee idempotence.";
             return Err(ConfigError::config(text.to_owned()));

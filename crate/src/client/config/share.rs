@@ -52,10 +52,12 @@ impl ShareConsumerSettings {
         let is_explicit = take_mode(&mut given, ACKNOWLEDGEMENT_MODE, ["implicit", "explicit"], str::eq)?;
         let is_record_limit =
             take_mode(&mut given, ACQUIRE_MODE, ["batch_optimized", "record_limit"], str::eq_ignore_ascii_case)?;
+        // A blank group id gets the same error as a missing one, below.
         if given.get("group.id").is_some_and(|id| id.trim().is_empty()) {
             given.remove("group.id");
         }
 
+        // A constructor's exception is wrapped again, so that it names the share consumer.
         let ConsumerSettings { mut consumer, group, .. } =
             ConsumerSettings::parse(&given).map_err(|error| match error {
                 ConfigError::Thrown(Exception { cause: Some(cause), .. }) => construction_error(*cause),
@@ -88,7 +90,7 @@ impl ShareConsumerSettings {
     }
 }
 
-/// Removes a key that has two possible values. Returns whether it differs from the default.
+/// Removes a key that has two possible values, `default` and `other`. Returns whether its value is `other`.
 fn take_mode(
     given: &mut BTreeMap<String, String>,
     key: &str,

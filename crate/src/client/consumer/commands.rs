@@ -105,6 +105,7 @@ impl Consumer {
     }
 
     fn subscribe(&mut self, call: CallId, to: SubscribeTo, listener: bool, outbox: &mut Outbox<'_>) -> Started {
+        // As in Kafka, subscribing to no topics unsubscribes.
         if self.group().is_some() && to == SubscribeTo::Topics(Vec::new()) {
             return self.unsubscribe(call, outbox);
         }
@@ -175,6 +176,7 @@ impl Consumer {
         check_offsets(&offsets).map(|()| group_offsets::without_epochs(&offsets))
     }
 
+    /// Starts a commit. `commitAsync()` returns or throws at once, while `commitSync()` replies when it has finished.
     pub(super) fn commit(
         &mut self,
         kind: CommitKind,

@@ -18,12 +18,13 @@ pub(super) struct CompletedFetch {
     pub partition: TopicPartition,
     pub error: ErrorCode,
     pub next_fetch_offset: i64,
+    /// The leader epoch of the last batch that was read.
     pub last_epoch: Option<i32>,
     /// The events in which the response was received and the request was sent.
     pub causes: [EventId; 2],
     /// The preferred read replica, if the leader returned one (KIP-392).
     pub read_replica: Option<i32>,
-    /// How far the consumer's isolation level lets it read, or −1.
+    /// The high watermark, or with `read_committed` the last stable offset. It is −1 if unknown.
     pub end_offset: i64,
     /// Whether the one-time checks that precede the first read have passed.
     pub initialized: bool,
@@ -33,9 +34,13 @@ pub(super) struct CompletedFetch {
     current: Option<Batch<Bytes>>,
     /// Whether `current` has been added to a poll's result.
     reported: bool,
+    /// The records of `current` that have not been returned yet.
     records: VecDeque<ConsumerRecord>,
+    /// Why the next record cannot be read.
     failure: Option<Exception>,
+    /// The aborted transactions that reading has not reached yet, the latest first.
     aborted: Vec<AbortedTransaction>,
+    /// The producers that are inside an aborted transaction at the current offset.
     aborted_producers: BTreeSet<i64>,
     consumed: bool,
 }
@@ -124,6 +129,7 @@ impl CompletedFetch {
         Ok(taken)
     }
 
+    /// Advances to the next batch, and decodes its records into `records` unless the batch is skipped.
     fn next_batch(&mut self, config: &ConsumerConfig) -> Result<(), Exception> {
         // Compaction may have removed the last records of a batch, so advance to the end of its offset range.
         if let Some(batch) = self.current.take() {
@@ -158,6 +164,8 @@ impl CompletedFetch {
         if is_readable { Ok(()) } else { Err(self.unreadable()) }
     }
 
+    /// Whether a batch is hidden from the application: a control batch, or with `read_committed` an aborted one. Also
+    /// updates `aborted_producers`, so it must see every batch in order.
     fn should_skip(&mut self, batch: &Batch<Bytes>, config: &ConsumerConfig) -> bool {
         if config.isolation_level == IsolationLevel::ReadCommitted && batch.has_producer_id() {
             while let Some(transaction) = self.aborted.pop_if(|t| t.first_offset <= batch.last_offset()) {

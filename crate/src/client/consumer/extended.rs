@@ -1,4 +1,5 @@
-//! The consumer's side of [`ExtendedCommand`].
+//! Handles [`ExtendedCommand`]s for the consumer: the less common methods of KafkaConsumer, such as `pause()`,
+//! `wakeup()` and `currentLag()`, and variants of the common ones with more detailed replies.
 
 use super::Consumer;
 use super::commands::{Started, millis, no_assignment, no_group};
@@ -61,6 +62,7 @@ impl Consumer {
                 Ok(None)
             }
             ExtendedCommand::OffsetsForTimes { timestamps } => {
+                // Start the ordinary call, then mark it so that its reply includes timestamps and leader epochs.
                 self.offsets_for_times(call, timestamps, timeout_ms, outbox)?;
                 for query in self.offsets_calls.iter_mut().filter(|query| query.call == call) {
                     query.is_extended = true;
@@ -115,7 +117,8 @@ impl Consumer {
             || self.with_group(outbox, |group, _| group.cancel(call)) == Some(true)
     }
 
-    /// Moves each partition back to its position, and puts its batches at the front of the buffer again.
+    /// Takes back records that `poll()` has returned: moves each partition back to the given position, and puts its
+    /// batches at the front of the buffer again. The loop runs in reverse, so that the partitions keep their order.
     fn unread(
         &mut self,
         positions: &[(TopicPartition, OffsetAndMetadata)],

@@ -13,7 +13,7 @@ use crate::client::config::IsolationLevel;
 use crate::client::drive;
 use crate::client::logger::Logger;
 use crate::client::metadata::{NewLeader, node_address};
-use crate::client::network::{Completion, Outcome, Sent};
+use crate::client::network::{Completion, Outcome, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
 use crate::node::{ConsumerRecord, EventId, Exception, FetchedBatch, Note, TopicPartition};
@@ -75,13 +75,13 @@ impl Consumer {
             self.network.metadata.request_update();
         }
 
-        let mut acted = false;
+        let mut made_progress = false;
         for (node, requested) in by_node {
             if self.network.ready_or_wake(node, outbox) {
-                acted |= self.send_fetch(node, requested, outbox);
+                made_progress |= self.send_fetch(node, requested, outbox);
             }
         }
-        acted
+        made_progress
     }
 
     fn partition_request(&self, partition: &TopicPartition, position: Position) -> PartitionRequest {
@@ -139,8 +139,8 @@ impl Consumer {
             ..Default::default()
         };
 
-        let sent = Sent { latest, earlier: &earlier, ..Sent::to(node) };
-        let is_sent = self.network.send(sent, Request::Fetch, build, outbox).is_ok();
+        let options = SendOptions { latest, earlier: &earlier, ..SendOptions::to(node) };
+        let is_sent = self.network.send(options, Request::Fetch, build, outbox).is_ok();
         if is_sent {
             self.fetching.insert(node);
         }
@@ -153,6 +153,7 @@ impl Consumer {
             if let Some(session) = self.sessions.get_mut(&done.node) {
                 session.failed();
             }
+            // A response that could not be decoded is malformed. Otherwise the node did not respond at all.
             return match done.outcome {
                 Outcome::Response(_) => drive::close_connection(self, done.node, outbox),
                 _ => self.subscription.clear_read_replicas_on(done.node),
@@ -164,6 +165,7 @@ impl Consumer {
         let error = ErrorCode(response.error_code);
 
         let Some(session) = self.sessions.get_mut(&done.node) else { return };
+        // Resolve each entry of the response to a partition of the session, or to `None` if it is not in the session.
         let mut partitions = Vec::new();
         for topic in response.responses {
             for data in topic.partitions {
@@ -228,6 +230,7 @@ impl Consumer {
 
             match self.collect_from(&mut fetch, max - collected.records.len(), &mut collected, outbox) {
                 Ok(()) if fetch.is_consumed() => {
+                    // A partition that has returned data goes last in the next fetch, for fairness.
                     if fetch.size > 0 {
                         self.subscription.move_to_end(&fetch.partition);
                     }
@@ -248,6 +251,7 @@ impl Consumer {
         Ok(collected)
     }
 
+    /// Adds up to `max` records of one fetch to `collected`, and advances the partition's position.
     fn collect_from(
         &mut self,
         fetch: &mut CompletedFetch,
@@ -321,7 +325,8 @@ impl Consumer {
                 self.network.metadata.request_update();
                 Ok(())
             }
-            // A follower may lag or may have deleted the offset, so retry on the leader before resetting.
+            // If the fetch went to a follower, which may lag or may have deleted the offset, the guard clears that
+            // preference. The fetch is then retried on the leader before the position is reset.
             ErrorCode::OFFSET_OUT_OF_RANGE if self.subscription.clear_read_replica(partition) => Ok(()),
             ErrorCode::OFFSET_OUT_OF_RANGE => {
                 let position = position.describe(partition, &self.network.metadata);

@@ -77,6 +77,7 @@ struct GroupParts {
 #[derive(Debug, Clone)]
 pub(super) struct Consumer {
     config: Arc<ConsumerConfig>,
+    /// The duration of `auto.offset.reset=by_duration:…`, if that is set.
     reset_by_duration_ms: Option<i64>,
     group: Option<GroupParts>,
     plugins: ConsumerPlugins,
@@ -85,6 +86,7 @@ pub(super) struct Consumer {
     sessions: BTreeMap<i32, FetchSession>,
     /// Nodes with a fetch in flight.
     fetching: BTreeSet<i32>,
+    /// The fetched data that `poll()` has not returned yet, in the order of arrival.
     buffer: VecDeque<CompletedFetch>,
     poll: Option<Poll>,
     offsets_calls: Vec<OffsetsCall>,
@@ -141,13 +143,13 @@ impl Driven for Consumer {
             return true;
         }
 
-        let mut acted = self.advance_poll(outbox);
+        let mut made_progress = self.advance_poll(outbox);
         self.finish_position_calls(outbox);
-        acted |= self.send_offsets_calls(outbox);
-        acted |= self.finish_offsets_calls(outbox.event(), outbox);
-        acted |= self.finish_partitions_for(outbox);
-        acted |= self.advance_metadata_calls(outbox);
-        acted
+        made_progress |= self.send_offsets_calls(outbox);
+        made_progress |= self.finish_offsets_calls(outbox.event(), outbox);
+        made_progress |= self.finish_partitions_for(outbox);
+        made_progress |= self.advance_metadata_calls(outbox);
+        made_progress
     }
 
     fn end_round(&mut self, _: &mut Outbox<'_>) {
@@ -225,7 +227,8 @@ impl Consumer {
         topics
     }
 
-    /// Whether Kafka's consumer would handle the input in the application's thread.
+    /// Whether Kafka's consumer would handle the input in the application's thread. Only its classic implementation
+    /// does any work there, and only during a call.
     pub fn handles_in_call(&self, input: &Input) -> bool {
         let is_single_threaded = self
             .group
@@ -235,9 +238,9 @@ impl Consumer {
     }
 
     fn is_in_call(&self) -> bool {
-        self.poll.is_some()
-            || !(self.offsets_calls.is_empty() && self.position_calls.is_empty() && self.metadata_calls.is_empty())
-            || self.group().is_some_and(Group::is_in_call)
+        let has_lookup =
+            !self.offsets_calls.is_empty() || !self.position_calls.is_empty() || !self.metadata_calls.is_empty();
+        self.poll.is_some() || has_lookup || self.group().is_some_and(Group::is_in_call)
     }
 
     fn suspend_between_calls(&mut self) {
@@ -297,7 +300,7 @@ impl Consumer {
         }
         let Some(poll) = self.poll.clone() else { return false };
 
-        let mut acted = match self.update_positions(outbox) {
+        let mut made_progress = match self.update_positions(outbox) {
             Ok(sent) => sent,
             Err(exception) => return self.fail_poll(&poll, exception, outbox),
         };
@@ -317,14 +320,14 @@ impl Consumer {
                 outbox.reply(&earlier, poll.call, reply);
                 return true;
             }
-            Ok(_) => acted |= self.send_fetches(outbox),
+            Ok(_) => made_progress |= self.send_fetches(outbox),
         }
 
         if self.network.reached(poll.deadline_ms, outbox) {
             self.end_poll_empty(outbox);
             return true;
         }
-        acted
+        made_progress
     }
 
     fn end_poll_empty(&mut self, outbox: &mut Outbox<'_>) {
@@ -333,6 +336,7 @@ impl Consumer {
         }
     }
 
+    /// Ends the `poll()` with an exception. Always returns true, which callers pass on as "made progress".
     fn fail_poll(&mut self, poll: &Poll, exception: Exception, outbox: &mut Outbox<'_>) -> bool {
         self.poll = None;
         outbox.reply(&[poll.called_by, self.network.metadata.changed_by], poll.call, Reply::Failed(exception));

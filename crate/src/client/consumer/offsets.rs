@@ -6,7 +6,7 @@ use crate::client::admin::found_offset;
 use crate::client::config::IsolationLevel;
 use crate::client::exceptions::{timeout, topic_authorization};
 use crate::client::logger::Logger;
-use crate::client::network::{Completion, Outcome, Sent};
+use crate::client::network::{Completion, Outcome, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::client::{drive, topics};
 use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, OffsetAndTimestamp, Reply, TopicPartition};
@@ -108,7 +108,7 @@ impl Consumer {
 
     pub(super) fn send_offsets_calls(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
-        let mut acted = false;
+        let mut made_progress = false;
         for index in 0..self.offsets_calls.len() {
             let Some(query) = self.offsets_calls.get(index) else { continue };
             if query.not_before_ms > now_ms {
@@ -116,11 +116,12 @@ impl Consumer {
                 continue;
             }
 
-            acted |= self.look_up(query.unrequested(), Lookup::Call(query.call), outbox);
+            made_progress |= self.look_up(query.unrequested(), Lookup::Call(query.call), outbox);
         }
-        acted
+        made_progress
     }
 
+    /// Sends ListOffsets for these partitions and timestamps to each leader that is ready. Returns true if it sent any.
     fn look_up(&mut self, wanted: Vec<(TopicPartition, i64)>, lookup: Lookup, outbox: &mut Outbox<'_>) -> bool {
         let mut by_node: BTreeMap<i32, Vec<(TopicPartition, i64)>> = BTreeMap::new();
         for (partition, timestamp) in wanted {
@@ -130,13 +131,13 @@ impl Consumer {
             }
         }
 
-        let mut acted = false;
+        let mut made_progress = false;
         for (node, partitions) in by_node {
             if self.network.ready_or_wake(node, outbox) {
-                acted |= self.send_lookup(node, partitions, lookup.clone(), outbox);
+                made_progress |= self.send_lookup(node, partitions, lookup.clone(), outbox);
             }
         }
-        acted
+        made_progress
     }
 
     fn send_lookup(
@@ -180,8 +181,8 @@ impl Consumer {
         };
 
         let request = Request::ListOffsets { lookup: lookup.clone(), partitions: partitions.clone() };
-        let sent = Sent { earlier: &earlier, ..Sent::to(node) };
-        let is_sent = self.network.send(sent, request, build, outbox).is_ok();
+        let options = SendOptions { earlier: &earlier, ..SendOptions::to(node) };
+        let is_sent = self.network.send(options, request, build, outbox).is_ok();
 
         for (partition, timestamp) in partitions {
             match &lookup {
@@ -190,6 +191,7 @@ impl Consumer {
                         .now_ms()
                         .saturating_add(self.config.connection.request_timeout_ms);
                     let state = FetchState::AwaitReset { timestamp, not_before_ms, in_flight: is_sent };
+                    // The reset keeps its original cause.
                     let set_by = self.subscription.get(&partition).map(|assigned| assigned.set_by);
                     self.subscription.set(&partition, state, set_by.unwrap_or_default());
                 }

@@ -31,6 +31,7 @@ impl Consumer {
         let missing = self.subscription.in_state(needs_reset);
 
         let timestamp = self.reset_timestamp(outbox);
+        // Without a reset policy, the partitions return to `Initializing`, so that the next call checks them again.
         for partition in &missing {
             let set_by = self
                 .subscription
@@ -69,6 +70,7 @@ impl Consumer {
         }
     }
 
+    /// The result of a `position()`: the offset, or `None` while it is still being looked up.
     fn position(&mut self, waiting: &PositionCall, outbox: &mut Outbox<'_>) -> Result<Option<i64>, Exception> {
         if self.subscription.get(&waiting.partition).is_none() {
             return Err(illegal_state("You can only check the position for partitions assigned to this consumer."));

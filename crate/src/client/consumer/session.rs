@@ -36,6 +36,7 @@ pub(super) struct NextFetch {
 }
 
 impl FetchSession {
+    /// Whether requests are full fetches, which list all partitions, rather than incremental ones.
     fn is_full(&self) -> bool {
         self.epoch == INITIAL_EPOCH || self.id == INVALID_SESSION_ID
     }
@@ -88,7 +89,7 @@ impl FetchSession {
     }
 
     /// Updates the session from a response. Returns false if the response must be discarded, in which case the next
-    /// request is a full fetch.
+    /// request is a full fetch. `returned` has the response's partitions, with `None` for any not in the session.
     pub fn handle_response(&mut self, error: ErrorCode, session_id: i32, returned: &[Option<TopicPartition>]) -> bool {
         if error.is_error() {
             if error == ErrorCode::FETCH_SESSION_ID_NOT_FOUND {
@@ -100,6 +101,7 @@ impl FetchSession {
 
         let has_extra = returned.iter().any(Option::is_none);
         if self.is_full() {
+            // A full response must list exactly the requested partitions. It may also create a session.
             let omits = returned.len() != self.partitions.len();
             self.id = INVALID_SESSION_ID;
             self.epoch = INITIAL_EPOCH;
@@ -119,6 +121,7 @@ impl FetchSession {
         }
 
         if session_id == INVALID_SESSION_ID {
+            // The broker has closed the session.
             self.id = INVALID_SESSION_ID;
             self.epoch = INITIAL_EPOCH;
         } else {

@@ -1,4 +1,4 @@
-//! What a consumer reads, and what it waits for, for the page.
+//! A snapshot of a consumer that the page displays: its topics, positions, group membership and timers.
 
 use super::Consumer;
 use super::group::Group;

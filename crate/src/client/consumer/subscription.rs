@@ -215,7 +215,7 @@ impl Subscription {
             .collect()
     }
 
-    /// What a commit without arguments commits.
+    /// The positions of all partitions that have one. A commit without arguments commits these.
     pub fn positions(&self) -> Offsets {
         let entry = |partition: &TopicPartition| {
             let Position { offset, offset_epoch } = self.position(partition)?;

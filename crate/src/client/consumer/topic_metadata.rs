@@ -3,7 +3,7 @@
 use super::Consumer;
 use crate::client::exceptions::{exception, timeout, topic_authorization};
 use crate::client::metadata::describe_response;
-use crate::client::network::{Completion, Request, Sent};
+use crate::client::network::{Completion, Request, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::node::{CallId, EventId, Exception, ExtendedReply, Reply};
 use crate::wire::ErrorCode;
@@ -45,7 +45,7 @@ impl Consumer {
     /// Fails the calls that have timed out, and sends the requests that are due. Returns whether one was sent.
     pub(super) fn advance_metadata_calls(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let network = &mut self.network;
-        let mut acted = false;
+        let mut made_progress = false;
         self.metadata_calls.retain_mut(|waiting| {
             if network.reached(waiting.deadline_ms, outbox) {
                 let failure = timeout("Timeout expired while fetching topic metadata".to_owned());
@@ -64,17 +64,17 @@ impl Consumer {
                         allow_auto_topic_creation: self.config.allow_auto_create_topics,
                         ..Default::default()
                     };
-                    let sent = Sent { earlier: &[waiting.called_by], ..Sent::to(node) };
-                    network.submit(sent, Request::TopicMetadata(waiting.call), request, outbox);
+                    let options = SendOptions { earlier: &[waiting.called_by], ..SendOptions::to(node) };
+                    network.submit(options, Request::TopicMetadata(waiting.call), request, outbox);
                     waiting.in_flight = true;
-                    acted = true;
+                    made_progress = true;
                 }
                 Some(_) => {}
                 None => network.wake_at(Some(network.retry_at_ms(outbox))),
             }
             true
         });
-        acted
+        made_progress
     }
 
     pub(super) fn on_metadata_response(&mut self, call: CallId, done: &Completion, outbox: &mut Outbox<'_>) {

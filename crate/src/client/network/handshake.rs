@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::{Completion, Network, Outcome, Purpose, Sent, UnsupportedVersion};
+use super::{Completion, Network, Outcome, Purpose, SendOptions, UnsupportedVersion};
 use crate::client::connections::State;
 use crate::client::outbox::Outbox;
 use crate::network::peers::api_versions_request;
@@ -24,16 +24,16 @@ impl Network {
         let connect_event = connection.changed_by;
         connection.checking_api_versions(conn, &self.settings.backoffs, &mut self.rng);
         self.by_conn.insert(conn, node);
-        self.ask_api_versions(node, ApiVersionsRequest::SCHEMA.last_version, connect_event, outbox);
+        self.send_api_versions(node, ApiVersionsRequest::SCHEMA.last_version, connect_event, outbox);
         if let Some(connection) = self.connections.get_mut(&node) {
             connection.changed_by = outbox.event();
         }
     }
 
-    fn ask_api_versions(&mut self, node: i32, version: i16, cause: EventId, outbox: &mut Outbox<'_>) {
-        let sent = Sent { earlier: &[cause], ..Sent::to(node) };
+    fn send_api_versions(&mut self, node: i32, version: i16, cause: EventId, outbox: &mut Outbox<'_>) {
+        let options = SendOptions { earlier: &[cause], ..SendOptions::to(node) };
         // Cannot fail: the connection is open and this client chose the version.
-        let _ = self.send_frame(sent, Purpose::ApiVersions, version, &api_versions_request(), outbox);
+        let _ = self.send_frame(options, Purpose::ApiVersions, version, &api_versions_request(), outbox);
     }
 
     /// Completes the handshake, or repeats it with an older version. Returns `None` if the response is malformed.
@@ -54,13 +54,14 @@ impl Network {
         let conn = connection.conn()?;
 
         if error == ErrorCode::UNSUPPORTED_VERSION && requested > 0 {
+            // Retry with the broker's highest version, which must be lower than the rejected one.
             let named = response
                 .api_keys
                 .iter()
                 .find(|api| api.api_key == ApiKey::API_VERSIONS.0);
             let version = named.map_or(0, |api| api.max_version.clamp(0, requested - 1));
             let cause = connection.changed_by;
-            self.ask_api_versions(node, version, cause, outbox);
+            self.send_api_versions(node, version, cause, outbox);
             return Some(());
         }
 
@@ -74,6 +75,7 @@ impl Network {
             .iter()
             .find(|feature| feature.name == "transaction.version");
         let level = feature.map_or(0, |feature| feature.max_version_level);
+        // Tuples compare by their first field, so the level with the newest features epoch is kept.
         self.transaction_version = self
             .transaction_version
             .max((response.finalized_features_epoch, level));

@@ -11,7 +11,7 @@ mod wakeups;
 
 use bytes::Bytes;
 
-pub(super) use self::request::{Completion, Outcome, Request, Sent, UnsupportedVersion};
+pub(super) use self::request::{Completion, Outcome, Request, SendOptions, UnsupportedVersion};
 use crate::client::backoff::ExponentialBackoff;
 use crate::client::config::ConnectionConfig;
 use crate::client::connections::{Backoffs, Connection, InFlight, State};
@@ -23,12 +23,13 @@ use crate::ordered::BTreeMap;
 use crate::wire::messages::metadata::MetadataResponse;
 use crate::wire::{self, Message, RequestHeader};
 
+/// Who handles the response to a request: the network itself (ApiVersions and Metadata), or the client.
 #[derive(Debug, Clone)]
 pub(super) enum Purpose {
     ApiVersions,
     Metadata(Update),
     /// A request of the client that owns the network.
-    Of(Request),
+    Client(Request),
 }
 
 /// The configs that control connections.
@@ -39,6 +40,7 @@ struct Settings {
     reconnect_backoff_ms: i64,
     retry_backoff_ms: i64,
     max_idle_ms: i64,
+    /// Whether metadata.recovery.strategy is `rebootstrap`.
     rebootstraps: bool,
     rebootstrap_trigger_ms: i64,
     max_in_flight: usize,
@@ -71,11 +73,15 @@ pub(super) struct Network {
     client_id: String,
     settings: Settings,
     rng: Rng,
+    /// The state of the connection to each node, by node id.
     connections: BTreeMap<i32, Connection>,
+    /// The node id of each open connection.
     by_conn: BTreeMap<ConnId, i32>,
+    /// The node id of each pending connection attempt.
     by_token: BTreeMap<ConnectToken, i32>,
     next_token: u64,
     next_correlation_id: i32,
+    /// Whether a Metadata request awaits its response.
     update_in_flight: bool,
     /// When the current, so far unsuccessful, attempt to update the metadata began.
     update_attempt_since_ms: Option<i64>,
@@ -84,18 +90,21 @@ pub(super) struct Network {
     /// A connection has just closed, so the next metadata update is deferred. Others may close at the same instant, and
     /// Kafka's selector reports all of them before it attempts an update.
     defers_update: bool,
+    /// The event in which a connection was last lost. The trace names it as a cause of later connection attempts.
     changed_by: EventId,
     /// Addresses from FindCoordinator, which the metadata may not list.
     coordinators: BTreeMap<i32, Address>,
     /// Requests that failed outside `handle` and `poll`. The next `poll` reports them.
     failed: Vec<Completion>,
-    /// `submit` or `disconnect` was called since the last `poll`.
-    acted: bool,
+    /// `submit` or `disconnect` was called since the last `poll`, so the next `poll` reports progress.
+    has_unreported_progress: bool,
+    /// The earliest time at which the client has asked to be woken (see `wakeups`).
     wakeup_ms: Option<i64>,
-    /// The newest finalized-features epoch in an ApiVersions response, and its transaction.version.
+    /// The newest finalized-features epoch in an ApiVersions response, and the level of transaction.version in it.
     transaction_version: (i64, i16),
     /// No thread polls the network, so inputs stay unread and timers do not fire.
     pub is_suspended: bool,
+    /// The inputs that have arrived while the network is suspended.
     unread: Vec<Input>,
 }
 
@@ -124,7 +133,7 @@ impl Network {
             changed_by: EventId::default(),
             coordinators: BTreeMap::new(),
             failed: Vec::new(),
-            acted: false,
+            has_unreported_progress: false,
             wakeup_ms: None,
             transaction_version: (-1, 0),
             is_suspended: false,
@@ -168,7 +177,8 @@ impl Network {
     }
 
     pub fn has_transactions_v2(&self) -> bool {
-        self.transaction_version.1 >= 2
+        let (_features_epoch, level) = self.transaction_version;
+        level >= 2
     }
 
     pub fn add_coordinator(&mut self, node: i32, address: Address) {
@@ -215,6 +225,7 @@ impl Network {
             .connections
             .entry(node)
             .and_modify(|known| {
+                // The backoffs of the old host do not apply to a node that has moved.
                 if known.address.host != address.host {
                     *known = Connection::new(address.clone(), now_ms, &backoffs, rng);
                 }
@@ -231,25 +242,24 @@ impl Network {
         outbox.emit(&earlier, EffectKind::Connect { token, address });
     }
 
-    /// Sends a request to a node that is [`ready`](Self::ready). `build` makes the body for the version in use;
-    /// `earlier` are the events that the request waited for.
+    /// Sends a request to a node that is [`ready`](Self::ready). `build` makes the body for the negotiated version.
     pub fn send<M: Message>(
         &mut self,
-        sent: Sent<'_>,
+        options: SendOptions<'_>,
         request: Request,
         build: impl FnOnce(i16) -> M,
         outbox: &mut Outbox<'_>,
     ) -> Result<(), UnsupportedVersion> {
-        let version = self.version_for::<M>(sent.node)?.min(sent.latest);
+        let version = self.version_for::<M>(options.node)?.min(options.latest);
         let body = build(version);
-        self.send_frame(sent, Purpose::Of(request), version, &body, outbox)
+        self.send_frame(options, Purpose::Client(request), version, &body, outbox)
     }
 
     /// Like [`send`](Self::send), but an unsupported version arrives as a completion, like every other failure.
-    pub fn submit(&mut self, sent: Sent<'_>, request: Request, body: impl Message, outbox: &mut Outbox<'_>) {
-        self.acted = true;
-        if self.send(sent, request.clone(), |_| body, outbox).is_err() {
-            self.fail_unsupported(sent.node, request, outbox);
+    pub fn submit(&mut self, options: SendOptions<'_>, request: Request, body: impl Message, outbox: &mut Outbox<'_>) {
+        self.has_unreported_progress = true;
+        if self.send(options, request.clone(), |_| body, outbox).is_err() {
+            self.fail_unsupported(options.node, request, outbox);
         }
     }
 
@@ -260,37 +270,39 @@ impl Network {
             .push(Completion { request, node, version: -1, outcome: Outcome::Unsupported, sent_by });
     }
 
-    /// Closes a connection. Its requests complete in the next `poll`.
+    /// Closes the connection to a node that the client considers unresponsive. Its in-flight requests therefore
+    /// complete as `TimedOut`, in the next `poll`.
     pub fn disconnect(&mut self, node: i32, outbox: &mut Outbox<'_>) {
         let mut failed = Vec::new();
         self.close_connection(node, Outcome::TimedOut, &mut failed, outbox);
         self.failed.append(&mut failed);
-        self.acted = true;
+        self.has_unreported_progress = true;
     }
 
     fn send_frame<M: Message>(
         &mut self,
-        sent: Sent<'_>,
+        options: SendOptions<'_>,
         purpose: Purpose,
         version: i16,
         body: &M,
         outbox: &mut Outbox<'_>,
     ) -> Result<(), UnsupportedVersion> {
         let encode = |header: &RequestHeader| wire::encode_request(header, body).ok();
-        self.send_encoded(sent, purpose, M::SCHEMA.kind.key(), version, &encode, outbox)
+        self.send_encoded(options, purpose, M::SCHEMA.kind.key(), version, &encode, outbox)
     }
 
     /// Sends a frame and tracks it as in flight. It is not generic, so that it is compiled only once.
     fn send_encoded(
         &mut self,
-        sent: Sent<'_>,
+        options: SendOptions<'_>,
         purpose: Purpose,
         api_key: i16,
         version: i16,
         encode: &dyn Fn(&RequestHeader) -> Option<Vec<Slice>>,
         outbox: &mut Outbox<'_>,
     ) -> Result<(), UnsupportedVersion> {
-        let connection = self.connections.get_mut(&sent.node).ok_or(UnsupportedVersion)?;
+        // Callers check `ready` first, so the connection is open. That is why its absence has no error of its own.
+        let connection = self.connections.get_mut(&options.node).ok_or(UnsupportedVersion)?;
         let conn = connection.conn().ok_or(UnsupportedVersion)?;
 
         let correlation_id = self.next_correlation_id;
@@ -306,17 +318,17 @@ impl Network {
             correlation_id,
             version,
             sent_ms: now_ms,
-            timeout_ms: self.settings.request_timeout_ms.max(sent.min_timeout_ms),
+            timeout_ms: self.settings.request_timeout_ms.max(options.min_timeout_ms),
             ends_at: connection.bytes_sent,
             written: false,
-            expects_response: sent.expects_response,
+            expects_response: options.expects_response,
             purpose,
             sent_by: outbox.event(),
         });
 
-        let mut earlier = sent.earlier.to_vec();
+        let mut earlier = options.earlier.to_vec();
         earlier.push(connection.changed_by);
-        let batches = sent.batches.to_vec();
+        let batches = options.batches.to_vec();
         outbox.note(&earlier, Note::RequestSent { conn, api_key, api_version: version, correlation_id, batches });
         outbox.emit(&earlier, EffectKind::Send { conn, chunks });
         Ok(())
@@ -337,7 +349,7 @@ impl Network {
             Input::Closed { conn, .. } => {
                 if let Some(node) = self.by_conn.remove(&conn) {
                     outbox.note(&[], Note::Disconnected { conn });
-                    self.disconnected(node, Outcome::Disconnected, done, outbox);
+                    self.process_disconnection(node, Outcome::Disconnected, done, outbox);
                     self.defers_update = true;
                 }
             }
@@ -354,6 +366,7 @@ impl Network {
         }
     }
 
+    /// Handles the news that the send buffer has taken the first `up_to` bytes of a connection.
     fn written(&mut self, conn: ConnId, up_to: u64, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         let Some((node, connection)) = Self::of_conn(&self.by_conn, &mut self.connections, conn) else { return };
         connection.last_used_ms = outbox.now_ms();
@@ -373,6 +386,7 @@ impl Network {
         }
     }
 
+    /// The node id and the state of an open connection. It borrows only two fields, so callers can use the others.
     fn of_conn<'c>(
         by_conn: &BTreeMap<ConnId, i32>,
         connections: &'c mut BTreeMap<i32, Connection>,
@@ -392,7 +406,7 @@ impl Network {
             match connection.received.next_frame() {
                 Ok(None) => return,
                 Ok(Some(frame)) => {
-                    if self.frame(node, frame, done, outbox).is_none() {
+                    if self.handle_response(node, frame, done, outbox).is_none() {
                         // An unexpected or malformed response.
                         return self.close_connection(node, Outcome::Disconnected, done, outbox);
                     }
@@ -404,7 +418,13 @@ impl Network {
     }
 
     /// Handles a response frame. Returns `None` if it is malformed or does not match the oldest in-flight request.
-    fn frame(&mut self, node: i32, frame: Bytes, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) -> Option<()> {
+    fn handle_response(
+        &mut self,
+        node: i32,
+        frame: Bytes,
+        done: &mut Vec<Completion>,
+        outbox: &mut Outbox<'_>,
+    ) -> Option<()> {
         let connection = self.connections.get_mut(&node)?;
         let correlation_id = i32::from_be_bytes(*frame.first_chunk()?);
         // A broker responds in request order on each connection, so any other correlation id is a protocol error.
@@ -429,7 +449,7 @@ impl Network {
                 }
                 Some(())
             }
-            Purpose::Of(_) => {
+            Purpose::Client(_) => {
                 complete(node, request, Outcome::Response(frame), done);
                 Some(())
             }
@@ -437,7 +457,7 @@ impl Network {
     }
 
     fn connect_failed(&mut self, node: i32, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
-        self.disconnected(node, Outcome::Disconnected, done, outbox);
+        self.process_disconnection(node, Outcome::Disconnected, done, outbox);
         if let Some(connection) = self.connections.get(&node) {
             outbox.note(&[], Note::ConnectionFailed { node_id: node, attempts: connection.attempts() });
         }
@@ -445,7 +465,13 @@ impl Network {
 
     /// Fails the in-flight requests of a closed connection with `outcome`, oldest first, and requests a metadata update
     /// (NetworkClient.processDisconnection).
-    fn disconnected(&mut self, node: i32, outcome: Outcome, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
+    fn process_disconnection(
+        &mut self,
+        node: i32,
+        outcome: Outcome,
+        done: &mut Vec<Completion>,
+        outbox: &mut Outbox<'_>,
+    ) {
         let now_ms = outbox.now_ms();
         let Some(connection) = self.connections.get_mut(&node) else { return };
         connection.disconnected(now_ms, &self.settings.backoffs, &mut self.rng);
@@ -459,10 +485,11 @@ impl Network {
                     self.update_in_flight = false;
                 }
                 Purpose::ApiVersions => {}
-                Purpose::Of(_) => complete(node, request, outcome.clone(), done),
+                Purpose::Client(_) => complete(node, request, outcome.clone(), done),
             }
         }
 
+        // An update that was due may have been waiting for this connection, so its backoff starts.
         if self.is_update_due(now_ms) {
             self.metadata.failed_update(now_ms);
         }
@@ -490,37 +517,31 @@ impl Network {
                 outbox.note(&[cause], Note::Disconnected { conn });
             }
         }
-        self.disconnected(node, outcome, done, outbox);
+        self.process_disconnection(node, outcome, done, outbox);
     }
 
     /// Runs time-driven work: metadata updates, connection and request timeouts, and rebootstrap. Returns true if the
-    /// caller should run another iteration. `first` marks the first poll for the current input; later polls do not
-    /// retry an update that found no node.
-    pub fn poll(&mut self, first: bool, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) -> bool {
+    /// caller should run another iteration. `is_first_poll` is set for the first poll after an input.
+    pub fn poll(&mut self, is_first_poll: bool, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) -> bool {
         if self.is_suspended {
             return false;
         }
 
         let now_ms = outbox.now_ms();
-        let defers = std::mem::take(&mut self.defers_update);
-        if defers {
-            self.update_retry_ms = Some(now_ms);
-        }
-        let try_update = if first { !defers } else { self.update_retry_ms.is_none() };
-        let mut acted = try_update && self.maybe_update_metadata(outbox);
-        acted |= std::mem::take(&mut self.acted);
+        let mut made_progress = self.poll_metadata(is_first_poll, outbox);
+        made_progress |= std::mem::take(&mut self.has_unreported_progress);
 
-        let before = done.len();
+        let completed_before = done.len();
         done.append(&mut self.failed);
 
         let max_idle_ms = self.settings.max_idle_ms;
-        let late = self
+        let timed_out = self
             .connections
             .iter()
             .filter(|(_, c)| c.next_timeout_ms(max_idle_ms).is_some_and(|t| t <= now_ms));
-        for node in late.map(|(node, _)| *node).collect::<Vec<_>>() {
+        for node in timed_out.map(|(node, _)| *node).collect::<Vec<_>>() {
             self.close_connection(node, Outcome::TimedOut, done, outbox);
-            acted = true;
+            made_progress = true;
         }
 
         if self.rebootstrap_at_ms().is_some_and(|at_ms| at_ms <= now_ms) {
@@ -528,10 +549,26 @@ impl Network {
                 self.close_connection(node, Outcome::Disconnected, done, outbox);
             }
             self.rebootstrap(outbox);
-            acted = true;
+            made_progress = true;
         }
 
-        acted || done.len() > before
+        made_progress || done.len() > completed_before
+    }
+
+    /// Attempts a metadata update, unless it has to wait for the next input. Returns true if it made progress.
+    fn poll_metadata(&mut self, is_first_poll: bool, outbox: &mut Outbox<'_>) -> bool {
+        // A connection has just closed. A timer for this same instant lets other closes be reported before the update.
+        if std::mem::take(&mut self.defers_update) {
+            self.update_retry_ms = Some(outbox.now_ms());
+            return false;
+        }
+
+        // An earlier poll for this input has already scheduled a retry.
+        if !is_first_poll && self.update_retry_ms.is_some() {
+            return false;
+        }
+
+        self.maybe_update_metadata(outbox)
     }
 
     /// When the client rebootstraps, if the current attempt to update the metadata has not succeeded by then.
@@ -540,6 +577,7 @@ impl Network {
             return None;
         }
         let since_ms = self.update_attempt_since_ms?;
+        // The trigger time must be exceeded, not only reached, hence the extra millisecond.
         Some(
             since_ms
                 .saturating_add(self.settings.rebootstrap_trigger_ms)
@@ -588,8 +626,9 @@ impl Network {
     }
 }
 
+/// Appends the completion of a client's request to `done`. The network's own requests have no completion.
 fn complete(node: i32, request: InFlight, outcome: Outcome, done: &mut Vec<Completion>) {
-    if let Purpose::Of(context) = request.purpose {
+    if let Purpose::Client(context) = request.purpose {
         done.push(Completion { request: context, node, version: request.version, outcome, sent_by: request.sent_by });
     }
 }

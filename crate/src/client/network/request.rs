@@ -69,7 +69,7 @@ pub(in crate::client) enum Request {
 
 /// The destination, options and causes of a request.
 #[derive(Debug, Clone, Copy)]
-pub(in crate::client) struct Sent<'a> {
+pub(in crate::client) struct SendOptions<'a> {
     pub node: i32,
     /// False for acks=0: the request is complete once it is written.
     pub expects_response: bool,
@@ -77,14 +77,14 @@ pub(in crate::client) struct Sent<'a> {
     pub latest: i16,
     /// Extends `request.timeout.ms` for a request that the broker may hold for longer.
     pub min_timeout_ms: i64,
-    /// The events that it waited for.
+    /// The earlier events that the request waited for. The trace names them as its causes.
     pub earlier: &'a [EventId],
     /// The batches in a Produce request.
     pub batches: &'a [u64],
 }
 
-impl Sent<'_> {
-    pub fn to(node: i32) -> Sent<'static> {
-        Sent { node, expects_response: true, latest: i16::MAX, min_timeout_ms: 0, earlier: &[], batches: &[] }
+impl SendOptions<'_> {
+    pub fn to(node: i32) -> SendOptions<'static> {
+        SendOptions { node, expects_response: true, latest: i16::MAX, min_timeout_ms: 0, earlier: &[], batches: &[] }
     }
 }

@@ -1,6 +1,6 @@
 //! Schedules Metadata requests, selects their node, and triggers rebootstrap (NetworkClient.DefaultMetadataUpdater).
 
-use super::{Network, Purpose, Sent, UnsupportedVersion};
+use super::{Network, Purpose, SendOptions, UnsupportedVersion};
 use crate::client::connections::{Connection, State};
 use crate::client::logger::Logger;
 use crate::client::metadata::Update;
@@ -12,6 +12,7 @@ use crate::wire::messages::metadata::{MetadataRequest, MetadataResponse};
 /// The node to send to next, and whether any connection at all is ready.
 struct LeastLoaded {
     node: Option<i32>,
+    /// If this is set and `node` is `None`, the cluster is reachable, and the ready connections are only busy.
     any_ready: bool,
 }
 
@@ -29,7 +30,7 @@ impl Network {
     ) {
         let now_ms = outbox.now_ms();
         if self.settings.rebootstraps && ErrorCode(response.error_code) == ErrorCode::REBOOTSTRAP_REQUIRED {
-            // Forces a rebootstrap in the next poll.
+            // An attempt that began in the distant past has exceeded every trigger, so the next poll rebootstraps.
             self.update_attempt_since_ms = Some(i64::MIN / 4);
         } else if response.brokers.is_empty() {
             self.metadata.failed_update(now_ms);
@@ -50,6 +51,7 @@ impl Network {
     }
 
     /// Sends a Metadata request if one is due, connecting first if necessary (DefaultMetadataUpdater.maybeUpdate).
+    /// Returns true if it has sent a request, begun to connect or rebootstrapped.
     pub(super) fn maybe_update_metadata(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         self.update_retry_ms = None;
@@ -58,24 +60,25 @@ impl Network {
         }
 
         self.update_attempt_since_ms.get_or_insert(now_ms);
-        let mut acted = false;
+        let mut made_progress = false;
         let mut least_loaded = self.least_loaded(now_ms);
         // No known node is reachable, so restart from bootstrap.servers (KIP-899).
         if self.settings.rebootstraps && least_loaded.node.is_none() && !least_loaded.any_ready {
             self.rebootstrap(outbox);
-            acted = true;
+            made_progress = true;
             least_loaded = self.least_loaded(now_ms);
         }
 
         let retry_ms = Some(now_ms.saturating_add(self.settings.reconnect_backoff_ms.max(1)));
         let Some(node) = least_loaded.node else {
             self.update_retry_ms = retry_ms;
-            return acted;
+            return made_progress;
         };
         if self.can_send(node, now_ms) {
-            return self.send_metadata_request(node, outbox) || acted;
+            return self.send_metadata_request(node, outbox) || made_progress;
         }
 
+        // Open only one connection at a time for the sake of metadata.
         let connecting = |node: &i32| {
             self.connections
                 .get(node)
@@ -83,19 +86,19 @@ impl Network {
         };
         if !self.metadata.nodes().keys().any(connecting) && self.can_connect(node, now_ms) {
             self.connect(node, outbox);
-            acted = true;
+            made_progress = true;
         }
         self.update_retry_ms = retry_ms;
-        acted
+        made_progress
     }
 
     fn send_metadata_request(&mut self, node: i32, outbox: &mut Outbox<'_>) -> bool {
         let (body, update) = self.metadata.next_request(outbox.now_ms());
         let earlier = [self.metadata.changed_by, self.changed_by];
-        let sent = Sent { earlier: &earlier, ..Sent::to(node) };
+        let options = SendOptions { earlier: &earlier, ..SendOptions::to(node) };
         let result = self
             .version_for::<MetadataRequest>(node)
-            .and_then(|version| self.send_frame(sent, Purpose::Metadata(update), version, &body, outbox));
+            .and_then(|version| self.send_frame(options, Purpose::Metadata(update), version, &body, outbox));
 
         match result {
             Ok(()) => self.update_in_flight = true,
@@ -115,7 +118,8 @@ impl Network {
         let nodes: Vec<i32> = self.metadata.nodes().keys().copied().collect();
         let offset = self.rng.below(nodes.len() as u64) as usize;
         let mut any_ready = false;
-        let mut least = None;
+        // The best candidate of each kind so far: (requests in flight, node), node, and (last attempt, node).
+        let mut least_busy = None;
         let mut connecting = None;
         let mut connectable: Option<(i64, i32)> = None;
 
@@ -127,20 +131,20 @@ impl Network {
                 if load == 0 {
                     return LeastLoaded { node: Some(node), any_ready: true };
                 }
-                if least.is_none_or(|(other, _)| load < other) {
-                    least = Some((load, node));
+                if least_busy.is_none_or(|(lowest_load, _)| load < lowest_load) {
+                    least_busy = Some((load, node));
                 }
             } else if connection.is_some_and(Connection::is_preparing) {
                 connecting = Some(node);
             } else if self.can_connect(node, now_ms) {
-                let tried = connection.map_or(i64::MIN, |c| c.last_attempt_ms);
-                if connectable.is_none_or(|(other, _)| tried < other) {
-                    connectable = Some((tried, node));
+                let last_attempt_ms = connection.map_or(i64::MIN, |c| c.last_attempt_ms);
+                if connectable.is_none_or(|(oldest_ms, _)| last_attempt_ms < oldest_ms) {
+                    connectable = Some((last_attempt_ms, node));
                 }
             }
         }
 
-        let node = least
+        let node = least_busy
             .map(|(_, node)| node)
             .or(connecting)
             .or(connectable.map(|(_, node)| node));

@@ -1,7 +1,7 @@
-//! Timers of the client above the network.
+//! Lets the client that owns the network ask to be woken at a certain time. Only the earliest time is kept.
 //!
-//! They are cleared before each round of `drive`. Whatever still waits registers its instant again, so no timer
-//! outlives its reason.
+//! That time is cleared before each iteration of `drive`. Each part of the client that is still waiting then registers
+//! its time again, so a timer never has to be cancelled.
 
 use super::Network;
 use crate::client::outbox::Outbox;

@@ -24,6 +24,8 @@ struct TopicQueues {
     partitions: BTreeMap<i32, VecDeque<BatchId>>,
 }
 
+/// When a node last had batches ready, and when batches were last drained for it. A growing gap between the two means
+/// that the node accepts no requests.
 #[derive(Debug, Clone, Copy, Default)]
 struct NodeLatency {
     ready_ms: i64,
@@ -37,6 +39,7 @@ struct Settings {
     compression: Compression,
     linger_ms: i64,
     delivery_timeout_ms: i64,
+    /// partitioner.adaptive.partitioning.enable.
     adaptive: bool,
     availability_timeout_ms: i64,
     backoff: ExponentialBackoff,
@@ -64,7 +67,9 @@ pub(super) struct Accumulator {
     pub memory: BufferPool,
     batches: BTreeMap<BatchId, ProducerBatch>,
     topics: BTreeMap<String, TopicQueues>,
+    /// The partitions that must not be drained while they have a batch in flight, to keep their records in order.
     muted: BTreeSet<TopicPartition>,
+    /// The index at which the last drain of each node stopped, in the list of the partitions that it leads.
     drain_index: BTreeMap<i32, usize>,
     latencies: BTreeMap<i32, NodeLatency>,
     next_batch: BatchId,
@@ -78,11 +83,8 @@ pub(super) struct Accumulator {
 /// The result of `append`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Appended {
-    In {
-        batch: BatchId,
-        partition: TopicPartition,
-        is_new: bool,
-    },
+    /// The record is in `batch`. `is_new` is set if the batch was created for it.
+    In { batch: BatchId, partition: TopicPartition, is_new: bool },
     /// The caller must first allocate this many bytes of buffer.memory.
     NeedsMemory(u64),
 }
@@ -134,7 +136,8 @@ impl Accumulator {
     }
 
     /// Appends a record to the last batch of its partition, or to a new batch. If `partition` is `None`, the sticky
-    /// partitioner chooses one from `known`. `memory_granted` is the memory already allocated for a blocked caller.
+    /// partitioner chooses one from `known`, the topic's metadata. `memory_granted` is the memory already allocated for
+    /// a blocked caller.
     pub fn append(
         &mut self,
         record: &ProducerRecord,
@@ -145,6 +148,7 @@ impl Accumulator {
         now_ms: i64,
     ) -> Appended {
         let mut buffer = memory_granted;
+        // The loop starts over whenever the sticky partitioner switches to another partition.
         loop {
             let topic = self.topics.entry(record.topic.clone()).or_default();
             let chosen = partition.unwrap_or_else(|| topic.sticky.peek(known, &mut self.rng));
@@ -159,6 +163,7 @@ impl Accumulator {
                 if batch.try_append(record, waiter, now_ms) {
                     let id = batch.id;
                     let added = batch.size_in_bytes() - before;
+                    // No new batch is needed after all, so any memory that was allocated for one is released.
                     self.memory.deallocate(buffer.unwrap_or(0));
                     self.count_sticky_bytes(partition, &at, added, known);
                     return Appended::In { batch: id, partition: at, is_new: false };
@@ -215,7 +220,9 @@ impl Accumulator {
     /// Lets the sticky partitioner make a switch that it has deferred until the last batch is full. Returns whether it
     /// switched. A record with an explicit `partition` never causes a switch.
     fn partition_changed(&mut self, partition: Option<i32>, at: &TopicPartition, known: &TopicMetadata) -> bool {
-        partition.is_none() && self.all_batches_full(at) && self.produced(at, 0, true, known)
+        let added_bytes = 0;
+        let enable_switch = true;
+        partition.is_none() && self.all_batches_full(at) && self.produced(at, added_bytes, enable_switch, known)
     }
 
     /// Counts appended bytes towards the next switch, if the sticky partitioner chose the record's partition.
@@ -226,6 +233,7 @@ impl Accumulator {
         }
     }
 
+    /// Reports appended bytes to the topic's sticky partitioner. Returns whether it has switched partitions.
     fn produced(&mut self, at: &TopicPartition, bytes: u64, enable_switch: bool, known: &TopicMetadata) -> bool {
         let batch_size = self.settings.batch_size;
         let topic = self.topics.entry(at.topic.clone()).or_default();
@@ -234,7 +242,8 @@ impl Accumulator {
             .produced(bytes, batch_size, enable_switch, known, &mut self.rng)
     }
 
-    /// Finds the nodes that lead a partition with a sendable batch. `urgent` overrides linger.ms.
+    /// Finds the nodes that lead a partition with a sendable batch. `urgent` overrides linger.ms. Also gives each
+    /// topic's sticky partitioner the current queue lengths.
     pub fn ready(&mut self, metadata: &Metadata, urgent: bool, now_ms: i64) -> Ready {
         let mut ready = Ready::default();
         let skips_linger = urgent || self.closed || self.flushing;
@@ -249,6 +258,8 @@ impl Accumulator {
                 let leader = metadata.leader(&partition);
                 let front = queue.front().and_then(|id| self.batches.get_mut(id));
                 if let (Some(loads), Some(leader)) = (&mut loads, leader) {
+                    // A partition is no candidate while its leader has taken no batch for longer than
+                    // partitioner.availability.timeout.ms.
                     let latency = self.latencies.get(&leader);
                     let stuck = self.settings.availability_timeout_ms > 0
                         && front.is_some()
@@ -271,6 +282,7 @@ impl Accumulator {
                 let backing_off = batch.is_backing_off(now_ms);
                 let wait_ms = if backing_off { batch.retry_backoff_ms } else { self.settings.linger_ms };
                 let due_ms = batch.last_attempt_ms().saturating_add(wait_ms);
+                // A second batch in the queue means that the first had no more room.
                 let full = queue.len() > 1 || batch.is_full();
                 if !backing_off && (full || skips_linger || due_ms <= now_ms) {
                     ready.nodes.insert(leader);
@@ -387,6 +399,7 @@ impl Accumulator {
         self.insert(id, &partition, in_sequence);
     }
 
+    /// Puts a batch at the front of its queue or, with `in_sequence`, behind the batches with lower sequences.
     fn insert(&mut self, id: BatchId, partition: &TopicPartition, in_sequence: bool) {
         let sequence = |id: &BatchId| self.batches.get(id).map_or(NO_SEQUENCE, |b| b.producer.base_sequence);
         let mut at = 0;
@@ -395,8 +408,9 @@ impl Accumulator {
             let queue = topic.and_then(|topic| topic.partitions.get(&partition.partition));
             let base_sequence = sequence(&id);
             // Several in-flight batches can fail in turn. Pushing each to the front would reverse their order.
-            let before = |other: &&BatchId| (0..base_sequence).contains(&sequence(other));
-            at = queue.map_or(0, |queue| queue.iter().take_while(before).count());
+            // The range starts at 0 to exclude batches that have no sequence yet.
+            let has_lower_sequence = |other: &&BatchId| (0..base_sequence).contains(&sequence(other));
+            at = queue.map_or(0, |queue| queue.iter().take_while(has_lower_sequence).count());
         }
         self.queue(partition).insert(at, id);
     }
@@ -418,10 +432,12 @@ impl Accumulator {
         big.done = true;
         let ratio = big.compression_ratio.at_least_one();
 
+        // The size estimate was too low, so later batches of the topic assume no gain from compression.
         if let Some(topic) = self.topics.get_mut(&partition.topic) {
             topic.estimated_ratio = ratio;
         }
 
+        // Decode the records again, and append each to the last part or to a new one.
         let mut parts: Vec<BatchId> = Vec::new();
         let batch = Batch::new(bytes);
         let batch = batch.as_ref().ok();
@@ -455,6 +471,7 @@ impl Accumulator {
 
         self.close_parts(&parts, producer);
 
+        // Each part goes to the front of the queue, so the last part is inserted first.
         for part in parts.iter().rev() {
             if let (Some(idempotence), Some(batch)) = (&mut idempotence, self.batches.get(part)) {
                 idempotence.add_in_flight(batch);

@@ -40,6 +40,7 @@ pub(super) struct ProducerBatch {
     pub correlation_id: i32,
     /// The backoff before the next attempt. Its jitter is chosen when an attempt fails.
     pub retry_backoff_ms: i64,
+    /// Whether the batch is a part of a larger one that the broker rejected as too large.
     pub is_split: bool,
     /// The callbacks have fired, so a late response is ignored.
     pub done: bool,
@@ -53,11 +54,14 @@ pub(super) struct ProducerBatch {
     /// The sequence was reassigned after the batch was last sent.
     pub sequence_was_reset: bool,
     content: Content,
+    /// The size in bytes up to which records are appended.
     write_limit: usize,
     closed_for_appends: bool,
     last_attempt_ms: i64,
     last_append_ms: i64,
     leader_epoch: Option<i32>,
+    /// The value of `attempts` when a new leader epoch was last seen. While the two are equal, the current leader has
+    /// not been tried.
     attempts_when_leader_changed: u32,
 }
 
@@ -217,8 +221,9 @@ impl ProducerBatch {
     }
 
     pub fn is_backing_off(&self, now_ms: i64) -> bool {
-        let leader_changed = self.attempts > 0 && self.attempts == self.attempts_when_leader_changed;
-        self.attempts > 0 && !leader_changed && (now_ms - self.last_attempt_ms).max(0) < self.retry_backoff_ms
+        let has_untried_leader = self.attempts == self.attempts_when_leader_changed;
+        let waited_ms = (now_ms - self.last_attempt_ms).max(0);
+        self.in_retry() && !has_untried_leader && waited_ms < self.retry_backoff_ms
     }
 }
 

@@ -184,7 +184,8 @@ impl Producer {
             }
         }
 
-        // The topic id has left the metadata since the request was sent: the topic was deleted.
+        // The remaining batches matched no topic of the response. Their topic id has left the metadata since the
+        // request was sent, which means that the topic was deleted.
         for id in ids {
             self.complete_batch(id, PartitionResponse::of(ErrorCode::UNKNOWN_TOPIC_ID, None), sent_by, outbox);
         }
@@ -327,6 +328,7 @@ impl Producer {
         let note = Note::BatchCompleted { batch: id, base_offset: result.base_offset };
         outbox.note(&[sent_by, batch.created_by], note);
 
+        // With acks=0 there is no base offset (−1). The log append time is −1 unless the topic uses LogAppendTime.
         let last_call = batch.waiters.last().map(|waiter| waiter.call);
         for (index, waiter) in (0..).zip(&batch.waiters) {
             let metadata = RecordMetadata {
@@ -338,6 +340,7 @@ impl Producer {
                 },
             };
             self.plugins.on_acknowledgement(&metadata, None, waiter.call, outbox);
+            // An application that uses `PrepareSend` is also told which record ends the batch.
             if self.prepared.is_some() && last_call == Some(waiter.call) {
                 let position = ExtendedReply::InBatch { partition: partition.partition, is_last: true };
                 outbox.reply(&[], waiter.call, position.into());
@@ -353,6 +356,8 @@ impl Producer {
     fn fail_with_error(&mut self, id: BatchId, result: &PartitionResponse, outbox: &mut Outbox<'_>) {
         let Some(batch) = self.accumulator.batch(id) else { return };
         let partition = batch.partition.clone();
+        // As in Kafka, the batch's sequences count as a gap only if it has retries left. After the last retry, it is
+        // unknown whether the broker has written the batch.
         let adjust_sequences = i64::from(batch.attempts) < i64::from(self.config.retries);
         let error = result.error;
         outbox.note(&[batch.created_by, batch.moved_by], Note::BatchFailed { batch: id, error_code: error.0 });
@@ -377,7 +382,8 @@ impl Producer {
     }
 
     /// Fires each record's callback with the exception that `of_record` gives for its index. `failure` is that of the
-    /// whole batch. The batch keeps its memory until `Accumulator::remove`.
+    /// whole batch. For `adjust_sequences`, see `Idempotence::failed`. The batch keeps its memory until
+    /// `Accumulator::remove`.
     pub(super) fn fail_batch(
         &mut self,
         id: BatchId,
@@ -428,6 +434,7 @@ impl Producer {
         self.abort(&self.accumulator.incomplete(), reason, outbox)
     }
 
+    /// Fails the given batches with `reason`. Returns true if there were any.
     pub(super) fn abort(&mut self, ids: &[BatchId], reason: &Exception, outbox: &mut Outbox<'_>) -> bool {
         for id in ids {
             self.accumulator.unqueue(*id);

@@ -2,6 +2,7 @@
 //! TransactionManager, KIP-98 and KIP-360).
 //!
 //! A batch gets its sequence when it is first drained and keeps it across retries, unless an epoch bump resets the
+//! A sequence is "unresolved" if its batch expired without a response, so that the broker may or may not have it.
 //! partition's sequences. After a failure, the in-flight batch with the lowest sequence must be retried first.
 
 use super::accumulator::Accumulator;
@@ -189,9 +190,9 @@ impl Idempotence {
         entry.in_flight.remove(&key(batch));
     }
 
-    /// Handles a batch that has failed permanently. With `adjust`, its sequences are treated as a gap, which requires
-    /// an epoch bump.
-    pub fn failed(&mut self, batch: &ProducerBatch, exception: &Exception, adjust: bool) {
+    /// Handles a batch that has failed permanently. With `adjust_sequences`, the batch's sequences are treated as a
+    /// gap, which requires an epoch bump.
+    pub fn failed(&mut self, batch: &ProducerBatch, exception: &Exception, adjust_sequences: bool) {
         if is_fatal(exception) {
             self.state = State::Fatal(exception.clone());
         }
@@ -202,7 +203,7 @@ impl Idempotence {
 
         // In Kafka the second exception is a subclass of the first, so the same rule applies.
         let is_out_of_order = matches!(exception.class, "OutOfOrderSequenceException" | "UnknownProducerIdException");
-        if is_out_of_order || adjust {
+        if is_out_of_order || adjust_sequences {
             self.request_bump(&batch.partition);
         }
     }
@@ -233,7 +234,8 @@ impl Idempotence {
             .collect();
         for partition in resolvable {
             let entry = self.entry(&partition);
-            if entry.next_sequence.wrapping_sub(entry.last_acked_sequence) != 1 {
+            let is_fully_acknowledged = entry.next_sequence.wrapping_sub(entry.last_acked_sequence) == 1;
+            if !is_fully_acknowledged {
                 self.request_bump(&partition);
             }
             self.unresolved.remove(&partition);
@@ -317,6 +319,7 @@ impl Idempotence {
         }
     }
 
+    /// Whether `sequence` directly follows the last acknowledged sequence of the partition.
     fn is_next_sequence(&self, partition: &TopicPartition, sequence: i32) -> bool {
         let last = self
             .partitions

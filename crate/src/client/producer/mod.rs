@@ -73,9 +73,11 @@ pub(super) struct Producer {
     transactions: Option<Transactions>,
     /// Sent batches that have not completed, oldest first.
     in_flight: BTreeMap<TopicPartition, Vec<BatchId>>,
+    /// The calls that wait for metadata or for buffer memory, oldest first.
     blocked: VecDeque<BlockedCall>,
-    /// How long each topic's `PrepareSend` waited, which counts towards the `max.block.ms` of the next `Send`. It is
-    /// `None` before the first `PrepareSend`.
+    /// `PrepareSend` is the first half of a send: it waits for metadata, and a `Send` follows it. This map holds how
+    /// many milliseconds each topic's `PrepareSend` waited, which counts towards the `max.block.ms` of that `Send`.
+    /// It is `None` if the application has never used `PrepareSend`.
     prepared: Option<BTreeMap<String, i64>>,
     flushes: Vec<Flush>,
     closing: Option<Closing>,
@@ -168,7 +170,9 @@ impl Producer {
             plugins.partitioner = Some(Box::new(RoundRobinPartitioner::default()));
         }
 
-        let metadata = Metadata::new(&config.connection, Some(config.metadata_max_idle_ms), true, rng.fork("metadata"));
+        let allow_auto_topic_creation = true;
+        let max_idle_ms = Some(config.metadata_max_idle_ms);
+        let metadata = Metadata::new(&config.connection, max_idle_ms, allow_auto_topic_creation, rng.fork("metadata"));
         let network = Network::new(client_id, &config.connection, config.max_in_flight, metadata, rng.fork("network"));
         Producer {
             plugins,
@@ -257,11 +261,12 @@ impl Producer {
         self.close_if_done(outbox);
     }
 
+    /// Completes a pending `close()` if all work is done or its timeout has passed. Any remaining work fails.
     fn close_if_done(&mut self, outbox: &mut Outbox<'_>) {
         let Some(closing) = self.closing.clone() else { return };
         let in_transaction = self.transactions.as_ref().is_some_and(Transactions::is_ongoing);
         let is_sending = self.accumulator.has_undrained() || self.network.has_in_flight();
-        // A batch whose request has just timed out is no longer in flight, and not yet queued again.
+        // `incomplete` also covers a batch whose request has just timed out, and that is not queued again yet.
         let idle = !in_transaction && !is_sending && self.accumulator.incomplete().is_empty();
         let late = outbox.now_ms() >= closing.deadline_ms;
         if !idle && !late {

@@ -72,6 +72,8 @@ impl StickyPartitioner {
         partition
     }
 
+    /// Draws a partition: by weight if there are weights, and otherwise uniformly among the partitions with a leader.
+    /// If none has a leader, all partitions are candidates.
     fn next(&self, topic: &TopicMetadata, rng: &mut Rng) -> i32 {
         if let Some(load) = &self.load {
             let random = rng.below(load.last().map_or(0, |(sum, _)| *sum));

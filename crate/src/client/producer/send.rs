@@ -20,12 +20,23 @@ pub(super) enum Waiting {
     Memory { size: u64, since_ms: i64 },
 }
 
+/// The kinds of call that can block, with their arguments.
 #[derive(Debug, Clone)]
 pub(super) enum Blocked {
     Send(ProducerRecord),
-    PartitionsFor { topic: String },
-    TopicMetadata { topic: String },
-    PrepareSend { topic: String, partition: Option<i32>, known_version: Option<u32> },
+    PartitionsFor {
+        topic: String,
+    },
+    TopicMetadata {
+        topic: String,
+    },
+    /// The first half of a send, which only waits for metadata. The application already has the metadata of
+    /// `known_version`, so the reply includes metadata only if the version has changed.
+    PrepareSend {
+        topic: String,
+        partition: Option<i32>,
+        known_version: Option<u32>,
+    },
 }
 
 impl Blocked {
@@ -96,7 +107,7 @@ impl Producer {
         }
 
         self.network.metadata.add(&topic, now_ms);
-        // A send continues the wait of the `PrepareSend` before it.
+        // The time that a preceding `PrepareSend` has waited counts towards this send's max.block.ms.
         let waited_ms = match (&blocked.what, &mut self.prepared) {
             (Blocked::Send(_), Some(prepared)) => prepared.remove(&topic),
             _ => None,
@@ -110,6 +121,7 @@ impl Producer {
         self.wait_for_metadata(blocked, outbox);
     }
 
+    /// Whether the metadata has the call's topic and, if the call names one, its partition.
     fn is_known(&self, what: &Blocked) -> bool {
         let count = self.network.metadata.partition_count(what.topic());
         count.is_some_and(|count| what.partition().is_none_or(|partition| partition < count))
@@ -140,7 +152,8 @@ impl Producer {
             _ => format!("Topic {topic} not present in metadata after {max_ms} ms."),
         };
 
-        // Only the extended commands get a cause. The traces of scripts contain the exception without one.
+        // The topic's error becomes the exception's cause only for the extended commands. The exceptions of the other
+        // commands appear in the traces of scripts, where they have no cause.
         let is_extended = matches!(what, Blocked::TopicMetadata { .. } | Blocked::PrepareSend { .. });
         let failure = exceptions::timeout(message);
         match self.network.metadata.error(topic) {
@@ -154,6 +167,7 @@ impl Producer {
     pub(super) fn fail_call(&mut self, blocked: &BlockedCall, exception: Exception, outbox: &mut Outbox<'_>) {
         let earlier = [blocked.called_by, self.network.metadata.changed_by];
         let Blocked::Send(record) = &blocked.what else {
+            // The call has no callback. `PrepareSend` is part of a send, though, so its failure fails the transaction.
             if let (Blocked::PrepareSend { .. }, Some(transactions)) = (&blocked.what, &mut self.transactions)
                 && exceptions::is_api_exception(&exception)
             {
@@ -181,7 +195,7 @@ impl Producer {
     /// Resumes or times out blocked calls, in call order. Returns true if any call made progress.
     pub(super) fn unblock(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
-        let mut acted = false;
+        let mut made_progress = false;
         for blocked in std::mem::take(&mut self.blocked) {
             let expired = now_ms - blocked.since_ms >= self.config.max_block_ms;
             match blocked.waiting {
@@ -206,6 +220,7 @@ impl Producer {
                     if self.accumulator.memory.allocate(size) {
                         self.append(blocked, Some(size), outbox);
                     } else if expired {
+                        // Kafka's message reports the part of max.block.ms that was left after the wait for metadata.
                         let waited_ms = self.config.max_block_ms - (since_ms - blocked.since_ms);
                         let memory = &self.accumulator.memory;
                         let exception = memory.exhausted(size, waited_ms, self.config.batch_size);
@@ -217,9 +232,9 @@ impl Producer {
                     }
                 }
             }
-            acted = true;
+            made_progress = true;
         }
-        acted
+        made_progress
     }
 
     fn wait_again(&mut self, mut blocked: BlockedCall) {
@@ -301,6 +316,8 @@ impl Producer {
         Err(Exception::new("RecordTooLargeException", message))
     }
 
+    /// Appends the record of a `Send` to the accumulator, or blocks the call until there is memory. `granted` is the
+    /// memory that has already been allocated for it.
     fn append(&mut self, mut blocked: BlockedCall, granted: Option<u64>, outbox: &mut Outbox<'_>) {
         let Blocked::Send(record) = &blocked.what else { return };
         if let Some(transactions) = &self.transactions

@@ -7,7 +7,7 @@ use super::idempotence::State;
 use super::transaction::Transactions;
 use super::{Producer, Request};
 use crate::client::exceptions;
-use crate::client::network::{Sent, UnsupportedVersion};
+use crate::client::network::{SendOptions, UnsupportedVersion};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
 use crate::node::{Note, earliest};
@@ -18,7 +18,7 @@ use crate::wire::messages::produce::{PartitionProduceData, ProduceRequest, Topic
 
 /// The first Produce version that identifies topics by id (KIP-516).
 const PRODUCE_TOPIC_IDS: i16 = 13;
-/// The last stable version: 6 is not advertised by Kafka 4.3.
+/// The last stable version of InitProducerId. Kafka 4.3 does not advertise version 6.
 pub(super) const INIT_PRODUCER_ID_LATEST: i16 = 5;
 
 impl Producer {
@@ -55,6 +55,7 @@ impl Producer {
         self.send_producer_data(outbox)
     }
 
+    /// `run_sender` for a transactional producer, which sends its coordinator requests before any batch.
     fn run_transactional_sender(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let discarded = self.discard_batches(outbox);
         let has_batches = !self.accumulator.incomplete().is_empty();
@@ -69,6 +70,7 @@ impl Producer {
         if !transactions.holds_batches() {
             return self.send_producer_data(outbox) || discarded;
         }
+        // No batch may be sent now, but batches can still expire.
         let expired = self.expire(outbox.now_ms(), outbox);
         self.sender_wakeup_ms = self.next_expiry_ms();
         expired || discarded
@@ -79,6 +81,7 @@ impl Producer {
         let Some(transactions) = &self.transactions else { return false };
         let Some(reason) = transactions.discard_reason() else { return false };
         let mut ids = self.accumulator.incomplete();
+        // A batch without a sequence has never been sent.
         ids.retain(|id| {
             transactions.is_fatal() || self.accumulator.batch(*id).is_some_and(|batch| !batch.has_sequence())
         });
@@ -95,6 +98,7 @@ impl Producer {
         let retry_at_ms = now_ms.saturating_add(self.config.connection.retry_backoff_ms.max(1));
         let node = self.network.least_loaded_node(now_ms);
         let Some(node) = node.filter(|node| self.network.ready(*node, outbox)) else {
+            // If no node is even connecting, back off and refresh the metadata.
             if node.is_none_or(|node| self.network.is_unavailable(node, now_ms)) {
                 self.set_needs_id(retry_at_ms);
                 self.network.metadata.request_update();
@@ -104,14 +108,14 @@ impl Producer {
         };
 
         let earlier = [self.network.metadata.changed_by];
-        let sent = Sent { latest: INIT_PRODUCER_ID_LATEST, earlier: &earlier, ..Sent::to(node) };
+        let options = SendOptions { latest: INIT_PRODUCER_ID_LATEST, earlier: &earlier, ..SendOptions::to(node) };
         let build = |_| InitProducerIdRequest {
             transactional_id: None,
             transaction_timeout_ms: i32::MAX,
             ..Default::default()
         };
 
-        match self.network.send(sent, Request::InitProducerId, build, outbox) {
+        match self.network.send(options, Request::InitProducerId, build, outbox) {
             Ok(()) => self.set_state(State::AwaitingId),
             Err(UnsupportedVersion) => {
                 self.set_state(State::Fatal(exceptions::exception(ErrorCode::UNSUPPORTED_VERSION)));
@@ -130,6 +134,8 @@ impl Producer {
         self.set_state(State::NeedsId { not_before_ms });
     }
 
+    /// Drains the ready batches into one Produce request per node, and expires old batches. Returns true if it has
+    /// done either.
     fn send_producer_data(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let urgent = self.waits_for_memory() || self.transactions.as_ref().is_some_and(Transactions::is_ending);
@@ -168,12 +174,12 @@ impl Producer {
             }
         }
 
-        let acted = self.expire(now_ms, outbox) || !drained.is_empty();
+        let made_progress = self.expire(now_ms, outbox) || !drained.is_empty();
         for (node, batches) in drained {
             self.send_produce_request(node, batches, outbox);
         }
         self.sender_wakeup_ms = earliest(&[wakeup_ms, self.next_expiry_ms()]);
-        acted
+        made_progress
     }
 
     /// Whether max.in.flight.requests.per.connection is 1. A partition is then muted while it has a batch in flight, so
@@ -209,7 +215,7 @@ impl Producer {
 
         self.in_flight.retain(|_, ids| !ids.is_empty());
         let queued = self.accumulator.take_expired(now_ms);
-        let acted = !queued.is_empty() || !sent.is_empty();
+        let made_progress = !queued.is_empty() || !sent.is_empty();
         for id in queued {
             self.fail_expired(id, now_ms, outbox);
             self.accumulator.remove(id);
@@ -218,7 +224,7 @@ impl Producer {
         for id in sent {
             self.fail_expired(id, now_ms, outbox);
         }
-        acted
+        made_progress
     }
 
     fn fail_expired(&mut self, id: BatchId, now_ms: i64, outbox: &mut Outbox<'_>) {
@@ -296,9 +302,15 @@ impl Producer {
             topic_data,
             ..Default::default()
         };
-        let sent = Sent { expects_response: acks != 0, latest, earlier: &earlier, batches: &ids, ..Sent::to(node) };
+        let options = SendOptions {
+            expects_response: acks != 0,
+            latest,
+            earlier: &earlier,
+            batches: &ids,
+            ..SendOptions::to(node)
+        };
         let request = Request::Produce(ids.clone());
-        if self.network.send(sent, request, build, outbox).is_err() {
+        if self.network.send(options, request, build, outbox).is_err() {
             for id in ids {
                 let result = PartitionResponse::of(ErrorCode::UNSUPPORTED_VERSION, None);
                 self.complete_batch(id, result, outbox.event(), outbox);

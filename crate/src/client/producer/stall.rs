@@ -1,4 +1,4 @@
-//! Why a producer's sends make no progress, for the page.
+//! Diagnoses why a producer's sends make no progress, so that the page can show the reason.
 
 use super::Producer;
 use super::send::Waiting;
@@ -54,31 +54,42 @@ impl Producer {
         let topic = call.what.topic();
         let metadata = &self.network.metadata;
         let limit_ms = self.config.max_block_ms;
-        Some(match (&call.waiting, call.what.partition().zip(metadata.partition_count(topic))) {
-            (Waiting::Memory { .. }, _) => Stall::FullBuffer { limit_ms },
-            (_, Some((partition, count))) => Stall::UnknownPartition { topic, partition, count, limit_ms },
-            _ if metadata.error(topic).is_some() => Stall::UnknownTopic { topic, limit_ms },
-            _ => Stall::NoMetadata { topic, limit_ms },
-        })
+        if matches!(call.waiting, Waiting::Memory { .. }) {
+            return Some(Stall::FullBuffer { limit_ms });
+        }
+
+        // The call waits for metadata. If the topic is known, only the requested partition can be missing.
+        if let (Some(partition), Some(count)) = (call.what.partition(), metadata.partition_count(topic)) {
+            return Some(Stall::UnknownPartition { topic, partition, count, limit_ms });
+        }
+        if metadata.error(topic).is_some() {
+            return Some(Stall::UnknownTopic { topic, limit_ms });
+        }
+        Some(Stall::NoMetadata { topic, limit_ms })
     }
 
+    /// Why the oldest incomplete batch is not acknowledged, if the producer has made no progress for a while.
     fn stalled_batch(&self, now_ms: i64) -> Option<Stall<'_>> {
         let batch = self.accumulator.batch(*self.accumulator.incomplete().first()?)?;
-        let is_due = self.accumulator.flushing || self.is_closing() || batch.in_flight || batch.in_retry();
-        if now_ms - batch.created_ms.max(self.last_success_ms) < STALL_MS_MIN {
-            None
-        } else if !is_due && now_ms - batch.created_ms <= self.config.linger_ms {
-            Some(Stall::Linger { limit_ms: self.config.linger_ms })
-        } else {
-            let count = self.network.metadata.partition_count(&batch.partition.topic);
-            let last_partition = count
-                .map(|count| count - 1)
-                .filter(|last| *last < batch.partition.partition);
-            Some(Stall::Unacknowledged {
-                partition: &batch.partition,
-                last_partition,
-                limit_ms: self.config.delivery_timeout_ms,
-            })
+        let last_progress_ms = batch.created_ms.max(self.last_success_ms);
+        if now_ms - last_progress_ms < STALL_MS_MIN {
+            return None;
         }
+
+        let skips_linger = self.accumulator.flushing || self.is_closing();
+        let was_sent = batch.in_flight || batch.in_retry();
+        if !skips_linger && !was_sent && now_ms - batch.created_ms <= self.config.linger_ms {
+            return Some(Stall::Linger { limit_ms: self.config.linger_ms });
+        }
+
+        let count = self.network.metadata.partition_count(&batch.partition.topic);
+        let last_partition = count
+            .map(|count| count - 1)
+            .filter(|last| *last < batch.partition.partition);
+        Some(Stall::Unacknowledged {
+            partition: &batch.partition,
+            last_partition,
+            limit_ms: self.config.delivery_timeout_ms,
+        })
     }
 }

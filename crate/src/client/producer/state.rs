@@ -1,4 +1,4 @@
-//! A producer's identity, and what decides its next batch and partition, for the page.
+//! A read-only view of a producer that the page displays: its producer id, its current batch and its sticky partition.
 
 use super::Producer;
 use super::batch::ProducerBatch;
@@ -27,7 +27,7 @@ pub(crate) struct ProducerState<'a> {
     /// The topic's partition count in the producer's metadata.
     pub partition_count: Option<i32>,
     pub metadata_refresh: Timer,
-    /// The partition for records without a key, and the bytes that it has got.
+    /// The partition for records without a key, and the bytes appended to it since it was chosen.
     pub sticky: Option<(i32, u64)>,
 }
 

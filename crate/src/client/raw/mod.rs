@@ -63,6 +63,7 @@ pub(super) struct Raw {
     calls: VecDeque<Call>,
     next_correlation_id: i32,
     next_token: u64,
+    /// The end of the backoff. Until then, the client neither connects nor sends.
     not_before_ms: i64,
     closed: bool,
 }
@@ -107,8 +108,13 @@ impl Raw {
 
     pub fn next_timeout_ms(&self) -> Option<i64> {
         let first = self.calls.front()?;
-        let waits = self.state == State::Down || (first.pending_id.is_none() && matches!(self.state, State::Up(_)));
-        Some(if waits { self.not_before_ms.min(first.deadline_ms) } else { first.deadline_ms })
+        // In these two cases, the next step is taken when the backoff ends. Otherwise it waits for the network.
+        let needs_connection = self.state == State::Down;
+        let needs_request = first.pending_id.is_none() && matches!(self.state, State::Up(_));
+        if needs_connection || needs_request {
+            return Some(self.not_before_ms.min(first.deadline_ms));
+        }
+        Some(first.deadline_ms)
     }
 
     fn command(&mut self, call: CallId, command: Command, outbox: &mut Outbox<'_>) {
@@ -180,11 +186,13 @@ impl Raw {
                 // With acks=0 the broker signals an error only by closing the connection. A response to this
                 // ApiVersions request shows that it stayed open.
                 if request::acks(&produce) == 0 {
-                    self.send_message(conn, 0, &ApiVersionsRequest::default(), &earlier, outbox);
+                    let api_version = 0;
+                    self.send_message(conn, api_version, &ApiVersionsRequest::default(), &earlier, outbox);
                 }
             }
         }
 
+        // The response to the last request that was sent completes the call.
         let pending_id = self.next_correlation_id - 1;
         if let Some(first) = self.calls.front_mut() {
             first.pending_id = Some(pending_id);
@@ -240,6 +248,7 @@ impl Raw {
                     Some(count) => self.finish(Reply::Partitions(count), outbox),
                     None => self.retry_later(outbox),
                 },
+                // This is the response to the ApiVersions request that followed the Produce request.
                 CallKind::Produce(produce) if request::acks(produce) == 0 => {
                     self.finish(Reply::Produced(RawResponse::Silent), outbox);
                 }
@@ -281,6 +290,8 @@ impl Raw {
         }
     }
 
+    /// Handles the deadline of the active call, and closes the connection. A call whose request was sent is treated as
+    /// after a disconnect. Any other call fails.
     fn on_timeout(&mut self, outbox: &mut Outbox<'_>) {
         let was_sent = self.calls.front().is_some_and(|first| first.pending_id.is_some());
         if let State::Up(conn) = self.state {

@@ -39,7 +39,9 @@ const HEADER: [(RawField, usize, usize); 10] = [
     (RawField::Sequence, 53, 4),
     (RawField::RecordsCount, 57, 4),
 ];
+/// The position of the batch's length field, which counts the bytes after it.
 const LENGTH: std::ops::Range<usize> = 8..12;
+/// The position of the batch's checksum, which covers the bytes after it.
 const CRC: std::ops::Range<usize> = 17..21;
 
 pub(super) fn version(produce: &RawProduce) -> i16 {
@@ -61,8 +63,8 @@ pub(super) fn frame(produce: &RawProduce, client_id: &str, correlation_id: i32, 
     let version = version(produce);
     // For an unsupported version, encode the nearest supported one and patch the header below. Brokers reject the
     // request without reading the body.
-    let written = version.clamp(FIRST_VERSION, LAST_VERSION);
-    let header = RequestHeader::new(ApiKey::PRODUCE.0, written, correlation_id, client_id.to_owned());
+    let body_version = version.clamp(FIRST_VERSION, LAST_VERSION);
+    let header = RequestHeader::new(ApiKey::PRODUCE.0, body_version, correlation_id, client_id.to_owned());
 
     let index = produce
         .get(RawField::Partition)
@@ -72,7 +74,7 @@ pub(super) fn frame(produce: &RawProduce, client_id: &str, correlation_id: i32, 
         PartitionProduceData { index: index.unwrap_or(produce.partition.partition), records, ..Default::default() };
 
     let mut topic = TopicProduceData { partition_data: vec![data], ..Default::default() };
-    if written >= FIRST_BY_ID {
+    if body_version >= FIRST_BY_ID {
         topic.topic_id = NO_TOPIC_ID;
     } else {
         topic.name = produce.partition.topic.clone();
@@ -90,7 +92,7 @@ pub(super) fn frame(produce: &RawProduce, client_id: &str, correlation_id: i32, 
     frame.into()
 }
 
-/// The partition's `records` field.
+/// The partition's `records` field: one batch, unless `RawField::Records` asks for a malformed variant.
 fn records(produce: &RawProduce, wall_ms: i64) -> Option<Bytes> {
     let mut batch = batch(produce, wall_ms);
     match produce.get(RawField::Records).unwrap_or(raw_records::BATCH) {
@@ -106,11 +108,13 @@ fn records(produce: &RawProduce, wall_ms: i64) -> Option<Bytes> {
     Some(batch.into())
 }
 
+/// Builds the record batch, and overwrites the header fields that `produce` specifies.
 fn batch(produce: &RawProduce, wall_ms: i64) -> Vec<u8> {
     let get = |field| produce.get(field);
     let ahead = get(RawField::AheadMs).unwrap_or(0);
     let timestamp = get(RawField::Timestamp).unwrap_or_else(|| wall_ms.saturating_add(ahead));
-    let key = (get(RawField::Key) != Some(1)).then_some(&b"k"[..]);
+    let has_null_key = get(RawField::Key) == Some(1);
+    let key = if has_null_key { None } else { Some(&b"k"[..]) };
     let size = get(RawField::Size)
         .and_then(|size| usize::try_from(size).ok())
         .unwrap_or(0);
@@ -141,8 +145,8 @@ fn batch(produce: &RawProduce, wall_ms: i64) -> Vec<u8> {
     }
 
     let crc = crc32c(batch.get(CRC.end..).unwrap_or_default());
-    let wrong = get(RawField::Crc).unwrap_or(0);
-    put(&mut batch, CRC.start, CRC.len(), i64::from(crc) ^ wrong);
+    let flipped_bits = get(RawField::Crc).unwrap_or(0);
+    put(&mut batch, CRC.start, CRC.len(), i64::from(crc) ^ flipped_bits);
     batch
 }
 

@@ -50,6 +50,7 @@ pub(super) fn assign(assignor: Assignor, members: &[Member], partitions: &Partit
     assignments
 }
 
+/// Kafka's RoundRobinAssignor: members take turns, and one that does not subscribe to a partition's topic is skipped.
 fn round_robin<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a> {
     let mut turns = static_members_first(members).into_iter().cycle();
     let mut owners = Owners::new();
@@ -62,7 +63,8 @@ fn round_robin<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a>
     owners
 }
 
-/// Sorting by instance id keeps a static member's partitions when its member id changes (KIP-345).
+/// The members' indexes in assignment order: static members by instance id, then the others by member id. Sorting by
+/// instance id keeps a static member's partitions when its member id changes (KIP-345).
 fn static_members_first(members: &[Member]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..members.len()).collect();
     order.shared_sort_by_key(|index| {

@@ -1,4 +1,7 @@
 //! Kafka's RangeAssignor: each topic is cut into consecutive ranges, and the first members get one partition more.
+//!
+//! With 7 partitions and 3 members, the ranges are 0-2, 3-4 and 5-6. If racks matter, a first pass gives members the
+//! partitions that have a replica in their rack. A member is identified by its index in `members`.
 
 use super::{Member, Owners, Partitions, Racks, is_rack_aware, static_members_first};
 use crate::node::TopicPartition;
@@ -6,6 +9,7 @@ use crate::ordered::BTreeMap;
 
 /// The assignment of one topic in progress.
 struct Topic<'a> {
+    /// The members that subscribe to the topic, in the order in which they get their ranges.
     subscribers: Vec<usize>,
     partitions: Vec<(&'a TopicPartition, &'a Racks)>,
     rack_aware: bool,
@@ -22,7 +26,8 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
     let order = static_members_first(members);
     let partitions: Vec<_> = partitions.iter().collect();
 
-    // Topics with the same subscribers and partition count stay co-partitioned.
+    // Topics with the same subscribers and partition count form a group. They are co-partitioned: a member gets the
+    // same partition numbers of each.
     let mut groups: BTreeMap<(Vec<usize>, usize), Vec<Topic<'a>>> = BTreeMap::new();
     for of_topic in partitions.chunk_by(|(a, _), (b, _)| a.topic == b.topic) {
         let topic = Topic::new(of_topic, &order, members);
@@ -35,7 +40,10 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
     let rack_aware = groups.values().flatten().any(|topic| topic.rack_aware);
     let mut owners = Owners::new();
     for ((subscribers, count), mut topics) in groups {
-        if rack_aware && (topics.len() > 1 || topics[0].rack_aware) {
+        // If racks matter for any topic, Kafka runs the rack pass for all co-partitioned topics, but for a single topic
+        // only if racks matter for that one.
+        let is_co_partitioned = topics.len() > 1;
+        if rack_aware && (is_co_partitioned || topics[0].rack_aware) {
             assign_by_rack(&mut topics, &subscribers, count, members);
         }
         for mut topic in topics {
@@ -67,7 +75,8 @@ fn assign_by_rack(topics: &mut [Topic<'_>], subscribers: &[usize], partition_cou
 
 impl<'a> Topic<'a> {
     fn new(partitions: &[(&'a TopicPartition, &'a Racks)], order: &[usize], members: &[Member]) -> Topic<'a> {
-        let name = &partitions[0].0.topic;
+        let (first_partition, _) = partitions[0];
+        let name = &first_partition.topic;
         let subscribers: Vec<usize> = order
             .iter()
             .copied()
@@ -99,6 +108,7 @@ impl<'a> Topic<'a> {
         }
     }
 
+    /// Gives each subscriber in turn the lowest unassigned partitions that it is `allowed` to take, up to its quota.
     fn assign_ranges(&mut self, allowed: impl Fn(usize, &Racks) -> bool) {
         for member in self.subscribers.clone() {
             for index in 0..self.partitions.len() {

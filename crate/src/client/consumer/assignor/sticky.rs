@@ -1,5 +1,8 @@
 //! Kafka's StickyAssignor (KIP-54) and CooperativeStickyAssignor (KIP-429): balance first, then move as few partitions
-//! as possible. This file handles groups whose members all subscribe to the same topics.
+//! as possible. This file handles groups whose members all subscribe to the same topics; `sticky_general` the others.
+//!
+//! Members first keep the partitions that they owned, up to their quota. The rest are then assigned round-robin. A
+//! member is identified by its index in `members`.
 
 use std::collections::VecDeque;
 
@@ -37,17 +40,18 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
         .iter()
         .filter(|(partition, _)| !quotas.owners.contains_key(partition))
         .collect();
-    // The partitions with the fewest local members choose first.
+    // Partitions with few members in their racks have the least choice, so they are assigned first.
     unassigned.shared_sort_by_key(|(_, racks)| members.iter().filter(|member| member.is_in(racks)).count());
 
     if rack_aware {
-        quotas.deal(&mut unassigned, |member, racks| members[member].is_in(racks));
+        quotas.assign_round_robin(&mut unassigned, |member, racks| members[member].is_in(racks));
     }
-    quotas.deal(&mut unassigned, |_, _| true);
+    quotas.assign_round_robin(&mut unassigned, |_, _| true);
     quotas.owners
 }
 
-/// A partition that changes owner stays unassigned for one generation, in which its previous owner revokes it.
+/// The sticky assignment without the partitions that change owner. Those stay unassigned for one generation, in which
+/// their previous owners revoke them.
 pub(super) fn assign_cooperatively<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a> {
     let claims = claims(members);
     let is_free_for = |(partition, owner): &(&'a TopicPartition, usize)| {
@@ -57,6 +61,7 @@ pub(super) fn assign_cooperatively<'a>(members: &[Member], partitions: &'a Parti
     assign(members, partitions).into_iter().filter(is_free_for).collect()
 }
 
+/// A member's statement, in its subscription, that it owned a partition in `generation`.
 struct Claim {
     generation: i32,
     /// The member that claims the partition, or `None` if several members of that generation do.
@@ -80,13 +85,17 @@ fn claims(members: &[Member]) -> BTreeMap<&TopicPartition, Claim> {
     claims
 }
 
-/// Every member ends with `quota` partitions, and `extras` members with one more.
+/// An assignment in progress. Every member ends with `quota` partitions, or with one more.
 struct Quotas<'a> {
     quota: usize,
+    /// How many more members may exceed the quota by one.
     extras: usize,
+    /// The number of partitions that each member has so far.
     counts: Vec<usize>,
     owners: Owners<'a>,
+    /// The members with fewer than `quota` partitions.
     below_quota: Vec<usize>,
+    /// The members with exactly `quota` partitions, which are the candidates for an extra one.
     at_quota: VecDeque<usize>,
 }
 
@@ -110,7 +119,8 @@ impl<'a> Quotas<'a> {
         }
     }
 
-    /// Members keep their previous partitions up to the quota. Kafka grants the extras in HashMap order.
+    /// Lets members keep their previous partitions up to the quota, then fills `below_quota` and `at_quota`. Kafka
+    /// visits the members in HashMap order, which decides who keeps an extra partition.
     fn keep(&mut self, members: &[Member], mut previous: Vec<(&'a TopicPartition, usize)>) {
         let mask = java_hash::mask(members.len()).max(INITIAL_MASK);
         let bucket = |member: usize| java_hash::bucket(java_hash::of_string(&members[member].id), mask);
@@ -136,28 +146,36 @@ impl<'a> Quotas<'a> {
             .collect();
     }
 
-    /// Assigns round-robin to the members below the quota, then the extras. Leaves what no member is allowed to take.
-    fn deal(&mut self, unassigned: &mut Vec<(&'a TopicPartition, &Racks)>, allowed: impl Fn(usize, &Racks) -> bool) {
+    /// Assigns each partition to a member that is `allowed` to take it: round-robin among the members below the quota,
+    /// or else as an extra to a member at the quota. Partitions that nobody can take remain in `unassigned`.
+    fn assign_round_robin(
+        &mut self,
+        unassigned: &mut Vec<(&'a TopicPartition, &Racks)>,
+        allowed: impl Fn(usize, &Racks) -> bool,
+    ) {
+        // The index in `below_quota` of the member whose turn is next.
         let mut next = 0;
         unassigned.retain(|(partition, racks)| {
-            let waiting = self.below_quota.len();
-            let mut turns = (next..next + waiting).map(|turn| turn % waiting);
-            if let Some(turn) = turns.find(|turn| allowed(self.below_quota[*turn], racks)) {
-                let member = self.below_quota[turn];
+            let candidate_count = self.below_quota.len();
+            let mut indexes = (next..next + candidate_count).map(|index| index % candidate_count);
+            if let Some(index) = indexes.find(|index| allowed(self.below_quota[*index], racks)) {
+                let member = self.below_quota[index];
                 self.assign(partition, member);
-                next = turn + 1;
                 if self.counts[member] == self.quota {
-                    self.at_quota.push_back(self.below_quota.remove(turn));
-                    next = turn;
+                    // The removal moves the following member to this index.
+                    self.at_quota.push_back(self.below_quota.remove(index));
+                    next = index;
+                } else {
+                    next = index + 1;
                 }
                 return false;
             }
 
-            let turn = self
+            let index = self
                 .at_quota
                 .iter()
                 .position(|member| self.extras > 0 && allowed(*member, racks));
-            let Some(member) = turn.and_then(|turn| self.at_quota.remove(turn)) else { return true };
+            let Some(member) = index.and_then(|index| self.at_quota.remove(index)) else { return true };
             self.assign(partition, member);
             false
         });

@@ -11,6 +11,7 @@ use crate::sorting::SharedSort;
 struct Balancer<'a, 'm> {
     members: &'m [Member],
     owners: Owners<'a>,
+    /// The number of partitions that each member has so far.
     counts: Vec<usize>,
     /// The owner that each moved partition had before balancing.
     moved_from: Owners<'a>,
@@ -29,6 +30,7 @@ pub(super) fn assign<'a>(
                 .is_some_and(|racks| members[member].matches(racks))
     };
 
+    // Members keep the previous partitions that they still subscribe to, if their racks match.
     let mut balancer =
         Balancer { members, owners: Owners::new(), counts: vec![0; members.len()], moved_from: BTreeMap::new() };
     for (partition, owner) in &previous {
@@ -38,7 +40,7 @@ pub(super) fn assign<'a>(
     }
     let all_kept = balancer.owners.len() == previous.len();
 
-    // The partitions with the fewest subscribers choose first.
+    // Partitions with few subscribers have the least choice, so they are assigned first.
     let mut all: Vec<&TopicPartition> = partitions.keys().collect();
     all.shared_sort_by_key(|partition| balancer.subscribers(partition).count());
     let unowned: Vec<_> = all
@@ -47,6 +49,7 @@ pub(super) fn assign<'a>(
         .filter(|partition| !balancer.owners.contains_key(partition))
         .collect();
 
+    // Prefer a subscriber in a matching rack, then take any.
     balancer.place(&unowned, in_rack);
     balancer.place(&unowned, |_, _| true);
 
@@ -98,11 +101,13 @@ impl<'a> Balancer<'a, '_> {
             for partition in partitions {
                 let Some(owner) = self.owners.get(partition).copied() else { continue };
                 let Some(target) = self.better_owner(partition, owner) else { continue };
-                // Undo an opposite move within the topic rather than swap two partitions.
-                let opposite = self.moved_from.iter().find(|(other, from)| {
+                // If another partition of this topic has moved from `target` to `owner`, move that one back instead.
+                // The counts change in the same way, and two partitions stay with their previous owners.
+                let opposite_move = self.moved_from.iter().find(|(other, from)| {
                     **from == target && other.topic == partition.topic && self.owners.get(*other) == Some(&owner)
                 });
-                self.assign(opposite.map_or(*partition, |(other, _)| *other), target);
+                let to_move = opposite_move.map_or(*partition, |(other, _)| *other);
+                self.assign(to_move, target);
                 moved = true;
             }
         }

@@ -1,5 +1,8 @@
 //! Membership with the classic protocol: JoinGroup, SyncGroup and Heartbeat (Kafka's AbstractCoordinator and
 //! ConsumerCoordinator).
+//!
+//! Two things advance side by side. `State` tracks the requests to the coordinator, which are sent at any time. `Phase`
+//! tracks the steps of a rebalance that involve the application, which run only inside `poll()`.
 
 use super::membership::{LeaveRequest, Membership, Step};
 use super::protocol::{self, LastAssignment};
@@ -10,7 +13,7 @@ use crate::client::consumer::assignor::{self, Member, Partitions};
 use crate::client::exceptions::{check, exception, exception_with, illegal_state};
 use crate::client::logger::Logger;
 use crate::client::metadata::Metadata;
-use crate::client::network::{Completion, Sent};
+use crate::client::network::{Completion, SendOptions};
 use crate::client::topics;
 use crate::node::{Exception, GroupMetadata, RebalanceEvent, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -63,11 +66,15 @@ enum State {
 /// What `poll()` does next for a rebalance.
 #[derive(Debug, Clone)]
 enum Phase {
+    /// No rebalance is in progress.
     Idle,
+    /// Give up partitions before joining. The auto-commit has been started.
     Revoke,
+    /// Send JoinGroup, and wait for the assignment.
     Join,
-    /// The assignment has arrived.
+    /// The assignment has arrived. Revoke the partitions that it no longer includes.
     RevokeMoved(LastAssignment),
+    /// Take these partitions.
     Assign(Vec<TopicPartition>),
 }
 
@@ -79,11 +86,13 @@ pub(super) struct ClassicMember {
     round: u64,
     member_id: String,
     generation: i32,
+    /// What `groupMetadata()` returns: the generation and member id of the last completed rebalance.
     metadata: GroupMetadata,
     /// Set while the member has to join.
     rejoin_reason: Option<String>,
     /// The reason to rejoin, until it has been logged. Some reasons are longer in the log than in the request.
     unlogged_reason: Option<String>,
+    /// The subscription that the last JoinGroup carried.
     joined_topics: BTreeSet<String>,
     /// The partition counts that the leader's assignment was based on. Empty on other members.
     assigned_counts: BTreeMap<String, Option<i32>>,
@@ -195,6 +204,7 @@ impl ClassicMember {
             member_id: String::new(),
             generation: NO_GENERATION,
             metadata,
+            // A new member has to join, and has no particular reason to report.
             rejoin_reason: Some(String::new()),
             unlogged_reason: None,
             joined_topics: BTreeSet::new(),
@@ -223,6 +233,8 @@ impl ClassicMember {
         self.request_rejoin(reason);
     }
 
+    /// Resets the membership after the coordinator has rejected it in a response of `api`. ILLEGAL_GENERATION rejects
+    /// only the generation, so the member id is then kept.
     fn reset_after(&mut self, error: ErrorCode, api: &str) {
         if error != ErrorCode::ILLEGAL_GENERATION {
             self.member_id.clear();
@@ -242,7 +254,8 @@ impl ClassicMember {
         self.rejoin_reason.is_some()
     }
 
-    /// An eager member revokes everything. A cooperative one revokes only topics it no longer subscribes to (KIP-429).
+    /// The step that gives up partitions before JoinGroup. A member that has lost its generation has lost them all. An
+    /// eager member revokes everything. A cooperative one revokes only topics it no longer subscribes to (KIP-429).
     fn release_before_join(&self, subscribed: &Subscribed, cx: &Context<'_, '_>) -> Step {
         let mut owned = cx.subscription.partitions();
         if self.generation == NO_GENERATION {
@@ -319,8 +332,8 @@ impl ClassicMember {
         self.round += 1;
 
         let min_timeout_ms = i64::from(cx.config.max_poll_interval_ms) + JOIN_TIMEOUT_MARGIN_MS;
-        let sent = Sent { min_timeout_ms, earlier: &[cx.cause], ..Sent::to(node) };
-        cx.send(sent, GroupRequest::Membership(self.round), body);
+        let options = SendOptions { min_timeout_ms, earlier: &[cx.cause], ..SendOptions::to(node) };
+        cx.send(options, GroupRequest::Membership(self.round), body);
         Ok(())
     }
 
@@ -371,7 +384,7 @@ impl ClassicMember {
         if !members.is_empty() && !cx.network.metadata.is_current() {
             return Ok(());
         }
-        let Some(node) = cx.coordinator_from(i64::MIN) else { return Ok(()) };
+        let Some(node) = cx.ready_coordinator() else { return Ok(()) };
 
         let metadata = &cx.network.metadata;
         let topics = members.iter().flat_map(|member| &member.topics);
@@ -406,7 +419,11 @@ impl ClassicMember {
         };
 
         self.state = State::Syncing { assignor: *assignor };
-        cx.send(Sent { earlier: &[cx.cause], ..Sent::to(node) }, GroupRequest::Membership(self.round), body);
+        cx.send(
+            SendOptions { earlier: &[cx.cause], ..SendOptions::to(node) },
+            GroupRequest::Membership(self.round),
+            body,
+        );
         Ok(())
     }
 
@@ -457,7 +474,8 @@ impl ClassicMember {
     fn send_heartbeat(&mut self, cx: &mut Context<'_, '_>) {
         let State::Stable { heartbeat_in_flight } = self.state else { return };
         if !cx.coordinator.is_known() || cx.reached(self.session_deadline_ms) {
-            // No response for a whole session: the coordinator has probably moved. The next one gets a full session.
+            // The coordinator is unknown, or has not responded for a whole session and has probably moved. The next
+            // coordinator gets a full session to respond.
             cx.coordinator.disconnect(cx.network, cx.outbox);
             self.session_deadline_ms = cx.after(cx.config.session_timeout_ms);
         }
@@ -477,7 +495,7 @@ impl ClassicMember {
 
         self.state = State::Stable { heartbeat_in_flight: true };
         self.next_heartbeat_ms = cx.after(cx.config.heartbeat_interval_ms);
-        cx.send(Sent::to(node), GroupRequest::Membership(self.round), body);
+        cx.send(SendOptions::to(node), GroupRequest::Membership(self.round), body);
     }
 
     fn on_heartbeat(&mut self, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {

@@ -4,7 +4,7 @@ use super::membership::Membership;
 use super::{Context, GroupRequest};
 use crate::client::exceptions::{exception, timeout};
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
-use crate::client::network::{Completion, Sent};
+use crate::client::network::{Completion, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::client::topics;
 use crate::node::{CallId, EventId, Exception, ExtendedReply, GroupMetadata, Reply};
@@ -40,6 +40,7 @@ pub(super) struct Commits {
     next_id: u64,
     /// Results of `commitAsync()` that wait for the application's next call, each with the event that decided it.
     callbacks: Vec<(CallId, Reply, EventId)>,
+    /// When the next periodic auto-commit is due.
     pub next_periodic_ms: i64,
     /// The call to which each successful commit is reported.
     pub watcher: Option<CallId>,
@@ -80,7 +81,9 @@ impl Commits {
     pub fn auto_commit(&mut self, kind: CommitKind, deadline_ms: i64, cx: &Context<'_, '_>) {
         let offsets = cx.subscription.positions();
         if cx.config.enable_auto_commit && !offsets.is_empty() {
-            self.add(kind, offsets, 0, deadline_ms, cx.outbox);
+            // Only the exception of a `commitSync()` names its timeout.
+            let timeout_ms = 0;
+            self.add(kind, offsets, timeout_ms, deadline_ms, cx.outbox);
         }
     }
 
@@ -111,14 +114,19 @@ impl Commits {
         for id in self.pending.keys().copied().collect::<Vec<_>>() {
             let is_oldest = self.pending.keys().next() == Some(&id);
             let Some(commit) = self.pending.get_mut(&id) else { continue };
+            let needs_sending = commit.sent_generation.is_none() && !commit.offsets.is_empty();
+            // An empty commit needs no request, but it completes only after the earlier ones.
             if commit.offsets.is_empty() && is_oldest {
                 self.finish(id, Ok(()), cx.outbox);
             } else if cx.reached(commit.deadline_ms) {
                 let expired = commit.timeout();
                 self.finish(id, Err(expired), cx.outbox);
-            } else if commit.sent_generation.is_none() && !commit.offsets.is_empty() && !blocked {
-                let standalone = || Ok(GroupMetadata::new(cx.config.group_id.clone()));
-                match member.map_or_else(standalone, Membership::committer) {
+            } else if needs_sending && !blocked {
+                let committer = match member {
+                    Some(member) => member.committer(),
+                    None => Ok(GroupMetadata::new(cx.config.group_id.clone())),
+                };
+                match committer {
                     Ok(committer) => blocked = !commit.send(id, committer, cx),
                     Err(refused) => self.finish(id, Err(refused), cx.outbox),
                 }
@@ -166,7 +174,7 @@ impl Commits {
     fn finish(&mut self, id: u64, result: Result<(), Exception>, outbox: &mut Outbox<'_>) {
         let Some(commit) = self.pending.remove(&id) else { return };
 
-        // Kafka's `commitSync()` without offsets returns before it calls the interceptors.
+        // The watcher calls the interceptors. Kafka's `commitSync()` without offsets returns before it calls them.
         let is_skipped = commit.offsets.is_empty() && matches!(commit.kind, CommitKind::Sync(_));
         if result.is_ok()
             && !is_skipped
@@ -194,8 +202,8 @@ impl Commit {
     fn send(&mut self, id: u64, committer: GroupMetadata, cx: &mut Context<'_, '_>) -> bool {
         let Some(node) = cx.coordinator_from(self.not_before_ms) else { return false };
         self.sent_generation = Some(committer.generation_id);
-        let sent = Sent { latest: LAST_VERSION_BY_NAME, earlier: &[self.called_by], ..Sent::to(node) };
-        cx.send(sent, GroupRequest::Commit(id), group_offsets::commit_request(committer, &self.offsets));
+        let options = SendOptions { latest: LAST_VERSION_BY_NAME, earlier: &[self.called_by], ..SendOptions::to(node) };
+        cx.send(options, GroupRequest::Commit(id), group_offsets::commit_request(committer, &self.offsets));
         true
     }
 

@@ -8,7 +8,7 @@ use crate::client::consumer::subscription::{FetchState, Position};
 use crate::client::exceptions::{exception, timeout};
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
 use crate::client::logger::Logger;
-use crate::client::network::{Completion, Sent};
+use crate::client::network::{Completion, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::client::topics;
 use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, Reply, TopicPartition};
@@ -64,7 +64,8 @@ impl OffsetFetches {
     /// Requests the offsets of the assigned partitions that have no position.
     pub fn initialize_positions(&mut self, cx: &Context<'_, '_>) {
         let partitions = cx.subscription.in_state(FetchState::Initializing);
-        if !partitions.is_empty() && self.pending.values().all(|fetch| fetch.call.is_some()) {
+        let is_initializing = self.pending.values().any(|fetch| fetch.call.is_none());
+        if !partitions.is_empty() && !is_initializing {
             self.add(None, partitions, cx);
         }
     }
@@ -93,9 +94,11 @@ impl OffsetFetches {
                 && let Some(node) = cx.coordinator_from(fetch.not_before_ms)
             {
                 fetch.in_flight = true;
-                let body = group_offsets::fetch_request(&cx.config.group_id, Some(&fetch.partitions), true);
-                let sent = Sent { latest: LAST_VERSION_BY_NAME, earlier: &[fetch.called_by], ..Sent::to(node) };
-                cx.send(sent, GroupRequest::FetchOffsets(*id), body);
+                let require_stable = true;
+                let body = group_offsets::fetch_request(&cx.config.group_id, Some(&fetch.partitions), require_stable);
+                let options =
+                    SendOptions { latest: LAST_VERSION_BY_NAME, earlier: &[fetch.called_by], ..SendOptions::to(node) };
+                cx.send(options, GroupRequest::FetchOffsets(*id), body);
             }
             true
         });
@@ -132,6 +135,7 @@ impl OffsetFetches {
     }
 }
 
+/// Sets each partition's position to its committed offset, or marks it as having none.
 fn set_positions(partitions: Vec<TopicPartition>, committed: &Offsets, sent_by: EventId, cx: &mut Context<'_, '_>) {
     for partition in partitions {
         // A seek in the meantime takes precedence.

@@ -9,7 +9,7 @@ use super::{Context, GroupRequest, heartbeat};
 use crate::client::exceptions::{exception, exception_with};
 use crate::client::logger::Logger;
 use crate::client::metadata::Metadata;
-use crate::client::network::{Completion, Sent};
+use crate::client::network::{Completion, SendOptions};
 use crate::client::topics;
 use crate::node::{Exception, GroupMetadata, RebalanceEvent, Rng, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -48,11 +48,15 @@ enum Phase {
 #[derive(Debug, Clone, Default)]
 struct Session {
     epoch: i32,
+    /// The latest assignment from the coordinator: the partitions of each topic id.
     target: Option<BTreeMap<Uuid, Vec<i32>>>,
     /// The target has changed since the last reconciliation began.
     target_pending: bool,
+    /// The assignment that is being reconciled, and the next step.
     reconciling: Option<(Phase, Assignment)>,
+    /// The last assignment that was fully reconciled.
     current: Option<Assignment>,
+    /// The next heartbeat is due at once, and reports `current` to the coordinator.
     must_acknowledge: bool,
     /// The last heartbeat with all its fields. The next one omits those that are unchanged.
     sent: Option<ConsumerGroupHeartbeatRequest>,
@@ -77,6 +81,7 @@ impl Membership for ConsumerMember {
     fn next_step(&mut self, _: &Subscribed, cx: &mut Context<'_, '_>) -> Result<Option<Step>, Exception> {
         Ok(match self.state {
             State::Active => self.session.reconcile(cx),
+            // The member is no longer in the group, so any partitions that it still has are lost.
             _ if !cx.subscription.is_empty() => Some(Step::Release(RebalanceEvent::Lost, cx.subscription.partitions())),
             State::Unjoined => {
                 self.state = State::Active;
@@ -94,7 +99,7 @@ impl Membership for ConsumerMember {
         {
             let body = self.next_heartbeat(subscribed, cx);
             self.session.in_flight = true;
-            heartbeat::send(Sent::to(node), GroupRequest::Membership(self.round), body, cx);
+            heartbeat::send(SendOptions::to(node), GroupRequest::Membership(self.round), body, cx);
         }
         Ok(())
     }
@@ -156,6 +161,7 @@ impl Membership for ConsumerMember {
     }
 
     fn committer(&self) -> Result<GroupMetadata, Exception> {
+        // The member epoch takes the place of the generation. A member that has not joined commits without one (−1).
         let generation_id = if self.session.epoch > JOIN_EPOCH { self.session.epoch } else { -1 };
         Ok(GroupMetadata { generation_id, ..self.metadata.clone() })
     }
@@ -229,10 +235,14 @@ impl ConsumerMember {
         };
 
         let acknowledges = std::mem::take(&mut self.session.must_acknowledge);
+        // The first heartbeat of a session, and the first after an error, has all fields.
         let Some(sent) = self.session.sent.replace(full.clone()) else { return full };
-        // The coordinator sends a new assignment once, possibly in response to the abandoned heartbeat, and repeats it
-        // only for a full request. During a reconciliation the owned partitions are not settled enough to report.
-        if self.has_abandoned_heartbeat && self.session.reconciling.is_none() && !self.session.target_pending {
+
+        // The coordinator sends a new assignment only once, and may have sent it in response to an abandoned heartbeat.
+        // A full request makes it repeat the assignment. A full request also reports the owned partitions, though, so
+        // it must wait while those are changing.
+        let is_settled = self.session.reconciling.is_none() && !self.session.target_pending;
+        if self.has_abandoned_heartbeat && is_settled {
             return full;
         }
 
@@ -300,7 +310,8 @@ impl Session {
         None
     }
 
-    /// The part of the target whose topic names are known. Requests metadata for the rest.
+    /// The part of the target whose topic names are known. Requests metadata for the rest. Returns `None` if there is
+    /// no target, or if a name is missing and the metadata for the subscription has not arrived yet.
     fn resolve_target(&self, metadata: &mut Metadata) -> Option<Assignment> {
         let mut resolved = Assignment::new();
         for (id, partitions) in self.target.as_ref()? {

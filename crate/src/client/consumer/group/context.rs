@@ -1,10 +1,10 @@
-//! What the parts of a group borrow from the consumer.
+//! The parts of the consumer that the group code borrows for one step: configs, network, assignment and outbox.
 
 use super::GroupRequest;
 use crate::client::config::{ConsumerConfig, GroupConfig};
 use crate::client::consumer::subscription::Subscription;
 use crate::client::coordinator::Coordinator;
-use crate::client::network::{Network, Request, Sent};
+use crate::client::network::{Network, Request, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::node::EventId;
 use crate::wire::Message;
@@ -16,7 +16,7 @@ pub(in crate::client::consumer) struct Context<'a, 'o> {
     pub network: &'a mut Network,
     pub subscription: &'a mut Subscription,
     pub outbox: &'a mut Outbox<'o>,
-    /// The subscription or membership response that led to the current rebalance step.
+    /// The event that led to the current rebalance step: a `subscribe()`, or a response of the coordinator.
     pub cause: EventId,
 }
 
@@ -35,13 +35,19 @@ impl Context<'_, '_> {
         self.network.reached(at_ms, self.outbox)
     }
 
-    /// The coordinator, if `at_ms` has been reached and a request can be sent.
-    pub fn coordinator_from(&mut self, at_ms: i64) -> Option<i32> {
-        if self.reached(at_ms) { self.coordinator.ready(self.network, self.outbox) } else { None }
+    /// The coordinator's node id, if a request can be sent to it now. Otherwise starts to find it or to connect.
+    pub fn ready_coordinator(&mut self) -> Option<i32> {
+        self.coordinator.ready(self.network, self.outbox)
     }
 
-    pub fn send(&mut self, sent: Sent<'_>, request: GroupRequest, body: impl Message) {
-        self.network.submit(sent, Request::Group(request), body, self.outbox);
+    /// Like `ready_coordinator`, for a request that must not be sent before `at_ms`.
+    pub fn coordinator_from(&mut self, at_ms: i64) -> Option<i32> {
+        if self.reached(at_ms) { self.ready_coordinator() } else { None }
+    }
+
+    pub fn send(&mut self, options: SendOptions<'_>, request: GroupRequest, body: impl Message) {
+        self.network
+            .submit(options, Request::Group(request), body, self.outbox);
     }
 
     pub fn rack(&self) -> Option<String> {

@@ -1,9 +1,9 @@
-//! Selects ConsumerGroupHeartbeat or ShareGroupHeartbeat. The second has a subset of the first one's fields, so one
-//! membership serves both.
+//! Lets one membership implementation serve both consumer groups and share groups. ShareGroupHeartbeat has a subset of
+//! the fields of ConsumerGroupHeartbeat, so for a share group these functions convert between the two.
 
 use super::{Context, GroupRequest};
 use crate::client::config::GroupProtocol;
-use crate::client::network::{Completion, Sent};
+use crate::client::network::{Completion, SendOptions};
 use crate::wire::ErrorCode;
 use crate::wire::messages::consumer_group_heartbeat::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
 use crate::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
@@ -14,13 +14,13 @@ const SHARE_API_MISSING: &str = "The cluster does not support the share group pr
                                  version 1 or later. This version of the API was introduced in Apache Kafka v4.1.";
 
 pub(super) fn send(
-    sent: Sent<'_>,
+    options: SendOptions<'_>,
     request: GroupRequest,
     body: ConsumerGroupHeartbeatRequest,
     cx: &mut Context<'_, '_>,
 ) {
     if cx.config.protocol != GroupProtocol::Share {
-        return cx.send(sent, request, body);
+        return cx.send(options, request, body);
     }
 
     let body = ShareGroupHeartbeatRequest {
@@ -31,7 +31,7 @@ pub(super) fn send(
         subscribed_topic_names: body.subscribed_topic_names,
         ..Default::default()
     };
-    cx.send(sent, request, body);
+    cx.send(options, request, body);
 }
 
 pub(super) fn response(done: &Completion, cx: &Context<'_, '_>) -> Result<ConsumerGroupHeartbeatResponse, ErrorCode> {

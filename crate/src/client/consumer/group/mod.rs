@@ -28,7 +28,7 @@ use crate::client::config::{GroupConfig, GroupProtocol};
 use crate::client::exceptions::{exception, illegal_state};
 use crate::client::group_offsets::Offsets;
 use crate::client::logger::Logger;
-use crate::client::network::{Completion, Request, Sent};
+use crate::client::network::{Completion, Request, SendOptions};
 use crate::client::{POLL_TIMEOUT_REASON, topics};
 use crate::node::{CallId, EventId, Exception, GroupMetadata, RebalanceEvent, Reply, Rng, SubscribeTo, TopicPartition};
 use crate::wire::ErrorCode;
@@ -38,9 +38,12 @@ const EXCLUSIVE: &str = "Subscription to topics, partitions and pattern are mutu
 /// Matches a response from the coordinator with its request.
 #[derive(Debug, Clone, Copy)]
 pub(in crate::client) enum GroupRequest {
+    /// JoinGroup, SyncGroup or a heartbeat, with the membership round in which it was sent.
     Membership(u64),
     Leave,
+    /// OffsetCommit, with the id of the pending commit.
     Commit(u64),
+    /// OffsetFetch, with the id of the pending fetch.
     FetchOffsets(u64),
 }
 
@@ -75,6 +78,7 @@ pub(super) struct Group {
     poll_deadline_ms: i64,
     /// What the next `poll()` throws.
     pub failure: Option<Exception>,
+    /// The event that last changed the subscription or the membership. The trace names it as the cause of a rebalance.
     pub changed_by: EventId,
 }
 
@@ -160,11 +164,17 @@ impl Group {
 
     pub fn subscribe(&mut self, to: SubscribeTo, listener: bool, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
         let mut new = Subscribed::new(to, listener, cx.config)?;
-        match &self.subscribed {
-            None if !cx.subscription.is_empty() => return Err(illegal_state(EXCLUSIVE)),
-            Some(old) if old.pattern.is_some() != new.pattern.is_some() => return Err(illegal_state(EXCLUSIVE)),
-            Some(old) if old.topics == new.topics => {}
-            _ => cx.network.metadata.retain(&new.topics),
+        let changes_kind = match &self.subscribed {
+            // Without a subscription, any partitions were assigned manually.
+            None => !cx.subscription.is_empty(),
+            Some(old) => old.pattern.is_some() != new.pattern.is_some(),
+        };
+        if changes_kind {
+            return Err(illegal_state(EXCLUSIVE));
+        }
+
+        if self.subscribed.as_ref().is_none_or(|old| old.topics != new.topics) {
+            cx.network.metadata.retain(&new.topics);
         }
 
         for topic in &new.topics {
@@ -218,6 +228,7 @@ impl Group {
         self.fetches.send(cx);
     }
 
+    /// Ends a call of the rebalance listener, and drops the partitions that it was told to release.
     pub fn listener_returned(&mut self, cx: &mut Context<'_, '_>) {
         if let Some(released) = self.listener.take().filter(|released| !released.is_empty()) {
             cx.subscription
@@ -299,7 +310,8 @@ impl Group {
         }
     }
 
-    /// Commits go first, so that the coordinator handles them before the member leaves or acknowledges a revocation.
+    /// Leaves the group if max.poll.interval.ms has expired, and sends all requests that are due. Commits go first, so
+    /// that the coordinator handles them before the member leaves or acknowledges a revocation.
     fn send_requests(&mut self, cx: &mut Context<'_, '_>) {
         if self.member.is_active() && !self.is_leaving() && cx.reached(self.poll_deadline_ms) {
             log_poll_timeout(cx);
@@ -326,7 +338,8 @@ impl Group {
         if !cx.coordinator.is_known() {
             return;
         }
-        let Some(node) = cx.coordinator_from(i64::MIN) else {
+        let Some(node) = cx.ready_coordinator() else {
+            // The coordinator is still known if it is only not ready yet, and forgotten if its connection was lost.
             if cx.coordinator.is_known() {
                 self.unsent_leave = Some(request);
             }
@@ -334,10 +347,10 @@ impl Group {
         };
 
         self.leaves_in_flight += 1;
-        let sent = Sent { earlier: &[self.changed_by], ..Sent::to(node) };
+        let options = SendOptions { earlier: &[self.changed_by], ..SendOptions::to(node) };
         match request {
-            LeaveRequest::Classic(body) => cx.send(sent, GroupRequest::Leave, body),
-            LeaveRequest::Consumer(body) => heartbeat::send(sent, GroupRequest::Leave, body, cx),
+            LeaveRequest::Classic(body) => cx.send(options, GroupRequest::Leave, body),
+            LeaveRequest::Consumer(body) => heartbeat::send(options, GroupRequest::Leave, body, cx),
         }
     }
 
@@ -363,7 +376,9 @@ impl Group {
         true
     }
 
+    /// Performs a step of a rebalance. The listener is invoked through a reply to `call`.
     fn run(&mut self, step: Step, call: CallId, cx: &mut Context<'_, '_>) {
+        // The listener receives `event` and `partitions`. When it returns, the `released` partitions are dropped.
         let (event, partitions, released) = match step {
             Step::Continue => return,
             Step::AutoCommit => {
@@ -402,7 +417,11 @@ impl Group {
 
     /// Waits for commits, releases the partitions, then leaves. Returns whether it made progress.
     fn leave_step(&mut self, leaving: Leaving, cx: &mut Context<'_, '_>) -> bool {
-        if !self.is_subscribed() || !(self.commits.is_empty() || cx.reached(leaving.deadline_ms)) {
+        if !self.is_subscribed() {
+            return false;
+        }
+        let awaits_commits = !self.commits.is_empty() && !cx.reached(leaving.deadline_ms);
+        if awaits_commits {
             return false;
         }
 

@@ -14,6 +14,7 @@ use crate::wire::messages::consumer_protocol::{
 use crate::wire::messages::join_group::JoinGroupResponseMember;
 use crate::wire::prefixed::{decode_versioned, encode_versioned};
 
+/// The version of the subscriptions and assignments that this client writes.
 const VERSION: i16 = 3;
 
 /// The assignment that a member last received.
@@ -32,7 +33,9 @@ pub(super) fn encode_subscription(
     let user_data = match (assignor, last.filter(|last| last.assignor == assignor)) {
         (Assignor::Sticky, Some(last)) => encode_sticky_data(last),
         (Assignor::CooperativeSticky, last) => {
-            Some(Bytes::copy_from_slice(&last.map_or(-1, |last| last.generation).to_be_bytes()))
+            // The user data is only the generation of the last assignment, or −1.
+            let generation = last.map_or(-1, |last| last.generation);
+            Some(Bytes::copy_from_slice(&generation.to_be_bytes()))
         }
         _ => None,
     };

@@ -23,7 +23,9 @@ pub(super) struct Subscribed {
 
 impl Subscribed {
     pub fn new(to: SubscribeTo, has_listener: bool, config: &GroupConfig) -> Result<Subscribed, Exception> {
-        let is_local = config.protocol == GroupProtocol::Classic || matches!(to, SubscribeTo::ClientPattern(_));
+        // With the consumer protocol, the coordinator evaluates a pattern unless the application asks otherwise.
+        let client_matches_pattern =
+            config.protocol == GroupProtocol::Classic || matches!(to, SubscribeTo::ClientPattern(_));
         let (topics, pattern) = match to {
             SubscribeTo::Topics(topics) if topics.iter().any(|topic| topic.trim().is_empty()) => {
                 return Err(illegal_argument("Topic collection to subscribe to cannot contain null or empty topic"));
@@ -43,7 +45,7 @@ impl Subscribed {
         }
 
         let regex = match &pattern {
-            Some(pattern) if is_local => Some(compile(pattern)?),
+            Some(pattern) if client_matches_pattern => Some(compile(pattern)?),
             _ => None,
         };
         Ok(Subscribed { topics, pattern, regex, matched_version: None, has_listener })

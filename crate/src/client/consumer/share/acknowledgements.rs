@@ -5,7 +5,7 @@ use super::ShareConsumer;
 use super::acquisition::Acquisition;
 use super::session::{FINAL_EPOCH, add_partition, session_with};
 use crate::client::exceptions::exception;
-use crate::client::network::{Completion, Request, Sent};
+use crate::client::network::{Completion, Request, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::node::{CallId, EventId, ExtendedReply, Reply};
 use crate::wire::messages::share::fetch::{FetchTopic, ShareAcknowledgeRequest, ShareAcknowledgeResponse};
@@ -38,6 +38,7 @@ impl Pending {
         !self.in_flight && self.acquisition.source.node == node
     }
 
+    /// The reply that reports the outcome of these acknowledgements to the watcher.
     pub fn result(&self, error: ErrorCode) -> Reply {
         Reply::Extended(ExtendedReply::Acknowledged {
             partition: self.acquisition.source.partition.clone(),
@@ -66,7 +67,8 @@ pub(super) struct Outgoing {
 }
 
 impl ShareConsumer {
-    /// Queues what has been acknowledged of the last poll.
+    /// Moves the acknowledged records from `polled` to `pending`. They join an unsent entry of their partition and kind
+    /// if there is one.
     pub(super) fn queue_acknowledged(&mut self, kind: CommitKind, outbox: &Outbox<'_>) {
         let deadline_ms = self.consumer.api_deadline_ms(outbox);
         let queued_by = outbox.event();
@@ -116,6 +118,7 @@ impl ShareConsumer {
         self.pending.len() < before
     }
 
+    /// Fails with the error to report if unsent acknowledgements can never reach the leader that delivered the records.
     fn check_sendable(&mut self, pending: &Pending, outbox: &Outbox<'_>) -> Result<(), ErrorCode> {
         let source = &pending.acquisition.source;
         let network = &mut self.consumer.network;
@@ -123,10 +126,11 @@ impl ShareConsumer {
         let has_moved =
             !network.metadata.nodes().contains_key(&source.node) || leader.is_some_and(|leader| leader != source.node);
         let session = session_with(&mut self.sessions, source.node);
+        let has_session = session.is_open() || session.in_flight;
 
         if pending.in_flight {
             Ok(())
-        } else if has_moved || !(session.is_open() || session.in_flight) {
+        } else if has_moved || !has_session {
             Err(ErrorCode::NOT_LEADER_OR_FOLLOWER)
         } else if network.is_unavailable(source.node, outbox.now_ms()) {
             Err(DISCONNECTED)
@@ -145,6 +149,8 @@ impl ShareConsumer {
         }
     }
 
+    /// Handles the outcome of acknowledgements: queues it for the watcher, and keeps renewed records for the next
+    /// `poll()`, or records the failure of a `commitSync()`.
     fn finish(&mut self, pending: Pending, error: ErrorCode, outbox: &Outbox<'_>) {
         if let Some((_, results)) = &mut self.watcher {
             results.push(pending.result(error));
@@ -208,10 +214,10 @@ impl ShareConsumer {
             topics,
             ..Default::default()
         };
-        let sent = Sent { earlier: &causes, ..Sent::to(node) };
+        let options = SendOptions { earlier: &causes, ..SendOptions::to(node) };
         self.consumer
             .network
-            .submit(sent, Request::ShareAcknowledge, body, outbox);
+            .submit(options, Request::ShareAcknowledge, body, outbox);
     }
 
     pub(super) fn on_acknowledge_response(&mut self, done: &Completion, outbox: &Outbox<'_>) {
@@ -238,6 +244,7 @@ impl ShareConsumer {
             .throttle(node, throttle_time_ms, outbox.now_ms());
         session_with(&mut self.sessions, node).on_response(error);
 
+        // Whatever is still in flight got no result of its own. Without a top-level error, that is a failure too.
         let error = match error {
             ErrorCode::NONE => ErrorCode::INVALID_RECORD_STATE,
             ErrorCode::NETWORK_EXCEPTION => DISCONNECTED,
@@ -246,7 +253,8 @@ impl ShareConsumer {
         self.on_result(node, None, error, outbox);
     }
 
-    /// Completes or retries the acknowledgements in flight to a node: those of one partition, or all.
+    /// Completes or retries the acknowledgements in flight to a node. `only` restricts this to one partition, given by
+    /// its topic id and index.
     pub(super) fn on_result(&mut self, node: i32, only: Option<(Uuid, i32)>, error: ErrorCode, outbox: &Outbox<'_>) {
         // The locks of a former leader are gone, so another attempt cannot succeed.
         let is_retriable = error.is_retriable()

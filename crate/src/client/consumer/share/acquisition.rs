@@ -1,5 +1,9 @@
 //! The offsets that the member has acquired, from the ShareFetch response to their acknowledgement (Kafka's
 //! ShareCompletedFetch, ShareInFlightBatch and Acknowledgements).
+//!
+//! A response has whole record batches, and the ranges of offsets in them that this member has acquired. Reading walks
+//! through both in offset order; `unread` holds the ranges that it has not reached. An acquired offset without a record
+//! is acknowledged as a gap.
 
 use std::collections::VecDeque;
 
@@ -38,6 +42,7 @@ struct Entry {
     last_offset: i64,
     /// The record and its delivery count.
     delivery: Option<(ConsumerRecord, i16)>,
+    /// The acknowledgement to send, as on the wire, or `None` until the application has chosen one.
     acknowledge_type: Option<i8>,
 }
 
@@ -82,6 +87,7 @@ impl Acquisition {
             all.push(next);
         }
 
+        // Acquired offsets after the last batch have no records.
         let mut rest = Acquisition::new(source, event);
         rest.skip(&mut unread, i64::MAX, GAP);
         all.push(rest);
@@ -120,14 +126,14 @@ impl Acquisition {
         }
     }
 
-    /// Acknowledges the unread offsets below `end`.
+    /// Takes the unread offsets below `end`, and adds them as acknowledged with this type, without a delivery.
     fn skip(&mut self, unread: &mut VecDeque<AcquiredRecords>, end: i64, acknowledge_type: i8) {
         while let Some(range) = take_below(unread, end) {
             self.push(&range, None, Some(acknowledge_type));
         }
     }
 
-    /// Adds a record if the member has acquired it. The broker returns whole batches, so it may belong to another.
+    /// Adds a record if this member has acquired it. The broker returns whole batches, so another member may have.
     fn add(&mut self, unread: &mut VecDeque<AcquiredRecords>, record: ConsumerRecord) {
         self.skip(unread, record.offset, GAP);
         if let Some(range) = take_below(unread, record.offset.saturating_add(1)) {
@@ -170,7 +176,7 @@ impl Acquisition {
         fits
     }
 
-    /// Replaces an earlier acknowledgement of the record. Returns false if there is no such record.
+    /// Acknowledges the record at `offset`, replacing any earlier choice. Returns false if there is no such record.
     pub fn acknowledge(&mut self, offset: i64, kind: AcknowledgeType) -> bool {
         let index = self.entries.partition_point(|entry| entry.first_offset < offset);
         match self.entries.get_mut(index) {

@@ -42,6 +42,7 @@ impl ShareConsumer {
             Command::Close { timeout } if !is_leaving => self.start_close(call, millis(timeout), outbox),
             Command::Shutdown if !is_leaving => self.start_close(call, i64::MAX, outbox),
             Command::Extended(ExtendedCommand::Wakeup { call: blocked }) => {
+                // A blocked `commitSync()` is cancelled here, and a blocked `poll()` by the inner consumer.
                 if self.commit.take_if(|commit| commit.call == blocked).is_some() {
                     outbox.reply(&[], blocked, Reply::Failed(wakeup()));
                 }
@@ -111,6 +112,7 @@ impl ShareConsumer {
         if self.buffer.is_empty() && self.renewed.is_empty() {
             self.needs_records = true;
         } else {
+            // This poll returns buffered records, so there is no ShareFetch to carry the acknowledgements.
             self.send_without_fetch();
         }
         self.consumer.start_poll(call, timeout, outbox)
@@ -149,13 +151,17 @@ impl ShareConsumer {
         let mut count = 0;
         while let Some(mut next) = queue.pop_front() {
             let records = next.deliveries().count();
-            let is_for_next_poll = (count >= max && records > 0) || (count > 0 && next.failure.is_some());
+            let exceeds_limit = count >= max && records > 0;
+            // An exception must not discard the records that have been collected, so it waits for the next poll.
+            let defers_failure = count > 0 && next.failure.is_some();
+            let is_for_next_poll = exceeds_limit || defers_failure;
             if is_for_next_poll {
                 queue.push_front(next);
                 break;
             }
 
-            // A partition can be buffered twice, after a lock has expired or the leader has changed.
+            // Merge with what this poll already has of the partition. That fails if the offsets are out of order or
+            // from another leader, as after an expired lock or a leader change. They then wait for the next poll.
             let same_partition = self
                 .polled
                 .iter_mut()
@@ -199,7 +205,8 @@ impl ShareConsumer {
         outbox.reply(&causes, poll.call, Reply::Acquired { records, delivery_counts, batches });
     }
 
-    /// `commitSync()` succeeds only if the leaders have confirmed every acknowledgement that it queued.
+    /// Completes a `commitSync()` once its acknowledgements have all finished, or it has timed out. It succeeds only if
+    /// the leaders have confirmed every one of them.
     pub(super) fn advance_commit(&mut self, outbox: &mut Outbox<'_>) {
         self.report_acknowledgements(outbox);
         let Some(commit) = &mut self.commit else { return };
@@ -223,7 +230,8 @@ impl ShareConsumer {
         self.commit = None;
     }
 
-    /// `close()` accepts nothing implicitly. The end of a session releases what is not acknowledged.
+    /// Starts `close()`. Unlike `poll()`, it does not accept the polled records implicitly. The end of a session
+    /// releases the records that are not acknowledged.
     fn start_close(&mut self, call: CallId, timeout_ms: i64, outbox: &mut Outbox<'_>) -> Started {
         self.end_poll(outbox);
         self.needs_records = false;

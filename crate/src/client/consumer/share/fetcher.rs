@@ -10,7 +10,7 @@ use crate::client::consumer::fetch_errors::{STALE_METADATA_ERRORS, fetch_excepti
 use crate::client::consumer::group::Group;
 use crate::client::exceptions::exception;
 use crate::client::metadata::{NewLeader, node_address};
-use crate::client::network::{Completion, Request, Sent};
+use crate::client::network::{Completion, Request, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
 use crate::wire::messages::share::fetch::{
@@ -58,8 +58,9 @@ impl ShareConsumer {
         sources
     }
 
-    /// Whether a fetch of these partitions may acquire records. With `record_limit` the nodes take turns, so that the
-    /// member never holds more than `max.poll.records`.
+    /// Whether a fetch of these partitions may acquire records. With `record_limit` only one node at a time may, so
+    /// that the member never holds more than `max.poll.records`. This then reserves the turn for the partitions' node,
+    /// and rotates the fetch order so that other nodes get a turn too.
     fn take_turn(&mut self, partitions: &[Source]) -> bool {
         if self.acquiring_node.is_some() {
             return false;
@@ -84,7 +85,8 @@ impl ShareConsumer {
         }
 
         session.in_flight = true;
-        // A renewal must not wait for records, and the broker rejects one with limits (KIP-1222).
+        // A request that only acknowledges has all limits at 0. So has a renewal: it must not wait for records, and
+        // the broker rejects one with limits (KIP-1222).
         let limit = |value: i32| if acquires && !has_renewals { value } else { 0 };
         let config = &self.consumer.config;
         let body = ShareFetchRequest {
@@ -105,9 +107,12 @@ impl ShareConsumer {
 
         causes.extend(self.consumer.poll.as_ref().map(|poll| poll.called_by));
         causes.push(self.consumer.network.metadata.changed_by);
-        self.consumer
-            .network
-            .submit(Sent { earlier: &causes, ..Sent::to(node) }, Request::Fetch, body, outbox);
+        self.consumer.network.submit(
+            SendOptions { earlier: &causes, ..SendOptions::to(node) },
+            Request::Fetch,
+            body,
+            outbox,
+        );
     }
 
     pub(super) fn on_fetch_response(&mut self, done: &Completion, outbox: &Outbox<'_>) {

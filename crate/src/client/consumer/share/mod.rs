@@ -1,8 +1,14 @@
 //! The share consumer (KafkaShareConsumer, KIP-932).
 //!
-//! Acquired records move from `buffer` to `polled` when `poll()` returns them, and on to `pending` at the poll, commit or
-//! close after their acknowledgement. Those whose lock the leader has renewed return through `renewed`. A record's lock
-//! starts when it is fetched, so nothing is fetched ahead: only a `poll()` that finds no records starts fetching.
+//! Acquired records pass through these queues:
+//!
+//! 1. `buffer` holds them from the ShareFetch response until `poll()` returns them.
+//! 2. `polled` holds them while the application processes and acknowledges them.
+//! 3. `pending` holds them from the next poll, commit or close until the leader confirms the acknowledgement.
+//! 4. `renewed` holds those whose lock the leader has renewed, until `poll()` returns them again.
+//!
+//! A record's lock starts when it is fetched, so nothing is fetched ahead: only a `poll()` that finds no records starts
+//! fetching.
 
 mod acknowledgements;
 mod acquisition;
@@ -29,7 +35,9 @@ use crate::node::{CallId, Command, Exception, Reply, Rng};
 pub(in crate::client) struct ShareConsumer {
     /// Provides the network, the group membership and the assignment. It never fetches.
     consumer: Consumer,
+    /// Whether share.acknowledgement.mode is `explicit`.
     is_explicit: bool,
+    /// Whether share.acquire.mode is `record_limit`.
     is_record_limit: bool,
     sessions: Vec<Session>,
     /// Fetches are sent until one acquires records, even after the `poll()` has timed out.

@@ -39,13 +39,16 @@ impl Session {
             | ErrorCode::NETWORK_EXCEPTION
             | ErrorCode::UNSUPPORTED_VERSION => self.reset(),
             _ if self.epoch == FINAL_EPOCH => self.reset(),
+            // The epoch wraps to 1, because 0 opens a new session.
             _ => self.epoch = self.epoch.checked_add(1).unwrap_or(1),
         }
     }
 
-    /// Replaces the partitions. Adds the new ones to `topics`, and returns those to forget. Naming a partition adds it to
-    /// the broker's session, so one that `topics` only acknowledges is forgotten too.
+    /// Replaces the session's partitions. `topics` is the request so far, with the partitions that have
+    /// acknowledgements. This adds the new partitions to it, and returns the partitions that the broker must forget.
     pub fn update(&mut self, partitions: Vec<Source>, topics: &mut Vec<FetchTopic>) -> Vec<ForgottenTopic> {
+        // The broker's session would have the old partitions, and any that the request names, even if only to
+        // acknowledge. Those of them that are not in `partitions` must be forgotten.
         let mut named = topics.clone();
         for source in &self.partitions {
             add_partition(&mut named, source, Vec::new());

@@ -65,8 +65,8 @@ impl Operation {
     }
 }
 
-/// An operation whose result the application has not seen. Until it has, the same call is the only one allowed: a
-/// commit that timed out may still succeed.
+/// An init, commit or abort whose result the application has not received yet. If the call times out, the application
+/// may only repeat that same call, because the operation continues: a commit that timed out may still succeed.
 #[derive(Debug, Clone)]
 pub(super) struct Transition {
     operation: Operation,
@@ -79,7 +79,7 @@ impl Transition {
         Transition { operation, waiter: Some(waiter), result: None }
     }
 
-    /// Returns whether the call is a retry of this operation, and now waits for it.
+    /// Lets a repeated call wait for this operation, if the earlier call has timed out. Returns whether it does.
     pub fn resume(&mut self, operation: Operation, waiter: Waiter) -> bool {
         let is_retry = self.operation == operation && self.waiter.is_none();
         if is_retry {
@@ -88,6 +88,7 @@ impl Transition {
         is_retry
     }
 
+    /// The exception for a call of `method` while this operation is pending.
     pub fn blocks(&self, method: &str) -> Exception {
         illegal_state(format!(
             "Cannot attempt operation `{method}` because the previous call to `{}` timed out and must be retried",
@@ -95,7 +96,7 @@ impl Transition {
         ))
     }
 
-    /// Returns whether the application has received the result.
+    /// Replies to the waiting call with the result, or with a timeout. Returns true if it has delivered the result.
     pub fn reply(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> bool {
         if let (Some(waiter), Some(result)) = (self.waiter, &self.result) {
             waiter.finish(result.clone(), outbox);

@@ -86,9 +86,11 @@ pub(super) struct Transactions {
     group_coordinator: Option<Coordinator>,
     /// The current coordinator request. It is retried until it succeeds or the transaction fails.
     request: Option<TxnRequest>,
+    /// Whether `request` has been sent and awaits its response.
     in_flight: bool,
+    /// The end of the retry backoff of `request`.
     not_before_ms: i64,
-    /// The application's last call.
+    /// The event of the application's last call. The trace names it as the cause of coordinator requests.
     called_by: EventId,
 }
 
@@ -217,6 +219,7 @@ impl Transactions {
             )));
         }
 
+        // With version 2, TxnOffsetCommit itself adds the group to the transaction, so AddOffsetsToTxn is skipped.
         self.started |= self.v2;
         self.offsets
             .push_back(PendingOffsets { group, offsets, added: self.v2, waiter: Some(waiter) });
@@ -231,6 +234,7 @@ impl Transactions {
         }
 
         self.check_no_transition(operation.method())?;
+        // An abort is the way out of an abortable error, so only a fatal error prevents it.
         if operation != Operation::Abort || self.is_fatal() {
             self.check_no_error()?;
         }
@@ -367,8 +371,10 @@ impl Transactions {
     }
 
     fn end_transaction(&mut self, network: &Network) {
-        // Before version 2 the epoch is bumped only on request. The upgrade to version 2 takes a bump as well.
-        if !self.v2 && (self.send_failed || network.has_transactions_v2()) {
+        // Before version 2, the epoch is bumped only by another InitProducerId. That is needed after a failed send,
+        // and to upgrade to version 2 once the cluster supports it.
+        let needs_epoch_bump = !self.v2 && (self.send_failed || network.has_transactions_v2());
+        if needs_epoch_bump {
             self.state = State::Initializing;
         } else {
             self.become_ready(network);

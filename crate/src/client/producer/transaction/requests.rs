@@ -3,7 +3,7 @@
 use super::{State, Transactions};
 use crate::client::coordinator::{Coordinator, CoordinatorKey};
 use crate::client::exceptions::{check, exception};
-use crate::client::network::{Completion, Network, Request, Sent};
+use crate::client::network::{Completion, Network, Request, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::client::producer::idempotence::ProducerIdAndEpoch;
 use crate::client::producer::sender::INIT_PRODUCER_ID_LATEST;
@@ -23,9 +23,10 @@ use crate::wire::messages::txn_offset_commit::{
 
 /// Later versions of AddPartitionsToTxn are for brokers.
 const LAST_ADD_PARTITIONS_VERSION: i16 = 3;
-/// Version 5 of EndTxn and TxnOffsetCommit selects transaction.version 2.
+/// The last version of EndTxn and TxnOffsetCommit for transaction.version 1. Version 5 selects transaction.version 2.
 const LAST_VERSION_V1: i16 = 4;
-/// The markers of the previous transaction are usually written within this time (KAFKA-5477).
+/// The backoff after CONCURRENT_TRANSACTIONS. The markers of the previous transaction are usually written within this
+/// time (KAFKA-5477).
 const CONCURRENT_TRANSACTIONS_BACKOFF_MS: i64 = 20;
 
 #[derive(Debug, Clone)]
@@ -38,7 +39,7 @@ pub(super) enum TxnRequest {
 }
 
 impl Transactions {
-    /// Sends the next request if possible. EndTxn waits while `has_batches`.
+    /// Sends the next request if possible. `has_batches` means that batches are incomplete, which delays EndTxn.
     pub fn send_request(&mut self, has_batches: bool, network: &mut Network, outbox: &mut Outbox<'_>) {
         if self.in_flight {
             return;
@@ -60,6 +61,7 @@ impl Transactions {
         }
     }
 
+    /// Chooses the next request, in order of priority: new partitions, offsets, EndTxn, InitProducerId.
     fn next_request(&mut self, has_batches: bool, network: &Network) -> Option<TxnRequest> {
         if !self.new_partitions.is_empty() && self.state != State::Aborting {
             return Some(TxnRequest::AddPartitions(std::mem::take(&mut self.new_partitions)));
@@ -77,6 +79,7 @@ impl Transactions {
             if self.started {
                 return Some(TxnRequest::End { commit: self.state == State::Committing });
             }
+            // The coordinator does not know of this transaction, so it ends without a request.
             self.end_transaction(network);
         }
         (self.state == State::Initializing).then_some(TxnRequest::Init)
@@ -85,6 +88,7 @@ impl Transactions {
     fn coordinator_for(&mut self, request: &TxnRequest) -> &mut Coordinator {
         let TxnRequest::CommitOffsets(group, _) = request else { return &mut self.coordinator };
         let key = CoordinatorKey::Group(group.group_id.clone());
+        // Only one group's coordinator is remembered, so that of another group is dropped.
         self.group_coordinator.take_if(|known| known.key != key);
         self.group_coordinator.get_or_insert_with(|| Coordinator::new(key))
     }
@@ -98,12 +102,12 @@ impl Transactions {
             _ if self.v2 => i16::MAX,
             _ => LAST_VERSION_V1,
         };
-        let sent = Sent { latest, earlier: &[self.called_by], ..Sent::to(node) };
+        let options = SendOptions { latest, earlier: &[self.called_by], ..SendOptions::to(node) };
 
         match request {
-            TxnRequest::Init => network.submit(sent, Request::Transaction, self.init_request(), outbox),
+            TxnRequest::Init => network.submit(options, Request::Transaction, self.init_request(), outbox),
             TxnRequest::AddPartitions(partitions) => {
-                network.submit(sent, Request::Transaction, self.add_partitions_request(&partitions), outbox);
+                network.submit(options, Request::Transaction, self.add_partitions_request(&partitions), outbox);
             }
             TxnRequest::AddOffsets { group_id } => {
                 let body = AddOffsetsToTxnRequest {
@@ -113,15 +117,15 @@ impl Transactions {
                     group_id,
                     ..Default::default()
                 };
-                network.submit(sent, Request::Transaction, body, outbox);
+                network.submit(options, Request::Transaction, body, outbox);
             }
             TxnRequest::CommitOffsets(group, offsets) => {
-                network.submit(sent, Request::Transaction, self.offset_commit_request(group, &offsets), outbox);
+                network.submit(options, Request::Transaction, self.offset_commit_request(group, &offsets), outbox);
             }
             TxnRequest::End { commit: committed } => {
                 let body =
                     EndTxnRequest { transactional_id, producer_id, producer_epoch, committed, ..Default::default() };
-                network.submit(sent, Request::Transaction, body, outbox);
+                network.submit(options, Request::Transaction, body, outbox);
             }
         }
     }
@@ -201,10 +205,10 @@ impl Transactions {
         }
 
         match request.result(done) {
-            Ok(id) => {
+            Ok(new_id) => {
                 self.on_success(&request, network, outbox);
 
-                let id = id?;
+                let id = new_id?;
                 self.id = id;
                 let note = Note::ProducerIdAssigned { producer_id: id.producer_id, producer_epoch: id.epoch };
                 outbox.note(&[done.sent_by], note);
@@ -253,6 +257,7 @@ impl Transactions {
 }
 
 impl TxnRequest {
+    /// Decodes the response to this request. A success includes the new producer id and epoch, if it assigns any.
     fn result(&self, done: &Completion) -> Result<Option<ProducerIdAndEpoch>, ErrorCode> {
         let id =
             |producer_id, epoch| (producer_id != NO_PRODUCER_ID).then_some(ProducerIdAndEpoch { producer_id, epoch });
@@ -274,7 +279,8 @@ impl TxnRequest {
                     .results_by_topic_v3_and_below;
                 let partitions = topics.iter().flat_map(|topic| &topic.results_by_partition);
                 let errors = partitions.filter_map(|partition| check(partition.partition_error_code).err());
-                // OPERATION_NOT_ATTEMPTED only says that another partition has the real error.
+                // OPERATION_NOT_ATTEMPTED only says that another partition has the real error, so any other error is
+                // preferred (`false` sorts first).
                 errors
                     .min_by_key(|error| *error == ErrorCode::OPERATION_NOT_ATTEMPTED)
                     .map_or(Ok(None), Err)
@@ -289,6 +295,7 @@ impl TxnRequest {
         }
     }
 
+    /// The exception for a non-retriable error that an abort recovers from, or `None` if the error is fatal.
     fn abortable_exception(&self, error: ErrorCode) -> Option<Exception> {
         match (self, error) {
             (TxnRequest::Init | TxnRequest::End { commit: false }, _) => None,
@@ -310,6 +317,8 @@ impl TxnRequest {
         }
     }
 
+    /// The exception for a fatal error. Some errors have their own, and the rest get a KafkaException whose message
+    /// begins with a prefix for the request.
     fn fatal_exception(&self, error: ErrorCode) -> Exception {
         let prefix = match (self, error) {
             (_, ErrorCode::INVALID_PRODUCER_EPOCH | ErrorCode::PRODUCER_FENCED) => {
