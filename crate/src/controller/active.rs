@@ -1,5 +1,9 @@
 //! The controller of one node: active while the node leads the quorum, otherwise a standby that replays the log
 //! (`org.apache.kafka.controller.QuorumController`).
+//!
+//! A request goes through three steps. [`Controller::handle`] computes its response and its metadata records. The
+//! records are appended to the Raft log and applied to the image at once, so that the next request sees them. The
+//! response is held until the quorum has committed them.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -61,6 +65,7 @@ pub struct Controller {
     tasks: Option<PeriodicTasks>,
     /// The offset of the next record.
     pub(super) next_offset: i64,
+    /// The responses that wait for a commit, in the order of their offsets.
     waiting: VecDeque<PendingResponse>,
     pub(super) sessions: BrokerSessions,
 }
@@ -208,13 +213,15 @@ impl Controller {
         ConfigControl { image: &self.image, server: &self.config }
     }
 
-    /// Runs the periodic tasks that are due: fencing of expired brokers, leader elections and no-op records.
+    /// Runs the periodic tasks that are due: fencing of expired brokers, leader elections and no-op records. The
+    /// records of each task are appended before the next task runs.
     pub fn tick(&mut self, disk: &mut dyn Disk, quorum: &mut Quorum, out: &mut Outbox<'_>) -> Result<(), QuorumError> {
         let now = out.at().now;
         let mut records = Vec::new();
         while let Some(tasks) = &mut self.tasks {
             let control = ReplicationControl { image: &self.image, config: &self.config };
-            if !tasks.run(control, &mut self.sessions, now.mono, &mut records) {
+            let has_run_task = tasks.run(control, &mut self.sessions, now.mono, &mut records);
+            if !has_run_task {
                 break;
             }
             self.append(disk, quorum, std::mem::take(&mut records), now.wall_ms)?;
@@ -232,6 +239,7 @@ impl Controller {
         self.waiting.iter().map(|waiting| waiting.answer.cause).collect()
     }
 
+    /// Appends records to the Raft log, and applies them to the image without waiting for their commit.
     fn append(
         &mut self,
         disk: &mut dyn Disk,

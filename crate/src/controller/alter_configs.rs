@@ -53,6 +53,8 @@ impl ConfigControl<'_> {
         self.apply(resources, request.validate_only)
     }
 
+    /// Validates the changes of each resource. A resource with an error produces no records, and does not affect the
+    /// other resources.
     fn apply<'r>(
         &self,
         resources: impl Iterator<Item = (Resource<'r>, Result<Changes, ApiError>)>,
@@ -61,7 +63,8 @@ impl ConfigControl<'_> {
         let mut records = Vec::new();
         let mut responses = Vec::new();
         for (resource, changes) in resources {
-            let checked = changes.and_then(|changes| self.checked(resource, changes, false));
+            let is_new = false;
+            let checked = changes.and_then(|changes| self.checked(resource, changes, is_new));
             let (error, error_message) = match checked {
                 Ok(more) => {
                     records.extend(more);
@@ -86,6 +89,7 @@ impl ConfigControl<'_> {
         (responses, records)
     }
 
+    /// The name of the key and its value after the operation. The value is `None` if the key is deleted.
     fn new_value(
         &self,
         resource: Resource<'_>,
@@ -133,6 +137,7 @@ impl ConfigControl<'_> {
             MetadataRecord::Config(config) if config.name == MIN_INSYNC_REPLICAS => {
                 let topic_name = match config.resource_type {
                     TOPIC_RESOURCE => config.resource_name.clone(),
+                    // The empty name clears the ELR of every topic.
                     _ => String::new(),
                 };
                 Some(ClearElrRecord { topic_name, ..Default::default() }.into())
@@ -143,15 +148,15 @@ impl ConfigControl<'_> {
     }
 }
 
-/// Applies [`APPEND`] or [`SUBTRACT`] to a comma-separated list.
+/// Applies [`APPEND`] or [`SUBTRACT`] to a comma-separated list. For example, appending `b,c` to `a,b` gives `a,b,c`.
 pub fn changed_list(current: &str, given: &str, operation: i8) -> String {
     let mut elements: Vec<&str> = current.split(',').filter(|element| !element.is_empty()).collect();
     for element in given.split(',') {
-        let place = elements.iter().position(|existing| *existing == element);
-        match (operation, place) {
+        let position = elements.iter().position(|existing| *existing == element);
+        match (operation, position) {
             (APPEND, None) => elements.push(element),
-            (SUBTRACT, Some(place)) => {
-                elements.remove(place);
+            (SUBTRACT, Some(position)) => {
+                elements.remove(position);
             }
             _ => {}
         }

@@ -11,6 +11,9 @@ use crate::wire::{ErrorCode, Uuid};
 use super::elections::PartitionChange;
 use super::replication::ReplicationControl;
 
+/// The broker epoch of a proposed ISR member for which the leader has sent none.
+const NO_BROKER_EPOCH: i64 = -1;
+
 impl ReplicationControl<'_> {
     pub fn alter_partition(
         &self,
@@ -50,7 +53,8 @@ impl ReplicationControl<'_> {
             .get(&partition_id)
             .ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
 
-        // Version 2 has no broker epochs.
+        // Version 2 of the request lists the ISR without broker epochs, in `new_isr`. Later versions use
+        // `new_isr_with_epochs`.
         let unchecked = |id: &i32| BrokerState { broker_id: *id, ..Default::default() };
         let members: Vec<BrokerState> = data
             .new_isr_with_epochs
@@ -96,6 +100,7 @@ impl ReplicationControl<'_> {
         data: &AlterPartitionData,
         members: &[BrokerState],
     ) -> Result<(), ErrorCode> {
+        // An experiment can turn off the check of partition epochs. The request then counts as up to date.
         let request_partition_epoch = if self.config.rules.holds(Rule::PartitionEpochs) {
             data.partition_epoch
         } else {
@@ -120,11 +125,15 @@ impl ReplicationControl<'_> {
         let ids: BTreeSet<i32> = members.iter().map(|member| member.broker_id).collect();
         let recovering = RecoveryState::of(data.leader_recovery_state) == RecoveryState::Recovering;
         let may_be_recovering = members.len() <= 1 && partition.recovery != RecoveryState::Recovered;
-        let is_valid = ids.len() == members.len()
-            && ids.contains(&partition.leader)
-            && ids.iter().all(|id| partition.replicas.contains(id))
-            && (!recovering || may_be_recovering);
-        if !is_valid {
+        let has_duplicates = ids.len() != members.len();
+        let has_leader = ids.contains(&partition.leader);
+        let has_only_replicas = ids.iter().all(|id| partition.replicas.contains(id));
+        if has_duplicates || !has_leader || !has_only_replicas {
+            return Err(ErrorCode::INVALID_REQUEST);
+        }
+        // A leader that recovers from an unclean election is alone in the ISR, and cannot start to recover again once
+        // it has finished (KIP-704).
+        if recovering && !may_be_recovering {
             return Err(ErrorCode::INVALID_REQUEST);
         }
 
@@ -132,7 +141,7 @@ impl ReplicationControl<'_> {
         // A broker that has restarted since its fetch may have lost the fetched records (KIP-903).
         let is_eligible = |member: &BrokerState| {
             let Some(broker) = self.image.brokers.get(&member.broker_id) else { return false };
-            let has_current_epoch = [-1, broker.broker_epoch].contains(&member.broker_epoch);
+            let has_current_epoch = [NO_BROKER_EPOCH, broker.broker_epoch].contains(&member.broker_epoch);
             broker.is_active() && (has_current_epoch || !checks_broker_epoch)
         };
         if members.iter().all(is_eligible) { Ok(()) } else { Err(ErrorCode::INELIGIBLE_REPLICA) }

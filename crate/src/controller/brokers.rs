@@ -2,6 +2,10 @@
 //!
 //! Takes broker requests and the time, and returns responses and records. State that is not in the log (each broker's
 //! last heartbeat and metadata offset) is in [`BrokerSessions`], on the active controller only.
+//!
+//! A broker registers as fenced, which means that it can neither lead a partition nor join an ISR. It is unfenced once
+//! it has replayed the metadata log up to its registration, and fenced again if its heartbeats stop. A broker that
+//! wants to stop goes through controlled shutdown, in which its leaderships move to other brokers first.
 
 use crate::metadata::{BrokerRegistration, METADATA_VERSION, MetadataImage, MetadataRecord, directory};
 use crate::node::{Duration, Instant};
@@ -20,19 +24,21 @@ pub type BrokerSession = (i32, i64);
 /// A broker's state according to its heartbeats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Heartbeat {
-    /// The broker's metadata offset; −1 if unknown.
+    /// The offset up to which the broker has replayed the metadata log, or [`UNKNOWN_OFFSET`].
     metadata_offset: i64,
     /// Set during controlled shutdown: the offset that all active brokers must reach before this one may stop.
     shutdown_offset: Option<i64>,
 }
 
-const NO_HEARTBEAT: Heartbeat = Heartbeat { metadata_offset: -1, shutdown_offset: None };
+const UNKNOWN_OFFSET: i64 = -1;
+const NO_HEARTBEAT: Heartbeat = Heartbeat { metadata_offset: UNKNOWN_OFFSET, shutdown_offset: None };
 
 #[derive(Debug, Clone)]
 pub struct BrokerSessions {
     timeout: Duration,
     /// The time of each session's last heartbeat.
     contacts: BTreeMap<BrokerSession, Instant>,
+    /// What each broker last reported, by broker id.
     heartbeats: BTreeMap<i32, Heartbeat>,
 }
 
@@ -120,6 +126,8 @@ impl ReplicationControl<'_> {
         records: &mut Vec<MetadataRecord>,
     ) -> BrokerRegistrationResponse {
         let existing = self.image.brokers.get(&request.broker_id);
+        // An incarnation is one run of the broker's process. A new one may register only after the session of the
+        // previous one has ended.
         let other_incarnation = existing.filter(|broker| broker.incarnation_id != request.incarnation_id);
         let checked = if request.cluster_id != cluster_id {
             Err(ErrorCode::INCONSISTENT_CLUSTER_ID)
@@ -188,7 +196,9 @@ impl ReplicationControl<'_> {
 
         let is_fenced = matches!(next, BrokerControlState::Fenced | BrokerControlState::ShutdownNow);
         if next == BrokerControlState::ControlledShutdown {
-            shutdown_offset.get_or_insert(context.next_offset + records.len() as i64 - 1);
+            // The other brokers must replay the records that have just moved this broker's leaderships.
+            let last_record_offset = context.next_offset + records.len() as i64 - 1;
+            shutdown_offset.get_or_insert(last_record_offset);
         } else {
             shutdown_offset = None;
         }
@@ -197,7 +207,7 @@ impl ReplicationControl<'_> {
         let changed = records
             .iter()
             .any(|record| matches!(record, MetadataRecord::BrokerRegistrationChange(_)));
-        let metadata_offset = if changed { -1 } else { request.current_metadata_offset };
+        let metadata_offset = if changed { UNKNOWN_OFFSET } else { request.current_metadata_offset };
         sessions
             .heartbeats
             .insert(broker.broker_id, Heartbeat { metadata_offset, shutdown_offset });
@@ -220,17 +230,22 @@ impl ReplicationControl<'_> {
     ) -> BrokerControlState {
         use BrokerControlState::{ControlledShutdown, Fenced, ShutdownNow, Unfenced};
         let has_leaderships = || self.has_leaderships(broker.broker_id);
-        match sessions.heartbeat(broker.broker_id).shutdown_offset {
-            Some(_) if has_leaderships() => ControlledShutdown,
-            // Wait until every active broker knows the new leaders, so that none directs clients to this one.
-            Some(offset) if offset <= sessions.lowest_active_offset(self.image) => ShutdownNow,
-            Some(_) => ControlledShutdown,
-            None if request.want_shut_down && (broker.fenced || request.want_fence) => ShutdownNow,
-            None if request.want_shut_down && has_leaderships() => ControlledShutdown,
-            None if request.want_shut_down => ShutdownNow,
-            None if request.want_fence || (broker.fenced && !is_caught_up) => Fenced,
-            None => Unfenced,
+
+        // The broker is already in controlled shutdown. It may stop once it leads nothing and every active broker knows
+        // the new leaders, so that no broker directs clients to it.
+        if let Some(shutdown_offset) = sessions.heartbeat(broker.broker_id).shutdown_offset {
+            let may_stop = !has_leaderships() && shutdown_offset <= sessions.lowest_active_offset(self.image);
+            return if may_stop { ShutdownNow } else { ControlledShutdown };
         }
+
+        // Only an unfenced leader needs a controlled shutdown.
+        if request.want_shut_down {
+            let stays_unfenced = !broker.fenced && !request.want_fence;
+            return if stays_unfenced && has_leaderships() { ControlledShutdown } else { ShutdownNow };
+        }
+
+        let is_still_catching_up = broker.fenced && !is_caught_up;
+        if request.want_fence || is_still_catching_up { Fenced } else { Unfenced }
     }
 
     /// Removes an expired session and fences its broker, unless the broker has since registered with a new epoch.

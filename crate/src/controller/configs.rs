@@ -43,8 +43,9 @@ impl ConfigControl<'_> {
         changes: Changes,
         is_new: bool,
     ) -> Result<Vec<MetadataRecord>, ApiError> {
-        let config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
+        let invalid_config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
         let current = self.current(resource);
+        // The resource's whole configuration after the changes.
         let mut all = current.cloned().unwrap_or_default();
         let mut records = Vec::new();
         for (name, value) in changes {
@@ -54,19 +55,21 @@ impl ConfigControl<'_> {
                 continue;
             }
 
-            if self.image.is_elr_enabled() && name == MIN_INSYNC_REPLICAS && resource.kind == BROKER_RESOURCE {
+            // ELR requires one value of `min.insync.replicas` for all brokers. The empty name stands for the cluster.
+            let is_broker_min_isr = name == MIN_INSYNC_REPLICAS && resource.kind == BROKER_RESOURCE;
+            if self.image.is_elr_enabled() && is_broker_min_isr {
                 if !resource.name.is_empty() {
-                    return config(format!("Broker-level {name} cannot be altered while ELR is enabled."));
+                    return invalid_config(format!("Broker-level {name} cannot be altered while ELR is enabled."));
                 }
                 if value.is_none() {
-                    return config(format!("Cluster-level {name} cannot be removed while ELR is enabled."));
+                    return invalid_config(format!("Cluster-level {name} cannot be removed while ELR is enabled."));
                 }
             }
 
             match &value {
                 None => all.remove(&name),
                 Some(value) if value.len() > VALUE_BYTES_MAX => {
-                    return config(format!(
+                    return invalid_config(format!(
                         "The configuration value cannot be added because it exceeds the maximum value size of \
                          {VALUE_BYTES_MAX} bytes."
                     ));
@@ -91,27 +94,27 @@ impl ConfigControl<'_> {
 
     /// Validates a resource's name and its whole configuration (`ControllerConfigurationValidator`).
     fn check_rules(&self, resource: Resource<'_>, all: &BTreeMap<String, String>) -> Result<(), ApiError> {
-        let request = |text: &str| Err((ErrorCode::INVALID_REQUEST, Some(text.to_string())));
+        let invalid_request = |text: &str| Err((ErrorCode::INVALID_REQUEST, Some(text.to_string())));
         let invalid = |error: &dyn ToString| (ErrorCode::INVALID_CONFIG, Some(error.to_string()));
         let broker = self.image.broker_configs(self.server);
         match resource.kind {
-            TOPIC_RESOURCE if resource.name.is_empty() => request("Default topic resources are not allowed."),
+            TOPIC_RESOURCE if resource.name.is_empty() => invalid_request("Default topic resources are not allowed."),
             TOPIC_RESOURCE => {
                 check_topic_name(resource.name).map_err(|text| (ErrorCode::INVALID_TOPIC_EXCEPTION, Some(text)))?;
                 check_topic_configs(all, broker).map_err(|error| invalid(&error))
             }
             BROKER_RESOURCE if resource.name.is_empty() => Ok(()),
             BROKER_RESOURCE => match resource.name.parse::<i32>() {
-                Err(_) => request("Unable to parse broker name as a base 10 number."),
-                Ok(id) if id < 0 => request("Invalid negative broker ID."),
+                Err(_) => invalid_request("Unable to parse broker name as a base 10 number."),
+                Ok(id) if id < 0 => invalid_request("Invalid negative broker ID."),
                 Ok(_) => Ok(()),
             },
             CLIENT_METRICS_RESOURCE => {
                 check_client_metrics(resource.name, all).map_err(|(error, text)| (error, Some(text)))
             }
-            GROUP_RESOURCE if resource.name.is_empty() => request("Default group resources are not allowed."),
+            GROUP_RESOURCE if resource.name.is_empty() => invalid_request("Default group resources are not allowed."),
             GROUP_RESOURCE => check_group_configs(all, broker).map_err(|error| invalid(&error)),
-            _ => request("Unknown resource type UNKNOWN"),
+            _ => invalid_request("Unknown resource type UNKNOWN"),
         }
     }
 

@@ -1,5 +1,7 @@
 //! Replays random requests recorded from Kafka's controller, and checks that this controller produces the same
 //! responses and records (`tests/oracle/programs/ControllerDecisions.java`).
+//!
+//! In this file, `ours` is what steplog's controller produces, and `theirs` is what Kafka's controller recorded.
 
 use std::fmt::Debug;
 use std::io::Read;
@@ -60,10 +62,14 @@ fn controller() -> Controller {
 
 /// Prepends a flexible-version request header without a client id.
 fn request_frame(key: i16, version: i16, body: &[u8]) -> RequestFrame {
-    let header = [&key.to_be_bytes()[..], &version.to_be_bytes(), &[0; 4], &[0xff, 0xff, 0]].concat();
+    let correlation_id = [0; 4];
+    let null_client_id_and_no_tags = [0xff, 0xff, 0];
+    let header =
+        [&key.to_be_bytes()[..], &version.to_be_bytes(), &correlation_id, &null_client_id_and_no_tags].concat();
     RequestFrame::new([&header[..], body].concat().into()).expect("a header")
 }
 
+/// Prepends a response header: a correlation id of four zero bytes, and a zero byte for no tagged fields.
 fn response_frame(body: &[u8]) -> Bytes {
     [&[0; 5], body].concat().into()
 }
@@ -151,6 +157,7 @@ fn decide(
         .decide(&request, Now { mono: now, wall_ms: 0 }, &mut ours)
         .expect("an answer");
 
+    // Topic ids are random, so ours is replaced with Kafka's before the comparison.
     if let (Some(our_id), Some(their_id)) = (created_topic(&ours), created_topic(theirs)) {
         answer = replace(&answer, our_id, their_id);
         for record in &mut ours {
@@ -159,6 +166,7 @@ fn decide(
         }
     }
 
+    // Replica placement is random too. It is checked separately, with the random numbers that Kafka drew.
     if line["draws"].is_array() {
         check_placement(&controller.image, line, theirs);
         ours = theirs.to_vec();

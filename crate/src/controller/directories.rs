@@ -26,6 +26,7 @@ impl ReplicationControl<'_> {
             return AssignReplicasToDirsResponse { error_code: ErrorCode::STALE_BROKER_EPOCH.0, ..Default::default() };
         };
 
+        // The partitions whose replica is assigned to an offline directory.
         let mut lost = BTreeSet::new();
         let mut directories = Vec::with_capacity(body.directories.len());
         for requested in &body.directories {
@@ -104,9 +105,10 @@ impl ReplicationControl<'_> {
             records.push(BrokerRegistrationChangeRecord { log_dirs: online, ..registration_change(broker) }.into());
         }
 
-        let set = |log_dirs: &Vec<Uuid>| log_dirs.iter().copied().collect::<BTreeSet<Uuid>>();
+        let as_set = |log_dirs: &Vec<Uuid>| log_dirs.iter().copied().collect::<BTreeSet<Uuid>>();
         let cordoned = request.cordoned_log_dirs.as_ref();
-        if cordoned.is_some() && cordoned.map(set) != broker.cordoned_log_dirs.as_ref().map(set) {
+        // A heartbeat without the list leaves the cordoned directories as they are.
+        if cordoned.is_some() && cordoned.map(as_set) != broker.cordoned_log_dirs.as_ref().map(as_set) {
             let cordoned_log_dirs = cordoned.cloned();
             records.push(BrokerRegistrationChangeRecord { cordoned_log_dirs, ..registration_change(broker) }.into());
         }

@@ -67,11 +67,11 @@ impl ReplicationControl<'_> {
         let partition = image.partitions.get(&partition_id);
         let partition = partition.ok_or_else(|| unknown(format!("No such partition as {topic}-{partition_id}")))?;
 
-        let in_place = match election {
+        let has_wanted_leader = match election {
             Election::Preferred => partition.has_preferred_leader(),
             Election::Online | Election::Unclean => partition.leader != NO_LEADER,
         };
-        if in_place {
+        if has_wanted_leader {
             return Err(refused(ErrorCode::ELECTION_NOT_NEEDED, "Leader election not needed for topic partition."));
         }
 

@@ -1,5 +1,9 @@
 //! Computes changes to a partition's leader, ISR, eligible leader replicas (ELR, KIP-966) and assignment
 //! (`org.apache.kafka.controller.PartitionChangeBuilder`).
+//!
+//! The ELR holds replicas that have left the ISR but are known to have every committed record, so that electing one
+//! loses nothing. A caller fills in a [`PartitionChange`] with the state that it wants. [`PartitionChange::build`] then
+//! completes a finished reassignment, computes the ELR, elects a leader, and returns a record of what differs.
 
 use crate::metadata::{
     BrokerRegistration, LEADER_UNCHANGED, MetadataImage, NO_LEADER, PartitionRegistration, RecoveryState,
@@ -121,12 +125,14 @@ impl PartitionChange<'_> {
         candidates
     }
 
+    /// Chooses the leader. If it differs from the current one, updates the record, the target ISR and the target ELR.
     fn elect(&mut self, record: &mut PartitionChangeRecord, target_elr: &mut Vec<i32>) {
         let elected = self.elected(target_elr);
         if elected.leader == self.partition.leader {
             return;
         }
 
+        // A leader from the ELR moves into the ISR, which is empty.
         if target_elr.contains(&elected.leader) {
             self.target_isr = vec![elected.leader];
             target_elr.retain(|replica| *replica != elected.leader);
@@ -144,6 +150,7 @@ impl PartitionChange<'_> {
     /// first eligible replica of the assignment, the last known leader, and any active replica (in an unclean
     /// election).
     fn elected(&self, target_elr: &[i32]) -> Elected {
+        // A replica in the ELR is eligible only while the ISR is empty.
         let is_eligible = |replica: i32| {
             self.target_isr.contains(&replica) || (self.target_isr.is_empty() && target_elr.contains(&replica))
         };
@@ -157,9 +164,10 @@ impl PartitionChange<'_> {
             return Elected { leader, unclean: !is_eligible(leader) };
         }
 
+        // No replica is known to have every committed record, so the last known leader is the best choice left.
+        let has_no_eligible_replica = target_elr.is_empty() && self.target_isr.is_empty();
         if self.elr_enabled
-            && target_elr.is_empty()
-            && self.target_isr.is_empty()
+            && has_no_eligible_replica
             && let [leader] = self.partition.last_known_elr[..]
             && self.may_lead(leader)
         {
@@ -174,6 +182,7 @@ impl PartitionChange<'_> {
         Elected { leader: NO_LEADER, unclean: false }
     }
 
+    /// Whether the broker is active once `broker_event` is applied, and its replica is in an online log directory.
     fn may_lead(&self, broker_id: i32) -> bool {
         let is_active = match self.broker_event {
             Some(BrokerEvent::Unfenced(id)) if id == broker_id => true,
@@ -190,14 +199,18 @@ impl PartitionChange<'_> {
         is_active && self.image.brokers.get(&broker_id).is_some_and(has_disk)
     }
 
-    /// Keeps the last leader of a leaderless partition in LastKnownElr, which balanced recovery reads.
+    /// Stores the last leader in `last_known_elr` when the partition loses its leader, and clears that field when a new
+    /// leader is elected. [`Self::elected`] falls back to it.
     fn update_last_known_leader(&self, record: &mut PartitionChangeRecord) {
         if !self.elr_enabled {
             return;
         }
+
+        // `NO_LEADER` and `LEADER_UNCHANGED` are both negative.
+        let has_new_leader = record.leader >= 0;
         if record.leader == NO_LEADER && self.partition.last_known_elr.is_empty() {
             record.last_known_elr = Some(vec![self.partition.leader]);
-        } else if record.leader >= 0 && !self.partition.last_known_elr.is_empty() {
+        } else if has_new_leader && !self.partition.last_known_elr.is_empty() {
             record.last_known_elr = Some(Vec::new());
         }
     }
@@ -224,6 +237,7 @@ fn changed<T: PartialEq>(target: Vec<T>, current: &[T]) -> Option<Vec<T>> {
     (target != current).then_some(target)
 }
 
+/// Whether the record sets any field. A negative `leader_recovery_state` means that the state is unchanged.
 fn has_changes(record: &PartitionChangeRecord) -> bool {
     record.isr.is_some()
         || record.leader != LEADER_UNCHANGED

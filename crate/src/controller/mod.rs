@@ -33,7 +33,7 @@ pub(crate) use placement::{ReplicaPlacer, UsableBroker};
 pub use requests::not_controller;
 pub use topics::check_topic_name;
 
-// Released paths.
+// Earlier releases exported these items from this module, so the paths remain as hidden aliases.
 #[doc(hidden)]
 pub use crate::metadata::{
     BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, BrokerRegistration, CLIENT_METRICS_RESOURCE, Change, FINALIZED_AT_FORMAT,

@@ -82,7 +82,8 @@ impl OnePartition {
         self.image.partition(TOPIC, 0).expect("created")
     }
 
-    /// Applies one step and returns the controller's records.
+    /// Applies one step, such as `fence 3` or `isr 1 2`, and returns the controller's records. `return` registers a
+    /// restarted broker, `prefer` runs a preferred election, and `force` runs an unclean election.
     fn step(&mut self, step: &str) -> Vec<MetadataRecord> {
         let control = ReplicationControl { image: &self.image, config: &self.config };
         let words: Vec<&str> = step.split(' ').collect();
@@ -183,6 +184,7 @@ fn partition_state_matches_kafka_during_outages() {
         for step in outage["steps"].as_array().expect("steps") {
             let name = step[0].as_str().expect("a step");
             let change = partition_change(&cluster.step(name));
+            // A step expects either a line of `kafka-topics --describe`, or a change record, or nothing.
             let seen = match step.get(1) {
                 Some(Value::String(_)) => json!(cluster.described()),
                 Some(_) => change,

@@ -69,7 +69,7 @@ impl PeriodicTasks {
         let is_due = |scheduled: &&mut ScheduledTask| scheduled.due(sessions).is_some_and(|due| due <= now);
         let Some(scheduled) = self.0.iter_mut().find(is_due) else { return false };
 
-        let more = match scheduled.task {
+        let has_more_work = match scheduled.task {
             Task::WriteNoOp => {
                 records.push(NoOpRecord::default().into());
                 false
@@ -85,20 +85,26 @@ impl PeriodicTasks {
             Task::ElectUnclean => control.elect_unclean_leaders(records),
         };
 
-        scheduled.next = now + if more { IMMEDIATE } else { scheduled.period };
+        scheduled.next = now + if has_more_work { IMMEDIATE } else { scheduled.period };
         true
     }
 }
 
 impl ScheduledTask {
-    /// When the task must next run. Skips the expiry checks at which all sessions would still be valid.
+    /// When the task must next run. The check for expired sessions skips the runs at which all sessions would still be
+    /// valid, and does not run at all while there are no sessions.
     fn due(&self, sessions: &BrokerSessions) -> Option<Instant> {
         if self.task != Task::FenceStaleBroker {
             return Some(self.next);
         }
+
         let valid_until = sessions.valid_until()?;
-        let skipped_checks =
-            if valid_until < self.next { 0 } else { valid_until.since(self.next).0 / self.period.0 + 1 };
+        if valid_until < self.next {
+            return Some(self.next);
+        }
+
+        // Skip the check at `self.next`, and one more for each whole period between it and `valid_until`.
+        let skipped_checks = 1 + valid_until.since(self.next).0 / self.period.0;
         Some(self.next + Duration(skipped_checks * self.period.0))
     }
 }

@@ -1,5 +1,8 @@
 //! Replica placement for new partitions (`org.apache.kafka.metadata.placement.StripedReplicaPlacer`). Goes round-robin
 //! over racks and over the brokers of each rack, unfenced ones first, to spread leaders and followers evenly.
+//!
+//! For example, with three brokers in one rack and a replication factor of 2, the first three partitions may get the
+//! replicas `[1, 2]`, `[2, 3]` and `[3, 1]`. As in Kafka, an "epoch" here is the placement of one partition.
 
 use crate::metadata::MetadataImage;
 use crate::ordered::BTreeMap;
@@ -27,7 +30,9 @@ pub fn usable_brokers(image: &MetadataImage) -> impl Iterator<Item = UsableBroke
 #[derive(Debug, Clone, Default)]
 struct BrokerList {
     brokers: Vec<i32>,
+    /// How many brokers the current epoch has taken.
     index: usize,
+    /// The position in `brokers` at which the current epoch starts.
     offset: usize,
     epoch: usize,
 }
@@ -78,9 +83,13 @@ pub struct ReplicaPlacer {
     racks: Vec<Rack>,
     /// The order of the racks, as indexes into `racks`.
     rack_order: Vec<usize>,
+    /// The number of brokers.
     total: usize,
+    /// The number of unfenced brokers.
     unfenced: usize,
+    /// The number of partitions placed since the last shuffle.
     epoch: usize,
+    /// The position in `rack_order` at which the next partition starts.
     offset: usize,
 }
 
@@ -147,6 +156,7 @@ impl ReplicaPlacer {
         Ok(replicas)
     }
 
+    /// The rack at position `turn` of `rack_order`, which wraps around.
     fn rack(&mut self, turn: usize) -> Option<&mut Rack> {
         self.racks
             .get_mut(*self.rack_order.get(turn % self.rack_order.len())?)
@@ -168,8 +178,8 @@ impl ReplicaPlacer {
             }
         }
 
-        // The followers: round-robin over the racks, skipping the leader's rack once. A rack can run out of brokers, so
-        // the bound allows one round per broker.
+        // The followers: round-robin over the racks, skipping the turn that gave the leader. A rack that has run out of
+        // brokers gives no replica, so the loop may need as many rounds over the racks as there are brokers.
         for turn in first..first + racks.saturating_mul(self.total + 1) {
             if replicas.len() == factor {
                 break;
@@ -183,6 +193,7 @@ impl ReplicaPlacer {
     }
 }
 
+/// The Fisher-Yates shuffle.
 fn shuffle<T>(list: &mut [T], draw: Draw<'_>) {
     for last in (1..list.len()).rev() {
         list.swap(last, draw(last as u64 + 1) as usize);

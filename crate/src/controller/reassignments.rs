@@ -78,7 +78,7 @@ impl ReplicationControl<'_> {
                 }
 
                 let mut assignment = Reassignment::between(&partition.replicas, target);
-                // An empty list does not replace that of a reassignment in progress.
+                // If this request adds (or removes) nothing, the list of a reassignment that is in progress is kept.
                 if assignment.adding.is_empty() {
                     assignment.adding.clone_from(&partition.adding_replicas);
                 }

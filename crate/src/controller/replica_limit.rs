@@ -8,9 +8,10 @@ use crate::wire::ErrorCode;
 
 use super::topics::Refusal;
 
-/// The replicas of each broker, with those that the current request has added.
+/// Counts the replicas on each broker, including those that the current request has added so far.
 pub(super) struct ReplicaLimit {
     limit: i32,
+    /// The number of replicas by broker id.
     counts: BTreeMap<i32, i32>,
 }
 

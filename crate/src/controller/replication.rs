@@ -37,6 +37,7 @@ impl<'a> ReplicationControl<'a> {
     pub fn leader_rules(&self, topic: &TopicImage) -> LeaderRules {
         let configs = self.image.topic_configs(&topic.name, self.config);
 
+        // The first partition's number of replicas stands for the topic's replication factor.
         let replicas = topic
             .partitions
             .values()
@@ -50,7 +51,7 @@ impl<'a> ReplicationControl<'a> {
         }
     }
 
-    /// A change whose target is the partition's current state.
+    /// Starts a change to a partition. Its target is the partition's current state, until the caller overrides fields.
     pub fn change(
         &self,
         topic: &TopicImage,
@@ -132,11 +133,12 @@ impl<'a> ReplicationControl<'a> {
     /// records, so it also leaves the ELR (KIP-966).
     pub fn end_incarnation(&self, broker_id: i32, clean: bool, records: &mut Vec<MetadataRecord>) {
         let checks_clean_shutdown = self.config.rules.holds(Rule::UncleanStopCostsEligibility);
-        if clean || !checks_clean_shutdown || !self.image.is_elr_enabled() {
-            self.remove_from_isrs(broker_id, records);
-        } else {
+        let loses_eligibility = !clean && checks_clean_shutdown && self.image.is_elr_enabled();
+        if loses_eligibility {
             let event = BrokerEvent::UncleanShutdown(broker_id);
             self.update_partitions(event, &|_, _, partition| is_eligible(partition, broker_id), records);
+        } else {
+            self.remove_from_isrs(broker_id, records);
         }
     }
 
@@ -177,6 +179,8 @@ impl<'a> ReplicationControl<'a> {
         self.elect_where(Election::Unclean, &|partition| partition.leader == NO_LEADER, records)
     }
 
+    /// Runs the election for each `wanted` partition; an unclean election runs only where the topic allows it. Returns
+    /// true if it stopped early, at [`ELECTIONS_MAX`].
     fn elect_where(
         &self,
         election: Election,

@@ -93,8 +93,8 @@ fn register_controller(
     ControllerRegistrationResponse::default()
 }
 
-/// A standby controller's response. `None`, which closes the connection, for APIs that neither nodes nor Kafka's tools
-/// send directly to a controller.
+/// The response of a standby controller, which is NOT_CONTROLLER for most APIs. Returns `None`, which closes the
+/// connection, for an API that neither nodes nor Kafka's tools send directly to a controller.
 pub fn not_controller(request: &RequestFrame) -> Option<Bytes> {
     let error_code = ErrorCode::NOT_CONTROLLER.0;
     match request.api_key() {

@@ -124,6 +124,7 @@ impl TopicControl<'_> {
                 respond(Some(name), Uuid::ZERO, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, Some(UNKNOWN_NAME));
                 continue;
             };
+            // The request refers to this topic both by name and by id. That is an error, and the topic is not deleted.
             if ids.duplicates.contains(&topic.id) || to_delete.contains_key(&topic.id) {
                 to_delete.remove(&topic.id);
                 let text = "The provided topic name maps to an ID that was already supplied.";

@@ -24,6 +24,8 @@ pub(super) const ALL_FENCED: &str = "All brokers are currently fenced or in cont
 const PARTITIONS_PER_REQUEST_MAX: i64 = 10_000;
 /// The first version of CreateTopics whose response has the topic's configs.
 const FIRST_VERSION_WITH_CONFIGS: i16 = 5;
+/// The partition count or replication factor with which a request asks for the broker's default.
+const USE_DEFAULT: i32 = -1;
 
 /// A topic's error code and Kafka's message.
 pub(super) type Refusal = (ErrorCode, String);
@@ -67,6 +69,7 @@ impl TopicControl<'_> {
 
         let mut topics: Vec<CreatableTopicResult> = Vec::new();
         for topic in &request.topics {
+            // These topics get their error results after the loop.
             if duplicates.contains(topic.name.as_str()) || topic.name == METADATA_TOPIC {
                 continue;
             }
@@ -100,7 +103,7 @@ impl TopicControl<'_> {
     fn too_many_partitions(&self, request: &CreateTopicsRequest) -> Option<Refusal> {
         let partitions = |topic: &CreatableTopic| match topic.num_partitions {
             _ if !topic.assignments.is_empty() => topic.assignments.len() as i64,
-            -1 => i64::from(self.config.num_partitions),
+            USE_DEFAULT => i64::from(self.config.num_partitions),
             count => i64::from(count.max(0)),
         };
         let total: i64 = request.topics.iter().map(partitions).sum();
@@ -187,9 +190,12 @@ impl TopicControl<'_> {
             ));
         }
 
-        let partitions = if topic.num_partitions == -1 { self.config.num_partitions } else { topic.num_partitions };
+        let partitions = match topic.num_partitions {
+            USE_DEFAULT => self.config.num_partitions,
+            count => count,
+        };
         let factor = match topic.replication_factor {
-            -1 => self.config.default_replication_factor,
+            factor if i32::from(factor) == USE_DEFAULT => self.config.default_replication_factor,
             factor => factor,
         };
         let unable = |why: String| {
@@ -218,13 +224,17 @@ impl TopicControl<'_> {
     }
 
     fn manual_assignments(&self, topic: &CreatableTopic) -> Result<Vec<Vec<i32>>, Refusal> {
-        let request = |text: &str| Err((ErrorCode::INVALID_REQUEST, text.to_string()));
-        let assignment = |text: String| Err((ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
+        let invalid_request = |text: &str| Err((ErrorCode::INVALID_REQUEST, text.to_string()));
+        let invalid_assignment = |text: String| Err((ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
         if topic.replication_factor != -1 {
-            return request("A manual partition assignment was specified, but replication factor was not set to -1.");
+            return invalid_request(
+                "A manual partition assignment was specified, but replication factor was not set to -1.",
+            );
         }
         if topic.num_partitions != -1 {
-            return request("A manual partition assignment was specified, but numPartitions was not set to -1.");
+            return invalid_request(
+                "A manual partition assignment was specified, but numPartitions was not set to -1.",
+            );
         }
 
         let mut partitions: BTreeMap<i32, Vec<i32>> = BTreeMap::new();
@@ -232,7 +242,9 @@ impl TopicControl<'_> {
         for given in &topic.assignments {
             let index = given.partition_index;
             if partitions.contains_key(&index) {
-                return assignment(format!("Found multiple manual partition assignments for partition {index}"));
+                return invalid_assignment(format!(
+                    "Found multiple manual partition assignments for partition {index}"
+                ));
             }
             self.check_new_replicas(index, &given.broker_ids, factor)?;
             factor = Some(given.broker_ids.len());
@@ -243,7 +255,7 @@ impl TopicControl<'_> {
             .zip(partitions.keys())
             .all(|(expected, index)| expected == *index);
         if !is_consecutive {
-            return assignment("partitions should be a consecutive 0-based integer sequence".to_string());
+            return invalid_assignment("partitions should be a consecutive 0-based integer sequence".to_string());
         }
         Ok(partitions.into_values().collect())
     }
@@ -326,8 +338,9 @@ impl TopicControl<'_> {
         let changes = overrides
             .iter()
             .map(|(name, value)| (name.clone(), Some(value.clone())));
+        let is_new = true;
         let records = control
-            .checked(resource, changes.collect(), true)
+            .checked(resource, changes.collect(), is_new)
             .map_err(|(error, text)| (error, text.unwrap_or_default()))?;
         Ok((overrides, records))
     }
@@ -347,28 +360,28 @@ pub(super) fn check_manual_replicas(
     replicas: &[i32],
     factor: Option<usize>,
 ) -> Result<(), Refusal> {
-    let assignment = |text: String| Err((ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
+    let invalid_assignment = |text: String| Err((ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
     if replicas.is_empty() {
-        return assignment("The manual partition assignment includes an empty replica list.".to_string());
+        return invalid_assignment("The manual partition assignment includes an empty replica list.".to_string());
     }
 
     let mut sorted = replicas.to_vec();
     sorted.shared_sort();
-    for (place, replica) in sorted.iter().enumerate() {
+    for (index, replica) in sorted.iter().enumerate() {
         if !image.brokers.contains_key(replica) {
-            return assignment(format!(
+            return invalid_assignment(format!(
                 "The manual partition assignment includes broker {replica}, but no such broker is registered."
             ));
         }
-        if sorted.get(place + 1) == Some(replica) {
-            return assignment(format!(
+        if sorted.get(index + 1) == Some(replica) {
+            return invalid_assignment(format!(
                 "The manual partition assignment includes the broker {replica} more than once."
             ));
         }
     }
 
     match factor {
-        Some(factor) if factor != replicas.len() => assignment(format!(
+        Some(factor) if factor != replicas.len() => invalid_assignment(format!(
             "The manual partition assignment includes a partition with {} replica(s), but this is not consistent \
              with previous partitions, which have {factor} replica(s).",
             replicas.len()

@@ -1,4 +1,5 @@
-//! What a shard can see and do during one call.
+//! The [`Context`] that the runtime passes to a shard on each call. Through it the shard reads the time and the
+//! metadata, appends records, sets timers and responds to requests.
 
 use super::runtime::{Output, Progress, Queues};
 use super::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};
@@ -11,7 +12,7 @@ use crate::wire::ErrorCode;
 /// The largest batch that a partition accepts, or the error that any append to it would get now.
 pub(crate) type AppendLimits<'a> = &'a dyn Fn(i32) -> Result<usize, ErrorCode>;
 
-/// What the broker lends to the runtime for one call.
+/// The broker's state that the runtime needs during one call.
 #[derive(Clone, Copy)]
 pub(crate) struct Environment<'a> {
     pub at: At,
@@ -29,6 +30,7 @@ pub(crate) struct Context<'a, S: Shard> {
     pub shared: &'a mut S::Shared,
     /// The index of the shard's partition.
     pub partition: i32,
+    /// The current event.
     pub(super) event: EventId,
     /// The event that scheduled the running task, or else the current event.
     pub(super) cause: EventId,
@@ -104,7 +106,7 @@ impl<S: Shard> Context<'_, S> {
         self.respond_result(token, Ok(response));
     }
 
-    /// Like [`Self::respond`], for an error too.
+    /// Like [`Self::respond`], but the result may be an error that fails the whole request.
     pub fn respond_result(&mut self, token: RequestToken, result: Result<S::Response, ErrorCode>) {
         if self.progress.is_committed() {
             self.queues.complete(self.partition, token, self.cause, result);

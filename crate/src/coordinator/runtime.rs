@@ -1,8 +1,11 @@
 //! Runs the shards of one internal topic on one broker (Kafka's `CoordinatorRuntime`).
 //!
-//! In: elections, the log's batches, high watermarks, requests and ticks. Out: [`Output`]s, which the caller drains after
-//! every call. A shard's state reflects its log up to the end, committed or not. Foreseeable append errors are reported
-//! before the state changes; after any other, the shard is rolled back by loading it again.
+//! The broker passes in elections, the log's batches, high watermarks, requests and ticks. After every call it drains
+//! the [`Output`]s, such as batches to append and responses to send.
+//!
+//! A shard's state reflects its whole log, committed or not. An append that is known to fail, for example because the
+//! ISR is too small, is rejected before the state changes. If an append fails unexpectedly, the state is already ahead
+//! of the log, so the shard is rolled back by loading it again.
 
 use std::collections::VecDeque;
 
@@ -55,6 +58,7 @@ impl Progress {
     }
 }
 
+/// A response that is sent when the high watermark reaches `until_offset`, or fails at `deadline`.
 #[derive(Clone)]
 struct HeldResponse<R> {
     until_offset: i64,
@@ -73,6 +77,7 @@ pub(super) struct Queues<S: Shard> {
     pub outputs: VecDeque<(EventId, Output<S::Response>)>,
     /// The responses that wait for a commit. No queue in the map is empty.
     held: BTreeMap<i32, VecDeque<HeldResponse<S::Response>>>,
+    /// The requests that have no response yet, with their partitions.
     open_requests: BTreeSet<(i32, RequestToken)>,
     commit_timeout: Duration,
 }
@@ -93,6 +98,7 @@ impl<S: Shard> Queues<S> {
         queue.push_back(held);
     }
 
+    /// Outputs the response to a request, unless the request has already been completed.
     pub fn complete(
         &mut self,
         partition: i32,
@@ -169,8 +175,8 @@ impl<S: Shard> Runtime<S> {
         Runtime { shared, shards: BTreeMap::new(), loading: BTreeSet::new(), queues, rng }
     }
 
-    /// Starts to load a partition. A shard that is already here keeps its state if no other broker can have led the
-    /// partition in between.
+    /// Starts to load a partition that this broker now leads. An existing shard keeps its state if the leader epoch has
+    /// grown by at most one, because then no other broker can have led the partition in between.
     pub fn on_election(&mut self, event: EventId, partition: i32, leader_epoch: i32, high_watermark: i64) {
         match self.shards.get_mut(&partition) {
             Some((_, progress)) if leader_epoch <= progress.leader_epoch.saturating_add(1) => {

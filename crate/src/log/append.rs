@@ -16,7 +16,8 @@ use crate::wire::ErrorCode;
 pub struct Appended {
     pub first_offset: i64,
     pub last_offset: i64,
-    /// −1 with CreateTime. For a duplicate, the original batch's largest timestamp, whatever the timestamp type.
+    /// The time of the append if the topic uses LogAppendTime, and −1 otherwise. For a duplicate, it is the original
+    /// batch's largest timestamp, whatever the timestamp type.
     pub log_append_time: i64,
     /// The batch is a duplicate, so nothing was appended.
     pub duplicate: bool,
@@ -328,6 +329,7 @@ impl Log {
     ) -> Result<Appended, AppendError> {
         self.check_batch(batch, origin)?;
         let Validated { max_timestamp: create_time, rebuilt } = self.validate(batch, now_ms)?;
+        // `rebuilt` is set if the batch had to be converted to the topic's codec.
         let batch = rebuilt.as_ref().unwrap_or(batch);
 
         let timestamp_type = self.config.message_timestamp_type;
@@ -369,7 +371,8 @@ impl Log {
 
         let header = batch.stored_header(first_offset, leader_epoch, timestamp_type, max_timestamp);
         let parts = [&header, batch.compressed_records()];
-        // A coordinator's records and a transaction's must reach the files in order with those of other partitions.
+        // Only ordinary client batches may be buffered. The records of a coordinator or a transaction must reach the
+        // files in order with the related records of other partitions.
         let may_buffer = origin == Origin::Client && !batch.is_transactional();
         let bytes = if may_buffer {
             AppendedBytes::Buffered(&header, batch.bytes().slice(header.len()..))

@@ -1,10 +1,11 @@
-//! A read whose length depends on the batches that it finds. It reads only the headers that its caller needs.
+//! An incremental read of a log, for a caller that decides how far to read from the batches that it finds. It reads
+//! only batch headers, and returns the chosen batches as a slice of the segment file.
 
 use super::partition_log::{Log, LogError};
 use super::scan::{Found, Scan};
 use crate::disk::{Disk, FileId, Slice};
 
-/// Consecutive whole batches of one segment, at least one.
+/// A reader of consecutive whole batches in one segment. It has always read at least one batch.
 pub(crate) struct BatchReader<'a> {
     log: &'a Log,
     disk: &'a dyn Disk,
@@ -15,6 +16,7 @@ pub(crate) struct BatchReader<'a> {
     end_position: u64,
     /// The offset below which a batch must end to be read.
     upper_bound: i64,
+    /// The batches that were read so far.
     batches: Vec<Found>,
 }
 
@@ -64,11 +66,12 @@ impl BatchReader<'_> {
         self.batches.last().map_or(-1, |last| last.header().last_offset())
     }
 
-    /// Reads up to `offset`, and returns the last offset of its batch. Returns `offset` itself if compaction removed
-    /// that batch, and a lower offset if the read ends before it.
+    /// Reads batches until one reaches `offset`, and returns the last offset of the batch that contains `offset`. If
+    /// compaction removed that batch, returns `offset` itself. If a limit or the end of the segment comes first,
+    /// returns the last offset that was read.
     pub fn read_through(&mut self, offset: i64) -> i64 {
         while self.last_offset() < offset {
-            // An error ends this read. The next one starts there, and reports it.
+            // A read error only ends this read early. The next read starts at the bad batch, and reports the error.
             let next = self.scan.as_mut().and_then(|scan| scan.next_whole(self.disk).ok()?);
             let is_in_bounds = |next: &Found| {
                 next.position + next.size <= self.end_position && next.header().last_offset() < self.upper_bound

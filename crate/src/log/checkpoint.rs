@@ -45,10 +45,8 @@ pub fn read_offset_checkpoint(
 ) -> Result<BTreeMap<(String, i32), i64>, CheckpointError> {
     let entries = read_entries(disk, path, "topic partition offset", |words| match words {
         [topic, partition, offset] => {
-            let offset = offset
-                .parse()
-                .ok()
-                .filter(|offset| (-1..=super::file_names::OFFSET_MAX).contains(offset))?;
+            let valid_offsets = -1..=super::file_names::OFFSET_MAX;
+            let offset = offset.parse().ok().filter(|offset| valid_offsets.contains(offset))?;
             Some(((topic.to_string(), partition.parse().ok()?), offset))
         }
         _ => None,
@@ -88,26 +86,28 @@ pub(super) fn read_entries<T>(
         Err(error) => return Err(error.into()),
     };
 
-    let malformed =
-        |line: usize, expected| CheckpointError::Malformed { path: path.to_owned(), line: line as u32 + 1, expected };
-    let text = std::str::from_utf8(&bytes).map_err(|_| malformed(0, "text"))?;
+    const VERSION_LINE: u32 = 1;
+    const COUNT_LINE: u32 = 2;
+    const FIRST_ENTRY_LINE: u32 = 3;
+    let malformed = |line, expected| CheckpointError::Malformed { path: path.to_owned(), line, expected };
+    let text = std::str::from_utf8(&bytes).map_err(|_| malformed(VERSION_LINE, "text"))?;
     let mut lines = text.lines();
     if lines.next() != Some("0") {
-        return Err(malformed(0, "version 0"));
+        return Err(malformed(VERSION_LINE, "version 0"));
     }
 
     let count: usize = lines
         .next()
         .and_then(|line| line.parse().ok())
-        .ok_or(malformed(1, "the number of entries"))?;
+        .ok_or(malformed(COUNT_LINE, "the number of entries"))?;
 
     let mut entries = Vec::new();
-    for (i, line) in lines.enumerate() {
+    for (line_number, line) in (FIRST_ENTRY_LINE..).zip(lines) {
         let words: Vec<&str> = line.split_whitespace().collect();
-        entries.push(parse(&words).ok_or(malformed(i + 2, expected))?);
+        entries.push(parse(&words).ok_or(malformed(line_number, expected))?);
     }
     if entries.len() != count {
-        return Err(malformed(1, "the number of entries that follow"));
+        return Err(malformed(COUNT_LINE, "the number of entries that follow"));
     }
 
     Ok(entries)

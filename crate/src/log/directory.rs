@@ -10,7 +10,7 @@ const META_PROPERTIES: &str = "meta.properties";
 const CLEAN_SHUTDOWN: &str = ".kafka_cleanshutdown";
 const PARTITION_METADATA: &str = "partition.metadata";
 
-/// What [`DirectoryError::Malformed`] expects of a `meta.properties` of version 0.
+/// The `expected` text of [`DirectoryError::Malformed`] for a `meta.properties` of version 0.
 const NOT_ZOOKEEPER: &str = "version=1, but found version=0: this directory belongs to a Kafka in ZooKeeper \
     mode. Like Kafka 4, steplog reads only KRaft directories. Migrate the cluster with Kafka 3.9 first, or choose another \
     directory with --set log.dirs=DIR.";
@@ -51,13 +51,13 @@ fn read_optional(disk: &mut dyn Disk, path: &str) -> Result<Option<String>, Dire
     }
 }
 
-/// The value of `key` in lines `key<separator>value`; comments start with `#`.
+/// The value of `key` in a text with lines such as `node.id=1` or `version: 0`. Lines that start with `#` are comments.
 fn value_of<'a>(text: &'a str, separator: char, key: &str) -> Option<&'a str> {
     let lines = text.lines().filter(|line| !line.starts_with('#'));
     lines
         .filter_map(|line| line.split_once(separator))
-        .find(|(k, _)| k.trim() == key)
-        .map(|(_, v)| v.trim())
+        .find(|(name, _)| name.trim() == key)
+        .map(|(_, value)| value.trim())
 }
 
 /// `meta.properties`, version 1 (MetaProperties). Ids are Kafka's 22-character text of a UUID.
@@ -111,7 +111,7 @@ impl MetaProperties {
 /// `partition.metadata`: which topic a partition's directory belongs to (PartitionMetadataFile).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartitionMetadata {
-    /// 22 characters.
+    /// The topic's UUID in Kafka's text form of 22 characters.
     pub topic_id: String,
 }
 
@@ -136,7 +136,7 @@ impl PartitionMetadata {
         disk.replace_deferred(&format!("{directory}/{PARTITION_METADATA}"), self.encode().as_bytes())
     }
 
-    /// Whether a power cut came before the file's first flush.
+    /// Whether the file exists but has no content, as after a power cut before its first flush.
     pub(crate) fn is_blank(disk: &mut dyn Disk, directory: &str) -> bool {
         read_file(disk, &format!("{directory}/{PARTITION_METADATA}")).is_ok_and(|content| is_blank(&content))
     }
@@ -193,13 +193,14 @@ pub(super) fn mark_deleted(disk: &mut dyn Disk, path: &str) -> Result<Option<Str
     Ok(Some(deleted))
 }
 
-/// Removes a log's file at once under its name, and leaves freeing its space to the disk.
+/// Renames a log's file so that its name is free at once, and lets the disk remove it later.
 pub(super) fn discard_file(disk: &mut dyn Disk, path: &str) -> Result<(), DiskError> {
     let Some(deleted) = mark_deleted(disk, path)? else { return Ok(()) };
     disk.discard(&deleted)
 }
 
-/// Defers again the first flush of a log's small files, which a killed process may not have completed.
+/// Schedules a flush of a log's `partition.metadata` and leader epoch checkpoint. A process that was killed may not
+/// have completed their first flush.
 pub(crate) fn flush_new_files(disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
     for name in [PARTITION_METADATA, LEADER_EPOCH_CHECKPOINT] {
         let file = match disk.open(&format!("{directory}/{name}"), false) {

@@ -4,9 +4,10 @@ use bytes::Bytes;
 
 use crate::disk::{Disk, DiskError, FileId};
 
-/// An index with more entries than this belongs to a busy log, where a write for each entry would cost 7% of a produce request.
+/// An index with at most this many entries writes each new one at once. A larger index belongs to a busy log, where a
+/// write for each entry would cost 7% of a produce request.
 const WRITTEN_SINGLY_MAX: u64 = 256;
-/// How many entries such an index collects for one write.
+/// How many entries a larger index collects for one write.
 const ENTRIES_PER_WRITE: u64 = 64;
 /// A binary search reads the rest of its range at once when that is no larger than this.
 const SEARCH_BLOCK_BYTES: u64 = 4096;
@@ -80,9 +81,11 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         self.entries += 1;
     }
 
-    /// Writes the pending entries, unless the index is large and they are few. Only for an index that recovery rebuilds.
+    /// Writes the pending entries. A large index waits until it has [`ENTRIES_PER_WRITE`] of them, so a crash can lose
+    /// entries: use this only for an index that recovery rebuilds.
     pub fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        let is_due = self.entries <= WRITTEN_SINGLY_MAX || self.entries - self.written_entries() >= ENTRIES_PER_WRITE;
+        let pending_entries = self.entries - self.written_entries();
+        let is_due = self.entries <= WRITTEN_SINGLY_MAX || pending_entries >= ENTRIES_PER_WRITE;
         if is_due { self.write_pending(disk) } else { Ok(()) }
     }
 
@@ -99,6 +102,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         disk.write_at(file, self.size_in_bytes() - pending.len() as u64, &pending)
     }
 
+    /// The entry with index `slot`, from memory if it is still pending.
     pub fn entry(&self, disk: &dyn Disk, slot: u64) -> Result<[u8; ENTRY_BYTES], DiskError> {
         let entry = match slot.checked_sub(self.written_entries()) {
             Some(at) => self.pending.as_chunks().0.get(at as usize).copied(),
@@ -147,8 +151,8 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         Ok(low + count_holding(&self.read(disk, low, high - low)?))
     }
 
-    /// Forgets all entries. The new ones overwrite them, which is cheaper than freeing and allocating the file's blocks.
-    /// [`EntryFile::finish`] must follow.
+    /// Forgets all entries. The new ones overwrite them, which is cheaper than freeing and allocating the file's
+    /// blocks. [`EntryFile::finish`] must follow.
     pub fn start_over(&mut self) {
         self.pending.clear();
         self.entries = 0;

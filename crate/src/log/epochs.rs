@@ -63,7 +63,8 @@ impl LeaderEpochs {
         self.write(disk)
     }
 
-    /// Called for each batch that is recovered, in order. Adds its epoch if the file lacks it or names another one.
+    /// Called for each batch that is recovered, in order. Adds the batch's epoch if the checkpoint lacks it, or has a
+    /// different epoch for the batch's offset.
     pub(super) fn recover(&mut self, disk: &mut dyn Disk, epoch: i32, base_offset: i64) -> Result<(), DiskError> {
         let is_new = self.latest().is_none_or(|latest| epoch > latest.epoch);
         if is_new || self.epoch_for_offset(base_offset).is_some_and(|known| known != epoch) {
@@ -84,15 +85,16 @@ impl LeaderEpochs {
 
     /// Removes the epochs that end before the new log start offset, and moves the first remaining epoch's start to it.
     pub(super) fn truncate_from_start(&mut self, disk: &mut dyn Disk, start_offset: i64) -> Result<(), DiskError> {
-        let before = self
+        // Of the epochs that start at or before the offset, the last one contains it.
+        let started = self
             .entries
             .partition_point(|entry| entry.start_offset <= start_offset);
-        let unchanged = before == 0 || (before == 1 && self.entries[0].start_offset == start_offset);
-        if unchanged {
+        let Some(containing) = started.checked_sub(1) else { return Ok(()) };
+        if containing == 0 && self.entries[0].start_offset == start_offset {
             return Ok(());
         }
 
-        self.entries.drain(..before - 1);
+        self.entries.drain(..containing);
         self.entries[0].start_offset = start_offset;
         self.write(disk)
     }

@@ -27,7 +27,7 @@ pub(super) const SWAP_SUFFIX: &str = ".swap";
 /// it cannot overflow.
 pub(super) const OFFSET_MAX: i64 = 1 << 62;
 
-/// `directory/00000000000000000042.log`
+/// The path of a segment's file, such as `directory/00000000000000000042.log`.
 pub fn segment_file(directory: &str, base_offset: i64, suffix: &str) -> String {
     format!("{directory}/{base_offset:020}{suffix}")
 }
@@ -35,8 +35,8 @@ pub fn segment_file(directory: &str, base_offset: i64, suffix: &str) -> String {
 /// Parses the offset in a segment file's name. `None` unless the name is 20 digits and `suffix`.
 pub(crate) fn offset_of(name: &str, suffix: &str) -> Option<i64> {
     let digits = name.strip_suffix(suffix)?;
-    let plain = digits.len() == 20 && digits.bytes().all(|byte| byte.is_ascii_digit());
-    if plain { digits.parse().ok() } else { None }
+    let is_twenty_digits = digits.len() == 20 && digits.bytes().all(|byte| byte.is_ascii_digit());
+    if is_twenty_digits { digits.parse().ok() } else { None }
 }
 
 /// A partition's directory below the log directory: `topic-partition`.
@@ -62,11 +62,11 @@ pub fn log_directory_put_aside(topic: &str, partition: i32, id: [u8; 16], suffix
 /// The inverse of [`log_directory_name`]. `None` for other names, such as `topic-0.…-delete` or `topic-0.…-stray`.
 pub fn parse_log_directory_name(name: &str) -> Option<(&str, i32)> {
     let (topic, partition) = name.rsplit_once('-')?;
-    let plain = !topic.is_empty() && partition.bytes().all(|byte| byte.is_ascii_digit());
-    if plain { Some((topic, partition.parse().ok()?)) } else { None }
+    let is_well_formed = !topic.is_empty() && partition.bytes().all(|byte| byte.is_ascii_digit());
+    if is_well_formed { Some((topic, partition.parse().ok()?)) } else { None }
 }
 
-/// Whether [`log_directory_put_aside`] can give this name with this suffix.
+/// Whether the name has the form of [`log_directory_put_aside`], such as `orders-0.<32 hex digits>-delete`.
 pub(crate) fn has_unique_suffix(name: &str, suffix: &str) -> bool {
     let Some(name) = name.strip_suffix(suffix) else { return false };
     let Some((log, id)) = name.rsplit_once('.') else { return false };

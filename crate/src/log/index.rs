@@ -223,10 +223,11 @@ impl TimeIndex {
     /// Appends an entry if its timestamp is larger than the last one's.
     pub fn maybe_append(&mut self, at: TimestampOffset) {
         let fits = self.file.entries() < self.file.entries_max;
+        let is_increasing =
+            at.timestamp > self.last.timestamp && (self.file.entries() == 0 || at.offset >= self.last.offset);
         if let Some(relative) = relative(self.base_offset, at.offset)
             && fits
-            && at.timestamp > self.last.timestamp
-            && (self.file.entries() == 0 || at.offset >= self.last.offset)
+            && is_increasing
         {
             let mut entry = [0; 12];
             entry[..8].copy_from_slice(&at.timestamp.to_be_bytes());

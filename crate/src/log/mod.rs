@@ -1,9 +1,9 @@
 //! The log of one partition, in Kafka's file formats.
 //!
 //! Covers segments and their indexes, the leader epoch cache, producer state, retention, compaction, crash recovery,
-//! and the checkpoint and metadata files of a log directory. In: record batches, offsets to read from, and a
-//! [`crate::disk::Disk`]. Out: offsets, file slices and typed errors. A [`Log`] is plain data that can be cloned: the
-//! disk and the current time are arguments of each call.
+//! and the checkpoint and metadata files of a log directory. A [`Log`] appends record batches to a
+//! [`crate::disk::Disk`], and returns slices of its files for reads. It is plain data that can be cloned: the disk and
+//! the current time are arguments of each call.
 
 mod append;
 mod batch_reader;

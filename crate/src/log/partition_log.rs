@@ -105,7 +105,7 @@ pub struct Log {
     pub(super) leader_epochs: LeaderEpochs,
     pub(super) producers: ProducerStates,
     pub(super) cleanup: CleanupConfig,
-    /// Where the next cleaning pass starts; `None` before the first.
+    /// The offset at which the next cleaning pass starts, or `None` if the log was never compacted.
     pub(super) first_dirty_offset: Option<i64>,
     pub(super) cleaning: Option<Box<Cleaning>>,
     /// The files that were renamed to `.deleted`, and not yet handed to the log's owner.
@@ -273,9 +273,9 @@ impl Log {
     ) -> Result<bool, DiskError> {
         let active = self.segments.last_key_value().map(|(_, segment)| segment);
         let roll = active.is_none_or(|active| {
-            // An empty segment at this very offset would be replaced by itself.
-            (active.size > 0 || active.base_offset != first_offset)
-                && active.should_roll(&self.config, self.segment_ms(active), batch, now_ms)
+            // Rolling an empty segment that already starts at this offset would only replace it with an equal one.
+            let is_empty_at_offset = active.size == 0 && active.base_offset == first_offset;
+            !is_empty_at_offset && active.should_roll(&self.config, self.segment_ms(active), batch, now_ms)
         });
 
         if roll {
@@ -288,7 +288,8 @@ impl Log {
         Ok(roll)
     }
 
-    /// The age at which a segment is rolled. Its jitter is a function of the partition and the segment.
+    /// The age at which a segment is rolled, less a random jitter of up to `segment.jitter.ms`. The jitter is seeded
+    /// with the partition and the segment, so every call returns the same value for one segment.
     fn segment_ms(&self, segment: &Segment) -> i64 {
         let segment_ms = self.config.segment_ms;
         let cleanup = &self.cleanup;
@@ -315,8 +316,8 @@ impl Log {
             .take_snapshot(disk, &self.directory, Durability::Unflushed)
     }
 
-    /// The files that must reach stable storage before the recovery point may be `up_to`; then call
-    /// [`Log::mark_flushed`]. After a roll Kafka flushes up to the new segment's base.
+    /// The files that must be flushed before [`Log::mark_flushed`] may advance the recovery point to `up_to`. After a
+    /// roll, Kafka flushes up to the new segment's base offset.
     pub fn files_to_flush(&self, up_to: i64) -> Vec<FileId> {
         let from = self.floor_base_offset(self.recovery_point).unwrap_or(0);
         if from >= up_to {
@@ -414,7 +415,7 @@ impl Log {
 
         if let Some(mut active) = self.segments.last_entry() {
             active.get_mut().truncate_to(disk, offset, now_ms)?;
-            // A power cut must not bring back batches that the epochs' file no longer covers.
+            // The leader epochs are truncated below. A power cut must not then bring back the removed batches.
             for file in active.get().files() {
                 disk.flush_deferred(file)?;
             }
@@ -503,10 +504,11 @@ impl Log {
         self.leader_epochs.copy_from(disk, &original.leader_epochs)?;
         self.cleanup = original.cleanup.clone();
         self.is_flushed_by_owner = original.is_flushed_by_owner;
-        // The copy may have been read before the original's last pass.
+        // This copy may have been made before the original was last compacted, so all of it counts as dirty.
         self.first_dirty_offset = original.first_dirty_offset.map(|_| self.log_start_offset);
 
         self.producers = original.producers.clone();
+        // This directory has no snapshot of that state yet. Without the reset, `take_snapshot` could skip the write.
         self.producers.snapshot_offset = 0;
         self.producers
             .take_snapshot(disk, &self.directory, Durability::Flushed)?;

@@ -172,7 +172,9 @@ impl ProducerStates {
         Ok(())
     }
 
-    /// Applies a batch that was appended at `first_offset`. Returns the transaction that it aborts, if any.
+    /// Updates the producer's state for a batch that was appended at `first_offset`. A marker ends the producer's
+    /// transaction; any other batch is retained for duplicate detection, and may begin a transaction. Returns the
+    /// transaction that the batch aborts, if any.
     pub(super) fn update<T: AsRef<[u8]>>(
         &mut self,
         batch: &Batch<T>,
@@ -187,7 +189,7 @@ impl ProducerStates {
         }
 
         let producer_id = batch.producer_id();
-        // Compaction can leave a control batch without its record.
+        // Compaction can leave a control batch without its record. Such a batch changes nothing.
         let marker = if batch.is_control_batch() { Some(EndTransactionMarker::of(batch)?) } else { None };
         let state = Arc::make_mut(&mut self.producers)
             .entry(producer_id)
@@ -197,15 +199,15 @@ impl ProducerStates {
 
         if let Some(marker) = marker {
             state.coordinator_epoch = marker.coordinator_epoch;
-            let first_offset = state.current_txn_first_offset.take()?;
-            self.ongoing.remove(&first_offset);
+            let txn_first_offset = state.current_txn_first_offset.take()?;
+            self.ongoing.remove(&txn_first_offset);
             // The marker can still be truncated, so the transaction holds back the last stable offset until the high
             // watermark passes it (KIP-98).
-            self.unreplicated.insert(first_offset, last_offset);
+            self.unreplicated.insert(txn_first_offset, last_offset);
             let last_stable_offset = self.first_undecided_offset().unwrap_or(self.end_offset);
             return (!marker.committed).then_some(AbortedTxn {
                 producer_id,
-                first_offset,
+                first_offset: txn_first_offset,
                 last_offset,
                 last_stable_offset,
             });

@@ -128,7 +128,8 @@ impl Log {
             let start = segment
                 .offset_index
                 .lookup(disk, indexed.offset.max(self.log_start_offset))?;
-            let at_least = |found: i64, offset: i64| found >= timestamp && offset >= self.log_start_offset;
+            let at_least =
+                |record_timestamp: i64, offset: i64| record_timestamp >= timestamp && offset >= self.log_start_offset;
             if let Some(found) = first_record(disk, segment, start.position, timestamp, at_least)? {
                 return Ok(Some(found));
             }
@@ -141,10 +142,10 @@ impl Log {
         let mut largest: Option<TimestampAndOffset> = None;
         // The search runs from the newest segment to the oldest, so an earlier record wins a tie.
         for segment in self.segments.values().rev() {
-            let to_match = largest.map_or(0, |record| record.timestamp);
-            if segment.max_timestamp_so_far.timestamp >= to_match
+            let largest_so_far = largest.map_or(0, |record| record.timestamp);
+            if segment.max_timestamp_so_far.timestamp >= largest_so_far
                 && let Some(record) = max_timestamp_record(disk, segment)?
-                && record.timestamp >= to_match
+                && record.timestamp >= largest_so_far
             {
                 largest = Some(record);
             }
@@ -153,6 +154,7 @@ impl Log {
     }
 }
 
+/// The first record with the largest timestamp in one segment.
 fn max_timestamp_record(disk: &dyn Disk, segment: &Segment) -> Result<Option<TimestampAndOffset>, ReadError> {
     let find = |position, timestamp| first_record(disk, segment, position, timestamp, |found, _| found == timestamp);
     let max = segment.max_timestamp_so_far;
@@ -160,7 +162,8 @@ fn max_timestamp_record(disk: &dyn Disk, segment: &Segment) -> Result<Option<Tim
         return Ok(Some(found));
     }
 
-    // The indexed timestamp is that of a batch which compaction has emptied.
+    // No record has the indexed timestamp, because compaction has emptied its batch. Find the largest timestamp among
+    // the batches that still have records.
     let mut scan = segment.scan(0);
     let mut position = 0;
     let mut timestamp = NO_TIMESTAMP;

@@ -1,4 +1,5 @@
-//! Where a segment's newest batches are. Followers and most consumers read these, and so need no index or header read.
+//! Caches the file positions of a segment's newest batches. Followers and most consumers read these batches, and the
+//! cache spares them an index lookup and a scan of headers.
 
 use std::collections::VecDeque;
 
@@ -24,9 +25,10 @@ impl RecentBatches {
         self.0.push_back((last_offset, location));
     }
 
-    /// The first batch whose last offset is at or after `offset`. `None` if that may be an older batch.
+    /// The first batch whose last offset is at or after `offset`, or `None` if the cache cannot tell.
     pub fn find(&self, offset: i64) -> Option<BatchLocation> {
         let at = self.0.partition_point(|(last_offset, _)| *last_offset < offset);
+        // If even the oldest cached batch qualifies, an older one that is not cached may qualify too.
         if at == 0 {
             return None;
         }

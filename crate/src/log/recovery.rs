@@ -3,6 +3,14 @@
 //! state, and truncates a torn tail.
 //!
 //! Each step reads a bounded number of batches, so that the node can handle requests in between.
+//!
+//! After a crash the phases are:
+//!
+//! 1. [`Phase::Producers`] rebuilds the producer state up to the first segment that needs recovery.
+//! 2. [`Phase::Segment`] validates and reindexes that segment, and then each later one.
+//! 3. [`Phase::Producers`] rebuilds the producer state up to the log end offset.
+//!
+//! After a clean shutdown, only the last phase runs, unless an index is damaged.
 
 use super::checkpoint::CheckpointError;
 use super::cleaner::complete_swaps;
@@ -102,7 +110,8 @@ impl Recovery {
         let mut recovery = Recovery { log, options, loaded: Loaded::default(), has_gaps: false, phase: Phase::Done };
         match recovery.first_to_recover(disk)? {
             Some(base_offset) => {
-                // A segment in an old message format must be refused before an earlier one can cause its removal.
+                // Recovering an earlier segment can remove the later ones. So each segment's first batch is read now,
+                // which fails if it has an old message format, and such a segment is never removed.
                 for (_, segment) in recovery.log.segments.range(base_offset..) {
                     segment.scan(0).next(disk)?;
                 }
@@ -122,11 +131,11 @@ impl Recovery {
 
     /// Runs one step, which reads at most about `batches_max` batches.
     pub fn step(&mut self, disk: &mut dyn Disk, batches_max: u32) -> Result<Progress, LogError> {
-        let mut left = batches_max.max(1);
-        while left > 0 {
+        let mut batches_left = batches_max.max(1);
+        while batches_left > 0 {
             match &self.phase {
-                Phase::Producers { .. } => self.step_producers(disk, &mut left)?,
-                Phase::Segment { .. } => self.step_segment(disk, &mut left)?,
+                Phase::Producers { .. } => self.step_producers(disk, &mut batches_left)?,
+                Phase::Segment { .. } => self.step_segment(disk, &mut batches_left)?,
                 Phase::Done => {
                     let mut log = Box::new(self.log.clone());
                     // A cleaner checkpoint above the log end offset is stale.
@@ -149,9 +158,9 @@ impl Recovery {
         }
     }
 
-    /// The base offset of the first segment to recover. After a crash, that is the segment with the recovery point, or
-    /// else the first one; after a clean shutdown, none. An earlier segment with missing or corrupt indexes takes
-    /// precedence.
+    /// The base offset of the first segment to recover, or `None` if none needs it. After a crash, recovery starts at
+    /// the segment that contains the recovery point, or at the first segment if none does. If an earlier segment has
+    /// missing or corrupt indexes, it starts there instead, even after a clean shutdown.
     fn first_to_recover(&self, disk: &dyn Disk) -> Result<Option<i64>, LogError> {
         let segments = &self.log.segments;
         let point = self.options.recovery_point;
@@ -172,6 +181,7 @@ impl Recovery {
         Ok(after_crash)
     }
 
+    /// Loads the newest producer snapshot up to `until`, and starts the phase that replays the batches after it.
     fn reload_producers(&mut self, disk: &mut dyn Disk, until: i64, then: AfterProducers) -> Result<(), LogError> {
         let log = &mut self.log;
         let options = &self.options;
@@ -183,13 +193,13 @@ impl Recovery {
         Ok(())
     }
 
-    /// Replays up to `left` batches into the producer state, and starts the next phase once none remain.
-    fn step_producers(&mut self, disk: &mut dyn Disk, left: &mut u32) -> Result<(), LogError> {
+    /// Replays up to `batches_left` batches into the producer state, and starts the next phase once none remain.
+    fn step_producers(&mut self, disk: &mut dyn Disk, batches_left: &mut u32) -> Result<(), LogError> {
         let Phase::Producers { until, scan, then } = &mut self.phase else { return Ok(()) };
         let until = *until;
         let then = *then;
 
-        while *left > 0 {
+        while *batches_left > 0 {
             let end_offset = self.log.producers.end_offset;
             if scan.is_none() && end_offset < until {
                 *scan = self.log.scan_from(disk, end_offset)?;
@@ -199,7 +209,7 @@ impl Recovery {
             match batches.next(disk)? {
                 Next::Batch(found) if found.header().base_offset() >= until => break,
                 Next::Batch(found) => {
-                    *left -= 1;
+                    *batches_left -= 1;
                     if found.header().last_offset() >= end_offset {
                         let batch = batches.whole(disk, &found)?;
                         self.log.producers.replay(&batch);
@@ -215,7 +225,8 @@ impl Recovery {
             }
         }
 
-        if *left == 0 {
+        // The step's budget is used up, so the next step continues the scan.
+        if *batches_left == 0 {
             return Ok(());
         }
 
@@ -240,8 +251,8 @@ impl Recovery {
         Ok(())
     }
 
-    /// Validates and indexes up to `left` batches of the segment that is being recovered.
-    fn step_segment(&mut self, disk: &mut dyn Disk, left: &mut u32) -> Result<(), LogError> {
+    /// Validates and indexes up to `batches_left` batches of the segment that is being recovered.
+    fn step_segment(&mut self, disk: &mut dyn Disk, batches_left: &mut u32) -> Result<(), LogError> {
         let Phase::Segment { base_offset, scan, next_offset } = &mut self.phase else { return Ok(()) };
         let base_offset = *base_offset;
         let next_segment = self
@@ -251,7 +262,7 @@ impl Recovery {
             .next()
             .map_or(i64::MAX, |(base, _)| *base);
 
-        while *left > 0 {
+        while *batches_left > 0 {
             let position = scan.position();
             let found = match scan.next(disk)? {
                 Next::Batch(found) => found,
@@ -260,7 +271,7 @@ impl Recovery {
                 Next::Bad(error) if self.options.clean_shutdown => return Err(scan.corrupt(error)),
                 Next::Bad(_) | Next::End => return self.end_segment(disk, base_offset, position),
             };
-            *left -= 1;
+            *batches_left -= 1;
             let batch = scan.whole(disk, &found)?;
 
             // Kafka checks only size and CRC. The CRC does not cover the base offset, so it is checked here too.
@@ -270,7 +281,8 @@ impl Recovery {
                 }
                 return self.end_segment(disk, base_offset, position);
             }
-            // No crash makes segments overlap, and either of them may be the wrong one, so neither is truncated.
+            // The batch overlaps the next segment. A crash cannot cause that, and either segment may be the wrong one,
+            // so this is an error and nothing is truncated.
             if batch.last_offset() >= next_segment {
                 let expected = "a base offset after the last batch of the previous segment. Move one of the two \
                                 segments away, or restore the partition from another replica or a backup";
@@ -304,7 +316,9 @@ impl Recovery {
         let is_torn = valid_bytes < segment.size;
         let later: Vec<i64> = log.segments.range(base_offset + 1..).map(|(base, _)| *base).collect();
 
-        // A power cut may drop whole batches from the end of an unflushed segment while the next segment survives.
+        // A power cut may drop whole batches from the end of an unflushed segment while the next segment survives. The
+        // next segment is therefore kept only if it starts at or before `contiguous_until`. That check is off where a
+        // gap is legitimate: in a compacted log, and after a clean shutdown.
         let is_compacted = log.config.compact || log.first_dirty_offset.is_some() || self.has_gaps;
         let may_have_gaps = self.options.clean_shutdown || is_compacted;
         let contiguous_until = match self.phase {
@@ -319,8 +333,8 @@ impl Recovery {
             _ => None,
         };
         if next.is_none() {
-            // Later segments are removed before the torn tail. After a second crash, only that tail would show that
-            // they must be removed.
+            // The later segments are removed before the torn tail is truncated. If the process crashes in between, the
+            // tail is what tells the next recovery to remove them.
             for base in later.into_iter().rev() {
                 self.loaded.truncated_bytes += log.segments.get(&base).map_or(0, |segment| segment.size);
                 log.remove_segment(disk, base)?;

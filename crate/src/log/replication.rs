@@ -89,14 +89,16 @@ impl Log {
             size: summaries.iter().map(|batch| batch.size).sum(),
         };
 
-        // The leader may have gaps from an earlier `cleanup.policy`. Recovery would take a gap between segments for
-        // damage, so a new segment starts at the log end offset, which puts the gap inside it.
+        // The leader's offsets may have gaps, left by compaction under an earlier `cleanup.policy`. In a log that is
+        // not compacted, recovery takes a gap between two segments for damage. So a new segment starts at the log end
+        // offset, which puts the gap inside it, provided that the offsets still fit in the 32 bits of an index entry.
         let keeps_gap_inside = !self.config.compact && last_offset - self.log_end_offset <= i32::MAX.into();
         let base_offset = if keeps_gap_inside { self.log_end_offset } else { first_offset };
         let rolled = self
             .maybe_roll(disk, base_offset, combined, now_ms)?
             .then_some(base_offset);
 
+        // Leave out the bytes after the last accepted batch.
         let bytes = records
             .get(..usize::try_from(combined.size).unwrap_or(usize::MAX))
             .unwrap_or(records);

@@ -19,9 +19,9 @@ pub struct DeletedSegments {
 }
 
 impl Log {
-    /// Deletes up to `segments_max` of the oldest segments that lie before the log start offset or, if none does, exceed
-    /// `retention.bytes` or else `retention.ms`. Call it until it returns `None`. The files are only renamed: see
-    /// [`Log::take_deleted_files`].
+    /// Deletes up to `segments_max` of the oldest segments for the first of these reasons that applies: they lie before
+    /// the log start offset, the log exceeds `retention.bytes`, or they are older than `retention.ms`. Call it until it
+    /// returns `None`. The files are only renamed: see [`Log::take_deleted_files`].
     pub fn apply_retention(
         &mut self,
         disk: &mut dyn Disk,
@@ -30,12 +30,14 @@ impl Log {
         segments_max: usize,
     ) -> Result<Option<DeletedSegments>, DiskError> {
         let Some(mut deleted) = self.expired_segments(high_watermark, now_ms, segments_max) else { return Ok(None) };
+        // A log always has a segment, so a new one is rolled before the last is deleted.
         if deleted.base_offsets.len() == self.segments.len() {
             self.roll(disk, self.log_end_offset, now_ms)?;
             deleted.rolled = Some(self.log_end_offset);
         }
 
-        // If the next segment's name were lost in a power cut, the log would restart at offset 0.
+        // The remaining segment's name must be durable first. If a power cut lost it, the log would restart at offset
+        // 0.
         disk.flush_directory_deferred(&self.directory)?;
         for base_offset in &deleted.base_offsets {
             self.retire_segment(disk, *base_offset)?;
@@ -47,7 +49,8 @@ impl Log {
         Ok(Some(deleted))
     }
 
-    /// The wall-clock time from which [`Log::apply_retention`] deletes something, if the log does not change.
+    /// The wall-clock time from which [`Log::apply_retention`] deletes something, if the log does not change. It is 0
+    /// if a segment can be deleted regardless of the time.
     pub(crate) fn retention_due_ms(&self, high_watermark: i64) -> Option<i64> {
         let oldest = self.deletable_segments(high_watermark).next()?;
         if self.is_before_start(oldest) || self.excess_bytes().is_some_and(|excess| oldest.size <= excess) {
@@ -90,8 +93,8 @@ impl Log {
             .or_else(|| select(DeletionReason::RetentionTime, &is_too_old))
     }
 
-    /// Whether the segment lies wholly before the log start offset. This applies under every `cleanup.policy`, and
-    /// finds the segment that was active when the log start offset passed it.
+    /// Whether the segment lies wholly before the log start offset. Such a segment is deleted under every
+    /// `cleanup.policy`. It can remain if it was still the active one when the log start offset passed it.
     fn is_before_start(&self, segment: &Segment) -> bool {
         self.segments
             .range(segment.base_offset + 1..)
@@ -99,9 +102,10 @@ impl Log {
             .is_some_and(|(next, _)| *next <= self.log_start_offset)
     }
 
-    /// The oldest segments, as far as they end at or below the high watermark. An empty active segment is not among them.
+    /// The oldest segments, as far as they end at or below the high watermark. An empty active segment is not among
+    /// them.
     fn deletable_segments(&self, high_watermark: i64) -> impl Iterator<Item = &Segment> {
-        // A cleaning pass is reading the segments that it will replace.
+        // Nothing may be deleted during a cleaning pass, which reads the segments that it will replace.
         let is_cleaning = self.cleaning.is_some();
         let ends = self.segment_base_offsets().skip(1).chain([self.log_end_offset]);
         let segments = self.segments.values().zip(ends);

@@ -33,7 +33,9 @@ pub(super) struct Scan {
     base_offset: i64,
     position: u64,
     end: u64,
+    /// How many bytes one read from the disk fetches at least.
     window_bytes: u64,
+    /// The bytes that were last read, which start at the file position `window_start`.
     window: Bytes,
     window_start: u64,
 }
@@ -134,12 +136,13 @@ impl Scan {
         let base_offset = self.base_offset;
         let position = self.position;
         match error {
-            // Not the old format, which `next` would have recognised.
+            // `next` reports an intact message of an old format itself, so this magic byte is damage.
             BatchError::Magic { magic: 0 | 1 } => LogError::Damaged { base_offset, position },
             error => LogError::Corrupt { base_offset, position, error },
         }
     }
 
+    /// Reads `len` bytes at `position`, or fewer at the end of the file. Refills the window if it does not have them.
     fn bytes(&mut self, disk: &dyn Disk, position: u64, len: u64) -> Result<Bytes, LogError> {
         let in_window = position
             .checked_sub(self.window_start)

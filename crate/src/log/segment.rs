@@ -148,11 +148,12 @@ impl Segment {
         }
 
         let last = self.offset_index.last();
+        // Position 0 means that the offset index has no entry to check.
         if last.position == 0 {
             return Ok(last.offset >= self.base_offset);
         }
 
-        let Next::Batch(found) = self.scan_from(last.position).next(disk)? else { return Ok(false) };
+        let Next::Batch(found) = self.scan_exact(last.position).next(disk)? else { return Ok(false) };
         let first = found.header().base_offset();
         Ok(first >= self.base_offset && first <= last.offset)
     }
@@ -195,13 +196,15 @@ impl Segment {
         Ok(next_offset)
     }
 
+    /// A scan of batch headers from `position`. A position past the end, as from a wrong index entry, scans from the
+    /// start.
     pub fn scan(&self, position: u64) -> Scan {
         let position = if position > self.size { 0 } else { position };
         Scan::new(self.log, self.base_offset, position, self.size, HEADERS_WINDOW_BYTES)
     }
 
     /// Like [`Segment::scan`], but a position past the end gives an empty scan instead of a scan from the start.
-    fn scan_from(&self, position: u64) -> Scan {
+    fn scan_exact(&self, position: u64) -> Scan {
         Scan::new(self.log, self.base_offset, position, self.size, HEADERS_WINDOW_BYTES)
     }
 
@@ -218,15 +221,16 @@ impl Segment {
 
     /// Whether a new segment must be rolled before `batch` is appended.
     pub fn should_roll(&self, config: &LogConfig, segment_ms: i64, batch: BatchSummary, now_ms: i64) -> bool {
-        let waited_ms = match self.first_batch_timestamp {
+        // The segment's age is measured in record timestamps if it has any, and otherwise by the clock.
+        let age_ms = match self.first_batch_timestamp {
             Some(first) if first >= 0 => batch.max_timestamp.saturating_sub(first),
             _ => now_ms.saturating_sub(self.created_ms),
         };
-        self.size + batch.size > config.segment_bytes
-            || (self.size > 0 && waited_ms > segment_ms)
-            || self.offset_index.is_full()
-            || self.time_index.is_full()
-            || !self.offset_index.can_append(batch.last_offset)
+
+        let would_be_too_large = self.size + batch.size > config.segment_bytes;
+        let is_too_old = self.size > 0 && age_ms > segment_ms;
+        let has_full_index = self.offset_index.is_full() || self.time_index.is_full();
+        would_be_too_large || is_too_old || has_full_index || !self.offset_index.can_append(batch.last_offset)
     }
 
     /// Appends batches. A batch is indexed if more than `index.interval.bytes` were appended since the last entry.
@@ -300,7 +304,8 @@ impl Segment {
         }
 
         self.become_inactive(disk)?;
-        // The segment may be below the recovery point, and a lost entry would expose aborted records.
+        // The rebuilt transaction index is flushed now. If the segment is below the recovery point, no later recovery
+        // would rebuild it, and a lost entry would expose aborted records.
         if let Some(file) = self.txn_index.file_id() {
             disk.flush(file)?;
         }

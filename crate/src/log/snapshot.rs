@@ -9,8 +9,9 @@ use crate::disk::{Disk, DiskError, FileId, read_file};
 const VERSION: i16 = 1;
 /// The size of the version, the CRC and the number of entries.
 const HEADER_BYTES: usize = 10;
-/// The CRC covers everything from the count on.
+/// The position of the CRC, which covers everything from [`ENTRIES_OFFSET`] on.
 const CRC_OFFSET: usize = 2;
+/// The position of the number of entries, which the entries follow.
 const ENTRIES_OFFSET: usize = 6;
 const ENTRY_BYTES: usize = 46;
 
@@ -31,8 +32,8 @@ pub(super) fn list(disk: &dyn Disk, directory: &str) -> Result<Vec<i64>, DiskErr
         .collect())
 }
 
-/// Removes a snapshot without waiting for the disk. If a power cut brings it back, it is beyond the recovery point or
-/// before the log, so the next start removes it again.
+/// Removes a snapshot without waiting for the disk. A power cut may bring the file back, but its offset is then above
+/// the recovery point or below the log start offset, so the next start removes it again.
 pub(super) fn remove(disk: &mut dyn Disk, directory: &str, offset: i64) -> Result<(), DiskError> {
     discard_file(disk, &segment_file(directory, offset, SNAPSHOT_SUFFIX))
 }
@@ -120,7 +121,7 @@ impl ProducerStates {
 }
 
 fn overwrite(disk: &mut dyn Disk, file: FileId, bytes: &[u8], durability: Durability) -> Result<(), DiskError> {
-    // ext4 writes a file out when it is closed after a truncation, even if it was empty.
+    // Truncate only if needed: ext4 flushes a file that is closed after a truncation, even if it was already empty.
     if disk.len(file)? > 0 {
         disk.set_len(file, 0)?;
     }
@@ -145,6 +146,7 @@ fn encode(producers: &ProducerStates) -> Vec<u8> {
     let entries = producers.iter();
     let mut out = Vec::with_capacity(HEADER_BYTES + entries.len() * ENTRY_BYTES);
     out.extend_from_slice(&VERSION.to_be_bytes());
+    // The CRC is filled in at the end.
     out.extend_from_slice(&[0; 4]);
     out.extend_from_slice(&(entries.len() as i32).to_be_bytes());
 

@@ -47,7 +47,9 @@ pub(super) struct TxnIndex {
 
 impl TxnIndex {
     pub fn new(path: String) -> TxnIndex {
-        TxnIndex { file: EntryFile::new(path, 0), last_offset: None }
+        // Unlike the other indexes, this file is not preallocated.
+        let preallocated_bytes = 0;
+        TxnIndex { file: EntryFile::new(path, preallocated_bytes), last_offset: None }
     }
 
     pub fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
@@ -83,6 +85,7 @@ impl TxnIndex {
         self.file.close(disk);
     }
 
+    /// The number of entries whose marker is before `offset`.
     fn entries_before(&self, disk: &dyn Disk, offset: i64) -> Result<u64, DiskError> {
         if self.last_offset.is_none_or(|last| last < offset) {
             return Ok(self.file.entries());
@@ -121,8 +124,8 @@ impl Log {
         Ok(aborted)
     }
 
-    /// The aborted transactions that a read may contain. As in Kafka, its end is estimated from the offset index, so the
-    /// list can include later transactions.
+    /// The aborted transactions that a read may contain. As in Kafka, the read's end offset is estimated from the
+    /// offset index, so the list can include later transactions.
     pub(crate) fn aborted_transactions_in(&self, disk: &dyn Disk, read: &Read) -> Result<Vec<AbortedTxn>, DiskError> {
         let start = read.fetch_offset;
         let mut segments = self.segments.range(start.segment_base_offset..);

@@ -23,20 +23,22 @@ pub(super) struct Validated {
 impl Log {
     /// Validates each record. Rebuilds the batch only if its codec differs from the topic's `compression.type`.
     pub(super) fn validate(&self, batch: &Batch<Bytes>, now_ms: i64) -> Result<Validated, AppendError> {
-        let source = match batch.compression_type() {
+        let source_codec = match batch.compression_type() {
             CompressionType::Packed(codec) => Some(codec),
             CompressionType::None | CompressionType::Unknown(_) => None,
         };
-        let target = self
-            .config
-            .compression
-            .unwrap_or(source.map_or(Compression::NONE, Compression::of));
-        let in_place = source == target.codec || batch.is_control_batch();
+        // A topic without a codec of its own keeps the producer's.
+        let producer_compression = source_codec.map_or(Compression::NONE, Compression::of);
+        let target = self.config.compression.unwrap_or(producer_compression);
+        let keeps_codec = source_codec == target.codec || batch.is_control_batch();
+
         let limit = decompressed_bytes_max(self.config.max_message_bytes);
         let decompressed = batch
             .decompressed_records(limit)
             .map_err(|error| self.malformed(error))?;
-        let mut builder = (!in_place).then(|| BatchBuilder::new().compressed(target, CompressionRatio::ONE));
+
+        // Only a batch that changes its codec is rebuilt.
+        let mut builder = (!keeps_codec).then(|| BatchBuilder::new().compressed(target, CompressionRatio::ONE));
         let mut max_timestamp = NO_TIMESTAMP;
         let mut has_wrong_offsets = false;
         let mut invalid = Vec::new();
@@ -64,9 +66,10 @@ impl Log {
             return Err(AppendError::InvalidRecords { records: invalid, timestamp: has_timestamp_error });
         }
 
-        // When no recompression is needed, Kafka skips keys and values, so it cannot rebuild a compressed batch with
-        // wrong offsets. It does not check the offsets of uncompressed records.
-        if in_place && source.is_some() && has_wrong_offsets {
+        // Wrong record offsets are an error only in a compressed batch that keeps its codec: Kafka skips the keys and
+        // values of such a batch, and so cannot rebuild it. A recompressed batch gets new offsets, and Kafka does not
+        // check the offsets of uncompressed records.
+        if keeps_codec && source_codec.is_some() && has_wrong_offsets {
             return Err(AppendError::InnerOffsets { topic_partition: self.name().to_owned() });
         }
         let rebuilt = builder
@@ -126,8 +129,10 @@ impl Log {
         let before = self.config.message_timestamp_before_max_ms;
         let after = self.config.message_timestamp_after_max_ms;
         if self.config.message_timestamp_type == TimestampType::CreateTime && timestamp != NO_TIMESTAMP {
-            let age = now_ms.wrapping_sub(timestamp);
-            (age > before || age.wrapping_neg() > after).then(|| {
+            let age_ms = now_ms.wrapping_sub(timestamp);
+            let is_too_old = age_ms > before;
+            let is_too_far_ahead = age_ms.wrapping_neg() > after;
+            (is_too_old || is_too_far_ahead).then(|| {
                 format!(
                     "Timestamp {timestamp} of message with offset {} is out of range. The timestamp should be within \
                      [{}, {}]",

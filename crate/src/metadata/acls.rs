@@ -1,5 +1,5 @@
-//! The ACLs that Apache Kafka has stored in a cluster. steplog has no authorizer, so it does not run while there are
-//! any.
+//! Tracks the ACLs that Apache Kafka has stored in a cluster's metadata. steplog has no authorizer and could not
+//! enforce them, so it refuses to run while any exist.
 
 use crate::ordered::BTreeSet;
 use crate::wire::Uuid;

@@ -37,8 +37,8 @@ pub const FINALIZED_AT_FORMAT: [(&str, i16); 6] = [
     ("transaction.version", 2),
 ];
 
-/// Whether clients can use a feature. The others keep their levels in the metadata log and in registrations, so that a
-/// directory or a cluster can be shared with Apache Kafka, but they are not advertised to clients.
+/// Whether steplog offers a feature to clients. A feature that it does not offer still has its level in the metadata
+/// log and in registrations, so that a directory or a cluster can be shared with Apache Kafka.
 pub(crate) fn is_feature_served(name: &str) -> bool {
     name != "streams.version"
 }

@@ -71,8 +71,8 @@ pub struct MetadataImage {
     pub scram: BTreeMap<(String, i8), i32>,
     pub(crate) acls: AclIds,
     pub next_producer_id: i64,
-    /// The offset of the record that created each topic, ascending. The last, and up to half of the others, may be of
-    /// deleted topics.
+    /// The offset of the record that created each topic, ascending. Entries of deleted topics are removed only in bulk,
+    /// so some may remain, and the last entry always does.
     creations: Vec<(i64, Uuid)>,
     /// One past the offset of the last replayed record.
     pub end_offset: i64,
@@ -158,7 +158,7 @@ impl MetadataImage {
         self.configs.get(&(resource_type, resource.to_string()))
     }
 
-    /// A node's dynamic configs over its static configuration.
+    /// The configuration of a node: its own dynamic configs, then the cluster-wide ones, then its static configuration.
     pub fn broker_configs<'a>(&'a self, server: &'a ServerConfig) -> BrokerConfigs<'a> {
         BrokerConfigs {
             node: self.configs_of(BROKER_RESOURCE, &server.node_id.to_string()),
@@ -172,7 +172,7 @@ impl MetadataImage {
         TopicConfigs { topic: self.configs_of(TOPIC_RESOURCE, topic), broker: self.broker_configs(server) }
     }
 
-    /// A group's configuration over this broker's defaults.
+    /// The configuration of a group: its dynamic configs, with this broker's as defaults.
     pub(crate) fn group_configs<'a>(&'a self, group: &str, server: &'a ServerConfig) -> GroupConfigs<'a> {
         GroupConfigs { group: self.configs_of(GROUP_RESOURCE, group), broker: self.broker_configs(server) }
     }
@@ -297,6 +297,7 @@ impl MetadataImage {
                 UNFENCE => broker.fenced = false,
                 _ => {}
             }
+            // The record's field is 1 to enter controlled shutdown, and 0 for no change.
             if record.in_controlled_shutdown == 1 {
                 broker.in_controlled_shutdown = true;
             }
@@ -361,7 +362,8 @@ impl MetadataImage {
 
     fn remove_topic(&mut self, topic_id: Uuid) -> Change {
         let topic = self.topics.remove(&topic_id);
-        // Deleted topics are dropped from `creations` in bulk. The newest entry stays for `last_topic_offset`.
+        // Once over half of `creations` is of deleted topics, those entries are dropped together. The newest entry
+        // stays, because `last_topic_offset` reads it.
         if self.creations.len() > 2 * self.topics.len() {
             let newest = self.creations.last().map(|(_, id)| *id);
             self.creations
@@ -407,13 +409,14 @@ impl MetadataImage {
     }
 }
 
+/// Adds `change` to the count of each broker that has a replica of the partition.
 fn count_replicas(counts: &mut BTreeMap<i32, i32>, partition: &PartitionRegistration, change: i32) {
     for replica in &partition.replicas {
         *counts.entry(*replica).or_default() += change;
     }
 }
 
-/// The key of a name in `collidable`, or `None` if the name has neither `.` nor `_`.
+/// The key of a name in `collidable`, such as `a_b_c` for `a.b_c`. `None` if the name has neither `.` nor `_`.
 fn unified_name(name: &str) -> Option<String> {
     name.contains(['.', '_']).then(|| name.replace('.', "_"))
 }

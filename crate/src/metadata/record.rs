@@ -1,10 +1,13 @@
-//! Any record of the metadata log (`org.apache.kafka.common.metadata.MetadataRecordType`).
+//! [`MetadataRecord`], the enum of all record types in the metadata log, with their encoding and decoding
+//! (`org.apache.kafka.common.metadata.MetadataRecordType`).
 
 use bytes::Bytes;
 
 use crate::wire::messages::metadata_records::*;
 use crate::wire::{WireError, WireErrorKind, decode_record, encode_record, record_type};
 
+/// Declares [`MetadataRecord`]. Each line has a variant with its record struct, the record's type id in the log, and
+/// the version in which it is written.
 macro_rules! metadata_records {
     ($($(#[$attribute:meta])* $variant:ident($record:ident) = $key:literal, version $version:literal;)*) => {
         #[derive(Debug, Clone, PartialEq)]

@@ -5,8 +5,9 @@ use crate::ordered::BTreeMap;
 use crate::wire::Uuid;
 use crate::wire::messages::metadata_records::{PartitionChangeRecord, PartitionRecord};
 
-/// Special values of `PartitionChangeRecord.leader`: unchanged (−2), or no leader (−1).
+/// The `leader` of a change record that leaves the leader as it is.
 pub const LEADER_UNCHANGED: i32 = -2;
+/// The leader of a partition that has none.
 pub const NO_LEADER: i32 = -1;
 
 /// Values of the field `fenced` in a registration change (`BrokerRegistrationFencingChange`).
@@ -105,8 +106,9 @@ pub mod directory {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartitionRegistration {
     pub replicas: Vec<i32>,
-    /// During a reassignment: the replicas being added, and those removed once the added ones are in sync (KIP-455).
+    /// The replicas that a reassignment in progress is adding (KIP-455).
     pub adding_replicas: Vec<i32>,
+    /// The replicas that a reassignment removes once the added ones are in sync.
     pub removing_replicas: Vec<i32>,
     pub isr: Vec<i32>,
     /// The leader's broker id, or [`NO_LEADER`].
@@ -114,9 +116,9 @@ pub struct PartitionRegistration {
     pub leader_epoch: i32,
     pub partition_epoch: i32,
     pub recovery: RecoveryState,
-    /// Eligible leader replicas: out of the ISR, but with all committed records (KIP-966). `last_known_elr` holds the
-    /// last leader of a leaderless partition.
+    /// The eligible leader replicas: out of the ISR, but with all committed records (KIP-966).
     pub elr: Vec<i32>,
+    /// The last leader, while the partition has none.
     pub last_known_elr: Vec<i32>,
     /// The directory of each replica, in the order of `replicas`.
     pub directories: Vec<Uuid>,
@@ -168,6 +170,7 @@ impl PartitionRegistration {
             self.directories.clone_from(directories);
         }
 
+        // A negative value means that the state is unchanged.
         if record.leader_recovery_state >= 0 {
             self.recovery = RecoveryState::of(record.leader_recovery_state);
         }

@@ -1,7 +1,8 @@
 //! Builds the contents of a snapshot: the minimal records that reproduce the metadata (`MetadataImage.write`).
 //!
-//! The input is the records of the previous snapshot and of the log after it, in order. Most output comes from an
-//! image. Registrations and credentials are kept as records, because the image omits some of their fields.
+//! The input is the records of the previous snapshot and of the log after it, in order. Most of them are replayed into
+//! a [`MetadataImage`], which is then written back as records. Broker registrations, credentials, delegation tokens and
+//! ACLs are kept as records instead, because the image omits some or all of their fields.
 
 use crate::ordered::BTreeMap;
 use crate::wire::messages::metadata_records::{
@@ -23,7 +24,7 @@ pub(crate) struct SnapshotBuilder {
     brokers: BTreeMap<i32, RegisterBrokerRecord>,
     /// The SCRAM credentials, by mechanism and user.
     credentials: BTreeMap<(i8, String), UserScramCredentialRecord>,
-    /// Delegation tokens and ACLs by id. Only Apache Kafka uses them.
+    /// The records of delegation tokens and ACLs, by id. steplog does not use them, but keeps them for Apache Kafka.
     unused: BTreeMap<(UnusedKind, String), MetadataRecord>,
 }
 

@@ -100,15 +100,17 @@ impl QuorumConfig {
         Duration::from_ms(self.election_timeout_ms + rng.below(self.election_timeout_ms))
     }
 
-    /// How long a voter waits to start an election after the leader resigns. The first preferred successor does not
-    /// wait, and the backoff doubles with each later position (`KafkaRaftClient.strictExponentialElectionBackoffMs`).
-    pub(super) fn election_backoff(&self, position: usize, preferred: usize) -> Duration {
+    /// How long a voter waits to start an election after the leader resigns
+    /// (`KafkaRaftClient.strictExponentialElectionBackoffMs`). `position` is the voter's index among the leader's
+    /// `successor_count` preferred successors. For example, with three successors and a maximum of 1000 ms, they wait
+    /// 0, 250 and 500 ms, and any other voter waits 1000 ms.
+    pub(super) fn election_backoff(&self, position: usize, successor_count: usize) -> Duration {
         let max = self.election_backoff_max_ms;
         Duration::from_ms(match position {
             0 => 0,
-            _ if position >= preferred => max,
+            _ if position >= successor_count => max,
             _ => {
-                let base = max.checked_shr(preferred as u32 - 1).unwrap_or(0);
+                let base = max.checked_shr(successor_count as u32 - 1).unwrap_or(0);
                 max.min(base.checked_shl(position as u32 - 1).unwrap_or(max))
             }
         })

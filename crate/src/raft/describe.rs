@@ -40,6 +40,7 @@ impl Quorum {
             if version >= FIRST_WITH_NODES {
                 state.replica_directory_id = replica.key.directory_id;
             }
+            // The leader does not fetch, and is always caught up.
             if replica.key.id == self.config.node_id {
                 state.log_end_offset = self.log.end_offset();
                 state.last_fetch_timestamp = now_ms;

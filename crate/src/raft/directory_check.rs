@@ -1,5 +1,6 @@
-//! Reads the metadata of a directory before anything is written to it, and refuses a cluster that Apache Kafka set up
-//! with features that steplog must not ignore.
+//! Checks a metadata directory at startup, before anything is written to it. Apache Kafka may have set the cluster up
+//! with ACLs, or with a dynamic quorum whose voters differ from the configured ones. steplog supports neither, and
+//! refuses to start.
 
 use bytes::Bytes;
 
@@ -55,6 +56,7 @@ impl Metadata {
         }
 
         let base_offsets: Vec<i64> = names.iter().filter_map(|name| offset_of(name, LOG_SUFFIX)).collect();
+        // Start with the last segment that begins at or before `from`.
         let first = base_offsets
             .partition_point(|base_offset| *base_offset <= from)
             .saturating_sub(1);

@@ -74,7 +74,7 @@ impl ElectionState {
 #[derive(Debug, Clone)]
 pub(super) struct Election {
     pub due: Instant,
-    /// Each voter's vote; `None` until it responds.
+    /// Each voter's id and whether it granted its vote. The vote is `None` until the voter responds.
     votes: Vec<(i32, Option<bool>)>,
 }
 
@@ -94,11 +94,22 @@ impl Election {
         }
     }
 
-    /// The voters that granted (`Some(true)`), rejected (`Some(false)`) or have not responded (`None`).
-    pub fn voters(&self, answer: Option<bool>) -> impl Iterator<Item = i32> + '_ {
+    pub fn granting_voters(&self) -> impl Iterator<Item = i32> + '_ {
+        self.voters_with(Some(true))
+    }
+
+    pub fn voters_without_response(&self) -> impl Iterator<Item = i32> + '_ {
+        self.voters_with(None)
+    }
+
+    fn rejecting_voters(&self) -> impl Iterator<Item = i32> + '_ {
+        self.voters_with(Some(false))
+    }
+
+    fn voters_with(&self, wanted: Option<bool>) -> impl Iterator<Item = i32> + '_ {
         self.votes
             .iter()
-            .filter(move |(_, vote)| *vote == answer)
+            .filter(move |(_, vote)| *vote == wanted)
             .map(|(id, _)| *id)
     }
 
@@ -107,11 +118,11 @@ impl Election {
     }
 
     pub fn is_won(&self) -> bool {
-        self.voters(Some(true)).count() >= self.majority()
+        self.granting_voters().count() >= self.majority()
     }
 
     /// Whether so many voters have rejected that a majority is impossible.
     pub fn is_lost(&self) -> bool {
-        self.votes.len() - self.voters(Some(false)).count() < self.majority()
+        self.votes.len() - self.rejecting_voters().count() < self.majority()
     }
 }

@@ -91,6 +91,7 @@ impl Quorum {
         Ok(request.response(&FetchSnapshotResponse { topics: vec![topic], node_endpoints, ..Default::default() }))
     }
 
+    /// Reads a chunk of a snapshot. The outer error is fatal for this node; the inner one goes into the response.
     fn read_chunk(
         &self,
         disk: &mut dyn Disk,
@@ -150,6 +151,7 @@ impl Quorum {
         frame: &Bytes,
     ) -> Result<bool, QuorumError> {
         let Some((body, status)) = read_response::<FetchSnapshotResponse>(frame) else { return Ok(false) };
+        // SNAPSHOT_NOT_FOUND must get past the common handling, so that the download is abandoned below.
         let is_deleted = status.error == ErrorCode::SNAPSHOT_NOT_FOUND;
         if let Some(skip_backoff) = self.handle_common_response(now.mono, status)
             && !is_deleted

@@ -30,8 +30,10 @@ pub(super) struct FollowerState {
     pub fetch_due: Instant,
     /// Whether a fetch from this leader has succeeded. If so, the leader is presumed alive and pre-votes are rejected.
     pub has_fetched: bool,
-    /// When a voter sends its endpoint to the leader in UpdateRaftVoter, which it does in every epoch.
+    /// When a voter next sends its endpoint to the leader in UpdateRaftVoter. It does so in every epoch, until the
+    /// leader accepts the request.
     update_due: Option<Instant>,
+    /// Whether `update_due` has passed, so that the next request to the leader is UpdateRaftVoter.
     wants_update: bool,
     /// The snapshot being downloaded. The follower fetches no records from the leader until it is done.
     pub download: Option<super::fetch_snapshot::SnapshotDownload>,
@@ -74,7 +76,7 @@ impl Quorum {
                     .collect()
             }
             Role::Prospective(election) | Role::Candidate(election) => {
-                let pending = ready(&mut election.voters(None));
+                let pending = ready(&mut election.voters_without_response());
                 let pre_vote = matches!(self.role, Role::Prospective(_));
                 pending
                     .into_iter()
@@ -97,8 +99,9 @@ impl Quorum {
         }
     }
 
-    /// The next fetch, with at most one in flight. It goes to the leader or, if the leader is unknown or in backoff, to
-    /// a random voter, whose response may name the leader.
+    /// The next request of a follower or an unattached node, and its destination. At most one is in flight. The leader
+    /// gets UpdateRaftVoter if that is due, FetchSnapshot during a download, and otherwise Fetch. If the leader is
+    /// unknown or in backoff, a Fetch goes to a random voter, whose response may name the leader.
     fn next_fetch(&mut self, now: Instant) -> Option<(i32, QuorumRequest)> {
         let leader = self.election.leader;
         if let Role::Follower(following) = &mut self.role
@@ -120,8 +123,8 @@ impl Quorum {
                 .other_voters()
                 .filter(|voter| self.requests.is_ready(*voter, now))
                 .collect();
-            let any = self.rng.below(others.len() as u64) as usize;
-            return others.get(any).map(|voter| (*voter, self.fetch_request()));
+            let random_index = self.rng.below(others.len() as u64) as usize;
+            return others.get(random_index).map(|voter| (*voter, self.fetch_request()));
         };
 
         if let Role::Follower(following) = &mut self.role
@@ -211,6 +214,8 @@ impl Quorum {
         let (Some(partition), Role::Follower(following)) = (partition, &mut self.role) else { return Ok(false) };
         following.record_successful_fetch(&self.config, now.mono);
 
+        // Instead of records, the leader may report where the logs diverge, or a snapshot to download. A negative epoch
+        // or offset means that the field is not set.
         let diverging = partition.diverging_epoch;
         if diverging.epoch >= 0 {
             let diverging = EpochEnd { epoch: diverging.epoch, end_offset: diverging.end_offset };

@@ -92,6 +92,7 @@ impl LeaderState {
         at: At,
     ) {
         let At { event, now } = at;
+        // A voter is identified by its id alone. An unknown replica is a new observer.
         let is_known = |replica: &Replica| replica.key == key || (replica.is_voter && replica.key.id == key.id);
         let known = self.replicas.iter().position(is_known);
         let index = known.unwrap_or_else(|| {
@@ -102,6 +103,8 @@ impl LeaderState {
         });
         let Some(replica) = self.replicas.get_mut(index) else { return };
 
+        // A replica that has reached the leader's end offset is caught up now. One that has only reached what was the
+        // end offset at its previous fetch was caught up at that time.
         if fetch_offset >= leader_end_offset {
             replica.last_caught_up_ms = replica.last_caught_up_ms.max(now.wall_ms);
         } else if replica.leader_end_offset > 0 && fetch_offset >= replica.leader_end_offset {
@@ -125,7 +128,7 @@ impl LeaderState {
         if config.other_voters().any(|id| id == voter) && !self.fetched.contains(&voter) {
             self.fetched.push(voter);
         }
-        // The leader itself completes the majority.
+        // The leader counts too, so half of the voters, rounded down, complete a majority.
         if self.fetched.len() >= config.voters.len() / 2 {
             self.fetched.clear();
             self.check_quorum_due = now + check_quorum_timeout(config);
@@ -148,6 +151,11 @@ impl LeaderState {
         self.replicas.iter().filter(|replica| replica.is_voter)
     }
 
+    /// The voters other than this node, which is the first replica.
+    fn other_voters(&self) -> impl Iterator<Item = &Replica> {
+        self.voters().skip(1)
+    }
+
     /// The other voters that have not fetched for half the fetch timeout.
     pub fn non_fetching_voters(&self, config: &QuorumConfig, now: Instant) -> Vec<i32> {
         let is_silent = |replica: &&Replica| {
@@ -155,8 +163,7 @@ impl LeaderState {
                 .last_fetch
                 .is_none_or(|last| now.since(last) >= begin_epoch_interval(config))
         };
-        self.voters()
-            .skip(1)
+        self.other_voters()
             .filter(is_silent)
             .map(|replica| replica.key.id)
             .collect()
@@ -165,8 +172,7 @@ impl LeaderState {
     /// The other voters, by descending log end offset.
     pub fn successors(&self) -> Vec<i32> {
         let voters: BTreeSet<(i64, i32)> = self
-            .voters()
-            .skip(1)
+            .other_voters()
             .map(|replica| (-replica.end_offset, replica.key.id))
             .collect();
         voters.into_iter().map(|(_, id)| id).collect()
@@ -185,6 +191,7 @@ fn check_quorum_timeout(config: &QuorumConfig) -> Duration {
     Duration(config.fetch_timeout.0 + config.fetch_timeout.0 / 2)
 }
 
+/// How often the leader sends BeginQuorumEpoch to voters that are not fetching.
 pub(super) fn begin_epoch_interval(config: &QuorumConfig) -> Duration {
     Duration(config.fetch_timeout.0 / 2)
 }

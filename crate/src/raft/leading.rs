@@ -74,6 +74,8 @@ impl Quorum {
         }
     }
 
+    /// Handles Fetch. It responds at once if there is an error, a divergence, records or a newer high watermark for the
+    /// replica. Otherwise the fetch waits for up to `max_wait_ms`.
     pub(super) fn handle_fetch(
         &mut self,
         disk: &mut dyn Disk,
@@ -304,6 +306,7 @@ impl Quorum {
             return Err(ErrorCode::INVALID_REQUEST);
         }
 
+        // A new leader has no high watermark until it has committed a record of its epoch.
         if self.high_watermark.is_none() {
             return Err(ErrorCode::REQUEST_TIMED_OUT);
         }

@@ -99,19 +99,21 @@ impl RequestManager {
     }
 
     /// Backs off after a connection failure or timeout. The backoff doubles with each consecutive failure.
-    pub fn unreachable(&mut self, voter: i32, now: Instant) {
+    pub fn back_off_unreachable(&mut self, voter: i32, now: Instant) {
         let before = self
             .unreachable
             .iter()
             .find(|(id, _)| *id == voter)
             .map_or(Duration::ZERO, |(_, backoff)| *backoff);
         let backoff = Duration((before.0 * 2).clamp(RECONNECT_BACKOFF.0, RECONNECT_BACKOFF_MAX.0));
-        self.reached(voter);
+        // Replace the voter's previous entry.
+        self.forget_unreachable(voter);
         self.unreachable.push((voter, backoff));
         self.back_off(voter, now + backoff);
     }
 
-    pub fn reached(&mut self, voter: i32) {
+    /// Resets the voter's reconnect backoff after a response.
+    pub fn forget_unreachable(&mut self, voter: i32) {
         self.unreachable.retain(|(id, _)| *id != voter);
     }
 

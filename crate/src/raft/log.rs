@@ -49,6 +49,7 @@ pub(super) struct MetadataLog {
 /// Why a replica cannot continue to fetch from its log end offset.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Divergence {
+    /// The logs diverge. This is the leader's last epoch at or before the replica's, with its end offset.
     Epoch(EpochEnd),
     /// The replica is empty or behind the log start, and must fetch this snapshot.
     Snapshot(Snapshot),
@@ -62,9 +63,9 @@ impl MetadataLog {
         let from = snapshots.last().map_or(0, |latest| latest.end_offset);
         let mut opened = OpenedLog::read(disk, config.clone(), from, now_ms)?;
         if !opened.has_consistent_epochs() {
-            // The epoch checkpoint is durable at once, but the log only after a flush. After a power loss the
-            // checkpoint can describe lost batches, while truncated ones have reappeared. Votes depend on the last
-            // epoch, so rebuild it.
+            // After a power loss, the leader epoch checkpoint and the log can disagree: the checkpoint may describe
+            // batches that were lost, and truncated batches may have reappeared. Votes depend on the last epoch, so the
+            // checkpoint is removed, and recovery rebuilds it from the batches.
             opened.log.close(disk);
             disk.remove(EPOCHS)?;
             opened = OpenedLog::read(disk, config, from, now_ms)?;
@@ -175,10 +176,14 @@ impl MetadataLog {
         Ok(())
     }
 
-    /// Reads from `offset`, including unflushed batches: each replica counts only what it has flushed itself.
+    /// Reads from `offset`, including unflushed batches. That is safe, because a voter counts towards the high
+    /// watermark only with what it has flushed itself.
     pub fn read(&self, disk: &dyn Disk, offset: i64, bytes_max: i32) -> Result<Records, QuorumError> {
         let bytes_max = u64::try_from(bytes_max).unwrap_or_default();
-        let read = self.log.read(disk, offset, bytes_max, self.end_offset(), true)?;
+        let min_one_message = true;
+        let read = self
+            .log
+            .read(disk, offset, bytes_max, self.end_offset(), min_one_message)?;
         Ok(read.records.unwrap_or_default())
     }
 
@@ -188,7 +193,8 @@ impl MetadataLog {
         let known = self.log.leader_epochs().end_offset_for(epoch, end_offset);
         let known = known.unwrap_or(EpochEnd { epoch: self.last_epoch(), end_offset });
         match self.earliest_snapshot() {
-            // The records before the snapshot's end belong to its epoch, which the epoch cache may not contain.
+            // An epoch that ends exactly where the earliest snapshot does is older than the epoch cache. The records up
+            // to there are in the snapshot, so the snapshot's epoch is reported.
             Some(earliest) if known == (EpochEnd { epoch, end_offset: earliest.end_offset }) => {
                 EpochEnd { epoch: earliest.epoch, ..known }
             }
@@ -201,9 +207,12 @@ impl MetadataLog {
     pub fn find_divergence(&self, offset: i64, epoch: i32) -> Option<Divergence> {
         if let (Some(earliest), Some(latest)) = (self.earliest_snapshot(), self.latest_snapshot()) {
             let start = self.start_offset();
-            let is_before = offset < start || (offset == start && epoch != earliest.epoch) || epoch < earliest.epoch;
+            // A replica that ends before this log starts cannot be compared with it.
+            let ends_before_start = offset < start || epoch < earliest.epoch;
+            let differs_at_start = offset == start && epoch != earliest.epoch;
             // An empty replica catches up faster from a snapshot.
-            if offset == 0 || is_before {
+            let is_empty = offset == 0;
+            if is_empty || ends_before_start || differs_at_start {
                 return Some(Divergence::Snapshot(latest));
             }
         }
@@ -217,6 +226,7 @@ impl MetadataLog {
 
     /// The offset to truncate to, given the leader's diverging epoch (`RaftLog.truncateToEndOffset`).
     pub fn truncation_offset(&self, diverging: EpochEnd) -> i64 {
+        // Epoch 0 precedes every election, so there is no local epoch to look up.
         if diverging.epoch == 0 {
             return diverging.end_offset.min(self.end_offset());
         }
@@ -317,7 +327,8 @@ impl OpenedLog {
         let end = log.log_end_offset();
         while offset < end {
             let before = offset;
-            let read = log.read(disk, offset, READ_BYTES, end, true)?;
+            let min_one_message = true;
+            let read = log.read(disk, offset, READ_BYTES, end, min_one_message)?;
             let bytes = read.records.unwrap_or_default().to_bytes()?;
             for batch in Batches::new(bytes) {
                 let batch = batch.map_err(|error| corrupt(offset, error))?;
@@ -342,16 +353,20 @@ impl OpenedLog {
 
     /// Whether the leader epoch checkpoint matches the batches, from its first entry on.
     fn has_consistent_epochs(&self) -> bool {
-        let known = self.log.leader_epochs().entries();
-        let Some(first) = known.first() else { return self.epochs.is_empty() };
-        let since = self
+        let checkpoint = self.log.leader_epochs().entries();
+        let Some((first, rest)) = checkpoint.split_first() else { return self.epochs.is_empty() };
+
+        // The checkpoint's first entry moves with the log start offset, so only its epoch is compared. The later
+        // entries must be equal.
+        let started = self
             .epochs
             .partition_point(|entry| entry.start_offset <= first.start_offset);
-        let (before, after) = self.epochs.split_at(since);
-        before.last().is_some_and(|entry| entry.epoch == first.epoch) && known.get(1..) == Some(after)
+        let (up_to_first, after_first) = self.epochs.split_at(started);
+        up_to_first.last().is_some_and(|entry| entry.epoch == first.epoch) && rest == after_first
     }
 }
 
+/// Adds a batch's metadata records to `into`. A control batch has none.
 pub(super) fn decode_batch(batch: &Batch<Bytes>, into: &mut OffsetRecords) -> Result<(), QuorumError> {
     let offset = batch.base_offset();
     if batch.is_control_batch() {

@@ -34,12 +34,14 @@ impl QuorumRequest {
     }
 }
 
-/// The message's partition, if it has exactly one and that is `__cluster_metadata-0`.
+/// The message's partition, if it has exactly one and that is `__cluster_metadata-0`. The messages name their fields
+/// differently, so `$name_field` is the field with a topic's name, and `$index_field` the field with a partition's
+/// index.
 macro_rules! metadata_partition {
-    ($topics:expr, $name:ident, $index:ident) => {
+    ($topics:expr, $name_field:ident, $index_field:ident) => {
         match &$topics[..] {
-            [topic] if topic.$name == $crate::raft::METADATA_TOPIC => match &topic.partitions[..] {
-                [partition] if partition.$index == 0 => Some(partition),
+            [topic] if topic.$name_field == $crate::raft::METADATA_TOPIC => match &topic.partitions[..] {
+                [partition] if partition.$index_field == 0 => Some(partition),
                 _ => None,
             },
             _ => None,
@@ -75,13 +77,14 @@ pub(super) fn read_response<A: QuorumResponse>(frame: &Bytes) -> Option<(A, Resp
     Some((body, status))
 }
 
-/// Implements [`QuorumResponse`]. Each line names the response's fields for the topics, a topic's name and a
-/// partition's index, and then reads the leader id and epoch from the partition.
+/// Implements [`QuorumResponse`] for several responses. In the parentheses are the names of three fields: the
+/// response's topics, a topic's name and a partition's index. The part that looks like a closure returns the leader id
+/// and the epoch from the partition.
 macro_rules! impl_quorum_response {
-    ($($response:ident($topics:ident, $name:ident, $index:ident) |$partition:ident| $leader:expr;)*) => {$(
+    ($($response:ident($topics:ident, $name_field:ident, $index_field:ident) |$partition:ident| $leader:expr;)*) => {$(
         impl QuorumResponse for $response {
             fn status(&self) -> Option<ResponseStatus> {
-                let $partition = metadata_partition!(self.$topics, $name, $index)?;
+                let $partition = metadata_partition!(self.$topics, $name_field, $index_field)?;
                 let (leader_id, epoch) = $leader;
                 (self.error_code == 0).then(|| ResponseStatus::new($partition.error_code, leader_id, epoch))
             }

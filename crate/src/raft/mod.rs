@@ -158,7 +158,9 @@ pub struct Quorum {
     /// The leader and epoch of the last [`QuorumEvent::Leader`].
     notified_leader: (Option<i32>, i32),
     requests: RequestManager,
+    /// The fetches that wait for records or a new high watermark.
     waiting: Vec<WaitingFetch>,
+    /// The response frames that the caller has yet to collect, with the tokens of their requests.
     answers: VecDeque<(u64, Option<Bytes>)>,
     events: VecDeque<QuorumEvent>,
     snapshots: snapshot_generator::SnapshotGenerator,
@@ -283,11 +285,11 @@ impl Quorum {
         let now = out.at().now;
         if let Some((from, api_key)) = self.requests.complete(number) {
             let Some(frame) = frame else {
-                self.requests.unreachable(from, now.mono);
+                self.requests.back_off_unreachable(from, now.mono);
                 return self.poll(disk, out);
             };
 
-            self.requests.reached(from);
+            self.requests.forget_unreachable(from);
             let skip_backoff = match api_key {
                 ApiKey::FETCH => self.handle_fetch_response(disk, now, &frame)?,
                 ApiKey::FETCH_SNAPSHOT => self.handle_fetch_snapshot_response(disk, now, &frame)?,
@@ -388,6 +390,7 @@ impl Quorum {
         let now = out.at().now;
         self.expire_fetches(now.mono);
         self.requests.expire_backoffs(now.mono);
+        // One transition can make the next one due at once.
         while self.poll_role(disk, now)? {}
 
         self.send_due(now.mono);

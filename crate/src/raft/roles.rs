@@ -1,4 +1,9 @@
 //! The roles of a node and the transitions between them (`org.apache.kafka.raft.QuorumState`).
+//!
+//! A voter that has no leader, or whose fetches time out, becomes `Prospective` and requests pre-votes. With a majority
+//! it becomes a `Candidate` in the next epoch, and with a majority of votes the `Leader`. A leader that shuts down or
+//! loses contact with a majority becomes `Resigned`. A node that learns of a leader becomes its `Follower`, and one
+//! that learns of a newer epoch without a leader becomes `Unattached`.
 
 use crate::disk::Disk;
 use crate::node::{Instant, Now, Rng};
@@ -29,7 +34,9 @@ pub(super) enum Role {
     /// The former leader of this epoch. It sends EndQuorumEpoch and lets the other voters start an election first.
     Resigned {
         election_due: Instant,
+        /// The voters that have not responded to EndQuorumEpoch yet.
         unacknowledged: Vec<i32>,
+        /// The other voters, the most up-to-date first.
         successors: Vec<i32>,
     },
 }
@@ -46,6 +53,7 @@ impl Role {
     ) -> (Role, ElectionState) {
         let election_due = now + config.election_timeout(rng);
         let unattached = Role::Unattached { election_due: config.is_voter().then_some(election_due) };
+        // The stored state is older than the log, so its leader and vote no longer apply.
         if stored.epoch < last_epoch {
             return (unattached, ElectionState { epoch: last_epoch, leader: None, voted: None });
         }
@@ -79,6 +87,7 @@ impl Quorum {
     pub(super) fn poll_role(&mut self, disk: &mut dyn Disk, now: Now) -> Result<bool, QuorumError> {
         match &self.role {
             Role::Unattached { election_due: Some(due) } if *due <= now.mono => self.become_prospective(disk, now)?,
+            // A failed pre-vote returns the node to its previous state in the same epoch.
             Role::Prospective(election) if election.due <= now.mono || election.is_lost() => {
                 match self.election.leader {
                     Some(leader) => self.become_follower(now.mono, self.election.epoch, leader),
@@ -178,7 +187,7 @@ impl Quorum {
                     self.change_role(Role::Candidate(election));
                 }
                 Role::Candidate(election) if election.is_won() => {
-                    let granting: Vec<i32> = election.voters(Some(true)).collect();
+                    let granting: Vec<i32> = election.granting_voters().collect();
                     return self.become_leader(disk, now, &granting);
                 }
                 _ => return Ok(()),

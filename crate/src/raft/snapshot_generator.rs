@@ -107,7 +107,8 @@ impl Quorum {
             let file = read_file(disk, &latest.path())?;
             voters.replay_snapshot(file.clone());
             for record in decode_snapshot(file, latest.end_offset)? {
-                metadata.add(next_offset - 1, &record);
+                let last_covered_offset = next_offset - 1;
+                metadata.add(last_covered_offset, &record);
             }
         }
 
@@ -117,7 +118,8 @@ impl Quorum {
         Ok(PendingSnapshot { snapshot, metadata, voters, next_offset, timestamp: 0 })
     }
 
-    /// Deletes the oldest snapshots, and the log before the next one, while a retention limit is exceeded.
+    /// Resets the counters for the next snapshot. Then, while a retention limit is exceeded, deletes the oldest
+    /// snapshot and the log before the next one. The latest snapshot is always kept.
     fn clean(&mut self, disk: &mut dyn Disk, now: Now) -> Result<(), QuorumError> {
         self.snapshots = SnapshotGenerator { written_bytes: self.log.written_bytes, last: now.mono, pending: None };
         let config = &self.config.snapshots;
@@ -138,7 +140,8 @@ impl Quorum {
 impl MetadataLog {
     /// Whole batches from `offset` on, and nothing at or after `end`.
     fn read_between(&self, disk: &dyn Disk, offset: i64, end: i64) -> Result<Bytes, QuorumError> {
-        let read = self.log.read(disk, offset, READ_BYTES, end, true)?;
+        let min_one_message = true;
+        let read = self.log.read(disk, offset, READ_BYTES, end, min_one_message)?;
         Ok(read.records.unwrap_or_default().to_bytes()?)
     }
 
@@ -155,10 +158,11 @@ impl MetadataLog {
     /// When the last record in the snapshot was written.
     fn timestamp_of(&self, disk: &mut dyn Disk, snapshot: Snapshot) -> Result<i64, QuorumError> {
         let file = disk.open(&snapshot.path(), false)?;
-        let begin = disk.read(file, 0, HEADER_BYTES_MAX);
+        let head = disk.read(file, 0, HEADER_BYTES_MAX);
         disk.close(file);
 
-        let first = Batches::new(begin?).next().and_then(Result::ok);
+        // The header is the first record of the first batch.
+        let first = Batches::new(head?).next().and_then(Result::ok);
         let record = first.as_ref().and_then(|batch| batch.records().ok()?.next()?.ok());
         let value = record
             .and_then(|record| record.value)

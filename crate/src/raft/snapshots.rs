@@ -31,7 +31,8 @@ impl Snapshot {
         format!("{DIRECTORY}/{:020}-{:010}{SUFFIX}", self.end_offset, self.epoch)
     }
 
-    /// Parses a file name. Ignores the file with end offset 0 that `kafka-storage format` writes, which covers no log.
+    /// Parses a file name such as `00000000000000000208-0000000004.checkpoint`. Ignores the file with end offset 0 that
+    /// `kafka-storage format` writes, which covers no log.
     pub fn from_file_name(name: &str) -> Option<Snapshot> {
         let (end_offset, epoch) = name.strip_suffix(SUFFIX)?.split_once('-')?;
         let snapshot = Snapshot { end_offset: end_offset.parse().ok()?, epoch: epoch.parse().ok()? };

@@ -1,4 +1,4 @@
-//! A voter's part in the election, for display.
+//! A read-only view of a voter's role and votes, for display.
 
 use serde::Serialize;
 
@@ -39,7 +39,7 @@ impl Quorum {
         self.config.is_voter().then(|| VoterState {
             role,
             voted_for: self.election.voted.map(|voted| voted.id),
-            votes: election.map_or(0, |election| election.voters(Some(true)).count()),
+            votes: election.map_or(0, |election| election.granting_voters().count()),
         })
     }
 

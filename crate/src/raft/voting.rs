@@ -73,6 +73,8 @@ impl Quorum {
         VoteResponse { topics: vec![topic], node_endpoints: self.leader_nodes(), ..Default::default() }
     }
 
+    /// Decides whether to grant a vote or pre-vote. A newer epoch in the request is adopted either way. A granted vote,
+    /// unlike a pre-vote, is recorded for the epoch.
     fn decide_vote(&mut self, now: Instant, voter_id: i32, vote: &VotePartition) -> Result<bool, ErrorCode> {
         let epoch = vote.replica_epoch;
         let last_epoch = vote.last_offset_epoch;
@@ -115,7 +117,9 @@ impl Quorum {
             // A follower that has reached its leader rejects pre-votes, which keeps that leader in place (KIP-996).
             (Role::Follower(following), _) => pre_vote && is_up_to_date && !following.has_fetched,
             (Role::Candidate(_) | Role::Resigned { .. }, _) => pre_vote && is_up_to_date,
+            // The remaining roles are `Unattached` and `Prospective`.
             (_, _) if pre_vote => is_up_to_date,
+            // A node that has voted in this epoch grants its vote again only to the same candidate.
             (_, Some(voted)) => {
                 voted.id == candidate.id
                     && (voted.directory_id.is_zero() || voted.directory_id == candidate.directory_id)
@@ -172,6 +176,7 @@ impl Quorum {
             if self.election.leader == Some(ended.leader_id)
                 && let Role::Follower(following) = &mut self.role
             {
+                // An older version of the request lists the successors only by id.
                 let preferred: Vec<i32> = match &ended.preferred_candidates[..] {
                     [] => ended.preferred_successors.clone(),
                     candidates => candidates.iter().map(|candidate| candidate.candidate_id).collect(),
@@ -204,9 +209,12 @@ impl Quorum {
         true
     }
 
-    /// Applies a newer epoch or a previously unknown leader from any response. Returns `None` if the caller should
-    /// handle the rest of the response, or else whether the next request may be sent without backoff
+    /// Applies a newer epoch or a previously unknown leader from any response
     /// (`KafkaRaftClient.maybeHandleCommonResponse`).
+    ///
+    /// Returns `None` if the response has no error and is of the current epoch, so that the caller must handle its
+    /// contents. Otherwise the response is finished with, and the result is `Some(skip_backoff)`: whether the next
+    /// request may be sent without backoff.
     pub(super) fn handle_common_response(&mut self, now: Instant, status: ResponseStatus) -> Option<bool> {
         let ResponseStatus { error, leader, epoch } = status;
         let is_rejected = [ErrorCode::FENCED_LEADER_EPOCH, ErrorCode::NOT_LEADER_OR_FOLLOWER].contains(&error);
@@ -221,7 +229,7 @@ impl Quorum {
         if self.election.leader.is_none() {
             self.maybe_transition(now, leader, epoch);
         }
-        (error != ErrorCode::NONE).then_some(false)
+        if error == ErrorCode::NONE { None } else { Some(false) }
     }
 
     /// Handles a Vote, BeginQuorumEpoch or EndQuorumEpoch response. Returns whether the next request may be sent

@@ -85,6 +85,7 @@ fn alter_entity(
     entity: &QuotaEntityKey,
     alteration: &QuotaAlteration,
 ) -> Result<Vec<MetadataRecord>, ApiError> {
+    // The new value of each quota, or `None` to remove the quota.
     let mut wanted: BTreeMap<&str, Option<f64>> = BTreeMap::new();
     for op in &alteration.ops {
         if wanted.insert(&op.key, (!op.remove).then_some(op.value)).is_some() {
@@ -98,6 +99,7 @@ fn alter_entity(
     let current = image.client_quotas.get(entity);
     let mut records = Vec::new();
     for (key, value) in wanted {
+        // The image stores each value as the bits of its `f64`.
         let current_bits = current.and_then(|quotas| quotas.get(key)).copied();
         match value {
             None if current_bits.is_some() => records.push(quota_record(entity, key, None)),

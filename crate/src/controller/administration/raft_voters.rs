@@ -11,14 +11,14 @@ use super::{ApiError, refused};
 
 impl Controller {
     pub(super) fn add_voter(&self, body: &AddRaftVoterRequest) -> AddRaftVoterResponse {
-        let wrong = self.check_voter("Add", body.cluster_id.as_deref(), body.voter_id, body.voter_directory_id);
-        let (error, error_message) = wrong.err().unwrap_or_else(|| static_quorum_error("adding"));
+        let checked = self.check_voter("Add", body.cluster_id.as_deref(), body.voter_id, body.voter_directory_id);
+        let (error, error_message) = checked.err().unwrap_or_else(|| static_quorum_error("adding"));
         AddRaftVoterResponse { error_code: error.0, error_message, ..Default::default() }
     }
 
     pub(super) fn remove_voter(&self, body: &RemoveRaftVoterRequest) -> RemoveRaftVoterResponse {
-        let wrong = self.check_voter("Remove", body.cluster_id.as_deref(), body.voter_id, body.voter_directory_id);
-        let (error, error_message) = wrong.err().unwrap_or_else(|| static_quorum_error("removing"));
+        let checked = self.check_voter("Remove", body.cluster_id.as_deref(), body.voter_id, body.voter_directory_id);
+        let (error, error_message) = checked.err().unwrap_or_else(|| static_quorum_error("removing"));
         RemoveRaftVoterResponse { error_code: error.0, error_message, ..Default::default() }
     }
 

@@ -105,11 +105,11 @@ fn credential(upsertion: &ScramCredentialUpsertion) -> Result<UserScramCredentia
         return Err(refused(ErrorCode::UNACCEPTABLE_CREDENTIAL, "Too many iterations"));
     }
 
-    let keyed = |text: &[u8]| match upsertion.mechanism {
+    let password_hmac = |text: &[u8]| match upsertion.mechanism {
         SHA_256 => mac::<Hmac<Sha256>>(&upsertion.salted_password, text),
         _ => mac::<Hmac<Sha512>>(&upsertion.salted_password, text),
     };
-    let client_key = keyed(b"Client Key");
+    let client_key = password_hmac(b"Client Key");
     let stored_key = match upsertion.mechanism {
         SHA_256 => Bytes::copy_from_slice(&Sha256::digest(&client_key)),
         _ => Bytes::copy_from_slice(&Sha512::digest(&client_key)),
@@ -120,7 +120,7 @@ fn credential(upsertion: &ScramCredentialUpsertion) -> Result<UserScramCredentia
         mechanism: upsertion.mechanism,
         salt: upsertion.salt.clone(),
         stored_key,
-        server_key: keyed(b"Server Key"),
+        server_key: password_hmac(b"Server Key"),
         iterations: upsertion.iterations,
         ..Default::default()
     })

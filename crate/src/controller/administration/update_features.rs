@@ -19,7 +19,7 @@ const UPGRADE: i8 = 1;
 const UNSAFE_DOWNGRADE: i8 = 3;
 
 const KRAFT_VERSION: &str = "kraft.version";
-/// The last version with per-feature results.
+/// The last version of the response that has a result for each feature.
 const LAST_WITH_RESULTS: i16 = 1;
 /// The latest metadata.version levels that changed the record format. A downgrade below one of them would lose metadata
 /// (`MetadataVersion.checkIfMetadataChanged`).
@@ -43,6 +43,7 @@ impl Controller {
                     ..Default::default()
                 };
             }
+            // `check_update` lets kraft.version keep only its current level, so it needs no record.
             if update.feature != KRAFT_VERSION {
                 let record = FeatureLevelRecord {
                     name: update.feature.clone(),
@@ -112,14 +113,15 @@ impl Controller {
             return invalid("A feature version cannot be less than 0.".to_string());
         }
 
-        let who = format!("Local controller {}", self.config.node_id);
+        let controller = format!("Local controller {}", self.config.node_id);
+        // Level 0 disables a feature, so it is allowed even for a feature that steplog does not implement.
         let may_be_set = level == 0 || is_feature_served(name);
         let supported = match SUPPORTED_FEATURES.iter().find(|feature| feature.name == name) {
             Some(supported) if may_be_set => supported,
-            _ => return invalid(format!("{who} does not support this feature.")),
+            _ => return invalid(format!("{controller} does not support this feature.")),
         };
         if !(supported.min..=supported.max).contains(&level) {
-            return invalid(format!("{who} only supports versions {}-{}", supported.min, supported.max));
+            return invalid(format!("{controller} only supports versions {}-{}", supported.min, supported.max));
         }
 
         let current = self.image.feature_level(name);
@@ -143,9 +145,8 @@ impl Controller {
 }
 
 fn check_metadata_downgrade(current: i16, level: i16, upgrade_type: i8) -> Result<(), String> {
-    let loses_metadata = CHANGED_METADATA
-        .iter()
-        .any(|changed| (level + 1..=current).contains(changed));
+    let undone_levels = level + 1..=current;
+    let loses_metadata = CHANGED_METADATA.iter().any(|changed| undone_levels.contains(changed));
     if !loses_metadata {
         return Ok(());
     }

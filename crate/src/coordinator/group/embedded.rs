@@ -30,7 +30,8 @@ pub fn protocols_of(request: &JoinGroupRequest) -> Vec<ClassicProtocol> {
 
 /// The names that occur in every list.
 pub fn common_protocols<'a>(lists: impl Iterator<Item = &'a [ClassicProtocol]>) -> BTreeSet<&'a str> {
-    // A name's streak counts the lists that have it, up to the first that does not. A repeated name counts once.
+    // A name's streak is the number of consecutive lists, from the first one on, that contain it. It grows only while
+    // it equals the number of lists read so far, so a name that occurs twice in one list counts once.
     let mut streaks = BTreeMap::new();
     let mut count = 0;
     for list in lists {
@@ -51,7 +52,8 @@ pub fn common_protocols<'a>(lists: impl Iterator<Item = &'a [ClassicProtocol]>) 
 /// not write.
 pub fn subscribed_topics(subscription: &Bytes) -> Option<Vec<String>> {
     read_prefix(subscription).ok()?;
-    let decoded: ConsumerProtocolSubscription = crate::wire::decode(subscription, size_of::<i16>(), 0).ok()?;
+    let after_version_prefix = size_of::<i16>();
+    let decoded: ConsumerProtocolSubscription = crate::wire::decode(subscription, after_version_prefix, 0).ok()?;
     Some(decoded.topics)
 }
 

@@ -1,5 +1,6 @@
 //! Converts a group with members between the classic and the consumer protocol, as `group.consumer.migration.policy`
-//! allows. The first member of the consumer protocol upgrades the group, and the last one to go downgrades it.
+//! allows. A group is upgraded when the first member of the consumer protocol joins, and downgraded when the last such
+//! member leaves.
 
 use std::sync::Arc;
 

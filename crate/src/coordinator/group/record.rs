@@ -57,7 +57,8 @@ pub(crate) enum GroupRecord {
 pub(crate) enum ModernRecord {
     GroupEpoch(Option<ConsumerGroupMetadataValue>),
     StatePartitions(ShareGroupStatePartitionMetadataValue),
-    /// Deletes the `StatePartitions` of a share group, or the obsolete record that Kafka 4.0 wrote for a consumer group.
+    /// Deletes the `StatePartitions` of a share group, or the obsolete record that Kafka 4.0 wrote for a consumer
+    /// group.
     PartitionMetadataTombstone,
     Member(String, Option<Box<ConsumerGroupMemberMetadataValue>>),
     TargetEpoch(Option<ConsumerGroupTargetAssignmentMetadataValue>),
@@ -66,6 +67,7 @@ pub(crate) enum ModernRecord {
     Regex(String, Option<ConsumerGroupRegularExpressionValue>),
 }
 
+/// A record's key and value.
 type Encoded = Result<(Bytes, Option<Bytes>), WireError>;
 
 fn encode(record_type: i16, key: &impl Message, value: Option<&impl Message>, version: i16) -> Encoded {
@@ -107,6 +109,7 @@ impl CoordinatorRecord for GroupRecord {
 /// or with a second string.
 fn decode_modern(record_type: i16, key: &Bytes, value: Option<&Bytes>) -> Result<Option<GroupRecord>, WireError> {
     use ModernRecord::*;
+    // `id` is the second string: a member id or a regular expression.
     let (group_id, id) = match record_type {
         GROUP_EPOCH | TARGET_EPOCH | SHARE_GROUP_EPOCH | SHARE_TARGET_EPOCH | SHARE_PARTITION_METADATA => {
             (decode_key::<ConsumerGroupMetadataKey>(key)?.group_id, String::new())
@@ -127,6 +130,7 @@ fn decode_modern(record_type: i16, key: &Bytes, value: Option<&Bytes>) -> Result
         SHARE_MEMBER => Member(id, decode_value(value)?.map(from_share_member).map(Box::new)),
         SHARE_CURRENT_ASSIGNMENT => Current(id, decode_value(value)?.map(from_share_current)),
         SHARE_PARTITION_METADATA => decode_value(value)?.map_or(PartitionMetadataTombstone, StatePartitions),
+        // Only `REGEX` is left.
         _ => Regex(id, decode_value(value)?),
     };
 
@@ -151,6 +155,7 @@ impl ModernRecord {
             ..Default::default()
         };
 
+        // These records exist only in version 0, which is the last argument of `encode`.
         match (protocol, self) {
             (Consumer, GroupEpoch(value)) => encode(GROUP_EPOCH, group, value.as_ref(), 0),
             (Consumer, PartitionMetadataTombstone) => Ok((encode_key(group, PARTITION_METADATA)?, None)),
@@ -176,7 +181,8 @@ impl ModernRecord {
     }
 }
 
-// A share group's values have a subset of the fields of a consumer group's.
+// In memory, a share group uses the values of a consumer group. Its records have a subset of their fields, and the
+// functions below convert between the two.
 
 fn to_share_epoch(value: &ConsumerGroupMetadataValue) -> ShareGroupMetadataValue {
     ShareGroupMetadataValue { epoch: value.epoch, metadata_hash: value.metadata_hash, ..Default::default() }

@@ -29,8 +29,8 @@ pub(crate) struct GroupRequest {
     pub operation: Operation,
 }
 
-/// Requests are in the shape of their newest version. Topics have both name and id, and the partitions of a commit or
-/// deletion exist.
+/// What a shard is asked to do. The broker has already converted each request to the layout of its newest version,
+/// filled in both the name and the id of each topic, and removed unknown partitions from commits and deletions.
 #[derive(Debug, Clone)]
 pub(crate) enum Operation {
     Join(JoinGroupRequest),

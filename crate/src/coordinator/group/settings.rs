@@ -16,6 +16,7 @@ pub(crate) struct GroupSettings {
     /// The assignors that members may request. The first is the default.
     pub(super) assignors: Vec<Assignor>,
     pub(super) regex_refresh_interval_ms: i64,
+    // The directions that `group.consumer.migration.policy` allows between the classic and the consumer protocol.
     pub(super) allows_upgrade: bool,
     pub(super) allows_downgrade: bool,
     pub(super) offset_metadata_length_max: usize,

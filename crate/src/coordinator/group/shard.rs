@@ -23,7 +23,7 @@ use crate::wire::messages::sync_group::SyncGroupRequest;
 pub(crate) struct GroupShard {
     pub(super) groups: BTreeMap<String, Group>,
     pub(super) offsets: OffsetStore,
-    /// Counts metadata updates. A consumer group checks its topics at its next heartbeat after one.
+    /// Counts metadata updates. After an update, a consumer group checks its topics again at its next heartbeat.
     pub(super) metadata_version: u64,
     /// The metadata offset at which the shard was loaded. Regular expressions resolved before it are resolved again.
     pub(super) loaded_at_offset: i64,
@@ -64,13 +64,16 @@ pub(crate) enum Task {
         member_id: String,
         deadline: Deadline,
     },
+    /// Sends the call with this id to the share coordinators.
     SendStateCall(u64),
     /// Fails a call whose records were not committed in time.
     ExpireStateCall(u64),
 }
 
+/// What a member must do in time in order to stay in its group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Deadline {
+    /// The member must send a heartbeat.
     Session,
     /// A member of a consumer group must revoke partitions or, if it uses the classic protocol, rejoin.
     Rebalance,
@@ -79,6 +82,7 @@ pub(crate) enum Deadline {
 }
 
 impl Deadline {
+    /// The task of the timer for this deadline of one member.
     pub fn of(self, group_id: &str, member_id: &str) -> Task {
         Task::Member { group_id: group_id.to_string(), member_id: member_id.to_string(), deadline: self }
     }
@@ -230,6 +234,7 @@ impl GroupShard {
         self.groups.insert(group.id.clone(), Group::Classic(Box::new(group)));
     }
 
+    /// Runs an operation and responds. The arms that `return` leave the response to their handler, which may hold it.
     fn dispatch(&mut self, cx: &mut Context<'_>, token: RequestToken, request: GroupRequest) -> Result<(), ErrorCode> {
         let client = Client { id: request.client_id, host: request.client_host, api_version: request.api_version };
         let response = match request.operation {
@@ -295,6 +300,8 @@ impl GroupShard {
                 cx.respond(token, response.unwrap_or_else(|error| join_error("", error)));
             }
             Some(Group::Share(_)) => cx.respond_now(token, join_error("", ErrorCode::INCONSISTENT_GROUP_PROTOCOL)),
+            // The group is unknown, or is an empty consumer group. Only a new member may join, which creates a classic
+            // group.
             _ if !request.member_id.is_empty() => {
                 cx.respond_now(token, join_error(&request.member_id, ErrorCode::UNKNOWN_MEMBER_ID));
             }

@@ -76,7 +76,7 @@ fn heartbeat_problem(request: &ConsumerGroupHeartbeatRequest, api_version: i16) 
     first_problem(&checks)
 }
 
-/// The message of the first check that fails. A check is whether it fails, and its message.
+/// The message of the first check that fails. Each check is a pair: true if the check fails, and its message.
 fn first_problem(checks: &[(bool, &'static str)]) -> Option<&'static str> {
     checks.iter().find(|(fails, _)| *fails).map(|(_, problem)| *problem)
 }

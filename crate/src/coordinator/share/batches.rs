@@ -2,10 +2,12 @@
 //!
 //! Where ranges overlap, the higher delivery count wins, and then the later state. The result therefore does not depend
 //! on the order of writes. It is sorted, has no overlaps, and nothing before the start offset.
+//!
+//! For example, offsets 0-9 with one delivery and offsets 5-14 with two combine to 0-4 with one and 5-14 with two.
 
 use crate::wire::messages::share::state::StateBatch;
 
-/// Combines batches that may be in any order.
+/// Combines batches that may be in any order. Like a merge sort, it combines each half and merges the two.
 pub(super) fn combine(batches: &[StateBatch], start_offset: i64) -> Vec<StateBatch> {
     match batches {
         [only] if only.first_offset > only.last_offset => Vec::new(),
@@ -32,6 +34,7 @@ pub(super) fn merge(left: &[StateBatch], right: &[StateBatch], start_offset: i64
 
         next_offset = range.last_offset.checked_add(1);
         match merged.last_mut() {
+            // The range directly follows the previous one and has the same count and state, so the two are joined.
             Some(last) if range.first_offset == from && priority(last) == priority(&range) => {
                 last.last_offset = range.last_offset;
             }
@@ -44,7 +47,9 @@ pub(super) fn merge(left: &[StateBatch], right: &[StateBatch], start_offset: i64
     merged
 }
 
-/// The first offsets at or after `from` that a batch covers, up to where one of the two begins or ends.
+/// The next range of the result. `heads` has the current batch of each side. The range starts at the first offset from
+/// `from` on that one of them covers. It ends where one of them ends, or just before the other begins. Its count and
+/// state are those of the covering batch with the higher priority.
 fn next_range(heads: [Option<&StateBatch>; 2], from: i64) -> Option<StateBatch> {
     let heads = || heads.into_iter().flatten();
     let first_offset = heads().map(|batch| batch.first_offset).min()?.max(from);

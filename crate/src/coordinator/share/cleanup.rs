@@ -54,7 +54,8 @@ impl ShareShard {
     }
 
     fn snapshot_cold_partitions(&mut self, cx: &mut Context<'_>) {
-        // Only a cold snapshot has two different timestamps. If all have, the shard is idle.
+        // A snapshot of a cold partition, one without recent writes, keeps its creation time and gets a new write time.
+        // If every partition's last snapshot is of that kind, nothing has changed since the last run.
         let is_idle = self
             .partitions
             .values()

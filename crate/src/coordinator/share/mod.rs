@@ -16,7 +16,8 @@ use crate::wire::messages::share::state::{StateBatch, WritePartition};
 
 type Context<'a> = super::Context<'a, ShareShard>;
 
-/// The start offset until the leader applies `share.auto.offset.reset`. In a write, it keeps the stored one.
+/// The start offset of a partition until its leader applies `share.auto.offset.reset`. In a write, this value means
+/// that the stored start offset does not change.
 pub(crate) const NO_START_OFFSET: i64 = -1;
 const NO_COUNT: i32 = -1;
 const NO_EPOCH: i32 = -1;
@@ -80,7 +81,8 @@ impl Default for ShareState {
 }
 
 impl ShareState {
-    /// The partition's latest offset minus this number is the lag. `None` until the group has a start offset.
+    /// The start offset plus the number of later records that are complete. The lag is the partition's latest offset
+    /// minus this number. `None` until the group has a start offset.
     pub fn completed_offsets(&self) -> Option<i64> {
         if self.start_offset == NO_START_OFFSET || self.delivery_complete_count == NO_COUNT {
             return None;

@@ -1,4 +1,7 @@
 //! The share partitions of one `__share_group_state` partition (Kafka's `ShareCoordinatorShard`).
+//!
+//! A change of a share partition is appended as a small update record. After a configured number of updates, the next
+//! change is appended as a full snapshot instead, which makes the earlier records redundant.
 
 use super::batches::{combine, merge};
 use super::cleanup::Task;
@@ -14,7 +17,8 @@ use crate::wire::{ErrorCode, Uuid};
 #[derive(Clone, Default)]
 pub(crate) struct ShareShard {
     pub(super) partitions: BTreeMap<SharePartitionKey, StoredState>,
-    /// The topics that this broker's metadata has had. Any other may be new rather than deleted.
+    /// The topics that are checked for deletion after each metadata update. Another topic that is missing from this
+    /// broker's metadata may be new rather than deleted.
     pub(super) watched_topics: BTreeSet<Uuid>,
     pub(super) last_tombstone_offset: i64,
     /// How many updates may follow a snapshot. It is 0 while the shard loads.
@@ -26,7 +30,8 @@ pub(super) struct StoredState {
     /// The last snapshot, with the later updates applied.
     pub current: ShareSnapshotValue,
     pub snapshot_offset: i64,
-    /// Updates towards the next snapshot. As in Kafka, a snapshot for another reason does not reset it.
+    /// The number of updates that count towards the next snapshot. As in Kafka, only a snapshot at the limit resets it;
+    /// an initialization or a snapshot of a cold partition does not.
     update_count: i32,
     /// The highest epochs in any record. They keep fencing after an initialization has reset those in `current`.
     leader_epoch_max: i32,
@@ -54,7 +59,8 @@ impl Shard for ShareShard {
                     current: snapshot,
                 };
             }
-            // A pruned log can begin with updates. A snapshot or a tombstone of their key follows.
+            // A pruned log can begin with updates whose snapshot is gone. The state that they create here is
+            // incomplete, but a later snapshot or tombstone of the same key replaces it.
             ShareValue::Update(update) => {
                 let stored = self.partitions.entry(key).or_default();
                 stored.update_count = stored.update_count.saturating_add(1);
@@ -88,6 +94,7 @@ impl Shard for ShareShard {
         let state = stored.map(|stored| stored.read(&operation)).unwrap_or_default();
         let now_ms = cx.now.wall_ms;
         let updates_max = self.updates_per_snapshot;
+        // The record to append, if the operation changes anything.
         let value = match (operation, stored) {
             (StateOperation::Initialize { state_epoch, start_offset }, _) => {
                 self.watched_topics.insert(key.topic_id);
@@ -95,11 +102,11 @@ impl Shard for ShareShard {
             }
             (StateOperation::ReadSummary, _) | (_, None) => None,
             (StateOperation::Read { leader_epoch }, Some(stored)) => {
-                let update = stored.new_leader(leader_epoch);
+                let update = stored.update_for_new_leader(leader_epoch);
                 update.map(|update| stored.update_or_snapshot(update, updates_max, now_ms))
             }
             (StateOperation::Write(write), Some(stored)) => {
-                Some(stored.update_or_snapshot(stored.write(&write), updates_max, now_ms))
+                Some(stored.update_or_snapshot(stored.update_for_write(&write), updates_max, now_ms))
             }
             (StateOperation::Delete, Some(_)) => Some(ShareValue::Tombstone),
         };
@@ -119,6 +126,7 @@ impl Shard for ShareShard {
     }
 }
 
+/// Validates an operation against the stored state. The first arm that matches decides the error.
 fn check(
     cx: &Context<'_>,
     key: &SharePartitionKey,
@@ -198,14 +206,14 @@ impl StoredState {
         ShareState { state_epoch, leader_epoch, start_offset, delivery_complete_count, batches }
     }
 
-    /// The update that fences earlier leaders, unless the epoch is known.
-    fn new_leader(&self, leader_epoch: i32) -> Option<ShareUpdateValue> {
+    /// The update that stores a new leader epoch and so fences earlier leaders. `None` if the epoch is not new.
+    fn update_for_new_leader(&self, leader_epoch: i32) -> Option<ShareUpdateValue> {
         let ShareSnapshotValue { start_offset, delivery_complete_count, .. } = self.current;
         let update = ShareUpdateValue { leader_epoch, start_offset, delivery_complete_count, ..Default::default() };
         (leader_epoch > self.leader_epoch_max).then_some(update)
     }
 
-    fn write(&self, write: &WritePartition) -> ShareUpdateValue {
+    fn update_for_write(&self, write: &WritePartition) -> ShareUpdateValue {
         ShareUpdateValue {
             leader_epoch: self.current.leader_epoch,
             start_offset: write.start_offset,
@@ -215,6 +223,7 @@ impl StoredState {
         }
     }
 
+    /// The record for an update: the update itself or, after `updates_max` updates, a snapshot that includes it.
     fn update_or_snapshot(&self, update: ShareUpdateValue, updates_max: i32, now_ms: i64) -> ShareValue {
         debug_assert!(
             self.current.leader_epoch <= self.leader_epoch_max && self.current.state_epoch <= self.state_epoch_max,

@@ -6,8 +6,8 @@ use crate::coordinator::Producer;
 use crate::node::{EventId, Rule, TopicPartition};
 use crate::wire::ErrorCode;
 
-/// One attempt to complete a prepared transaction. Its number tells the results of an earlier attempt, made before the
-/// shard was loaded again, from the current ones.
+/// One attempt to complete a prepared transaction. A shard that is loaded again starts a new attempt with a new number,
+/// so that it can ignore late results of the earlier attempt.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Completion {
     transactional_id: String,
@@ -54,7 +54,7 @@ impl TransactionShard {
         }
     }
 
-    /// Sends markers to `partitions`, or completes the transaction if no partition needs one.
+    /// Sends markers to `partitions`. If all partitions of the transaction have their marker, completes it instead.
     pub(super) fn send_markers(&mut self, cx: &mut Cx<'_>, completion: Completion, partitions: Vec<TopicPartition>) {
         if !self.completions.contains(&completion) {
             return;
@@ -112,6 +112,7 @@ impl TransactionShard {
         }
 
         if metadata.partitions.is_empty() {
+            // Every marker is written, so this call appends the final record.
             self.send_markers(cx, completion, failed);
         } else if !failed.is_empty() {
             cx.schedule(Task::SendMarkers(completion, failed), RETRY_BACKOFF);

@@ -1,5 +1,9 @@
 //! The state of one transactional id and its transitions (Kafka's `TransactionMetadata`). A transition returns the next
 //! state and changes nothing: the shard appends it to the log first.
+//!
+//! A transaction goes from `Ongoing` to `PrepareCommit` or `PrepareAbort`, and to `CompleteCommit` or `CompleteAbort`
+//! once every partition has its marker. When a producer's epochs run out, it gets a new producer id with epoch 0, which
+//! is called rotation here.
 
 use crate::coordinator::Producer;
 use crate::node::TopicPartition;
@@ -61,7 +65,8 @@ pub(super) struct TransactionMetadata {
     pub previous_producer_id: i64,
     /// The id that replaces an exhausted one when the prepared transaction completes.
     pub next_producer_id: i64,
-    /// The epoch before the producer's own last increment. It is not stored in the log.
+    /// The epoch before the last increment that the producer itself requested, which identifies a retry of that
+    /// request. It is not stored in the log.
     pub last_producer_epoch: i16,
     pub timeout_ms: i32,
     pub state: State,
@@ -141,15 +146,17 @@ impl TransactionMetadata {
     ) -> Result<Self, ErrorCode> {
         let mut next =
             TransactionMetadata { timeout_ms, start_ms: NO_TIMESTAMP, ..self.with_state(State::Empty, now_ms) };
-        if expected_epoch.is_none_or(|epoch| epoch == self.producer.epoch) {
-            next.last_producer_epoch = expected_epoch.unwrap_or(NO_PRODUCER_EPOCH);
-            if self.is_epoch_exhausted() {
-                next.producer = Producer { id: new_id()?, epoch: 0 };
-            } else {
-                next.producer.epoch += 1;
-            }
-        } else if expected_epoch != Some(self.last_producer_epoch) {
-            return Err(ErrorCode::PRODUCER_FENCED);
+        let starts_new_epoch = expected_epoch.is_none_or(|epoch| epoch == self.producer.epoch);
+        if !starts_new_epoch {
+            let is_retry = expected_epoch == Some(self.last_producer_epoch);
+            return if is_retry { Ok(next) } else { Err(ErrorCode::PRODUCER_FENCED) };
+        }
+
+        next.last_producer_epoch = expected_epoch.unwrap_or(NO_PRODUCER_EPOCH);
+        if self.is_epoch_exhausted() {
+            next.producer = Producer { id: new_id()?, epoch: 0 };
+        } else {
+            next.producer.epoch += 1;
         }
 
         Ok(next)
@@ -181,7 +188,8 @@ impl TransactionMetadata {
         Some(next)
     }
 
-    /// Handles EndTxn. `None` for a retry of the request that ended the last transaction.
+    /// Handles EndTxn, and returns the prepared state. Returns `None` for a retry of a request whose transaction is
+    /// already complete.
     pub fn end(
         &self,
         producer: Producer,
@@ -193,7 +201,7 @@ impl TransactionMetadata {
         let bumps_epoch = client_version >= EPOCH_BUMP_VERSION;
         let is_rotated = bumps_epoch && self.was_rotated_from(producer) && self.producer.epoch == 0;
         if bumps_epoch && self.state.is_prepared() && producer == self.next_producer() {
-            // The producer already ends its next transaction.
+            // This request is for the producer's next transaction, and must wait until the previous one is complete.
             return Err(ErrorCode::CONCURRENT_TRANSACTIONS);
         }
         if producer.id != self.producer.id && !is_rotated {
@@ -201,6 +209,7 @@ impl TransactionMetadata {
         }
 
         let is_current = producer.epoch == self.producer.epoch;
+        // A request is a retry if its first attempt would have led to the stored epoch.
         let epoch_after_end = if bumps_epoch { producer.epoch.checked_add(1) } else { Some(producer.epoch) };
         let is_retry = is_rotated || epoch_after_end == Some(self.producer.epoch);
         let prepare = |new_id| self.prepare(commit, client_version, now_ms, new_id).map(Some);
@@ -225,6 +234,8 @@ impl TransactionMetadata {
         if cluster_version >= EPOCH_BUMP_VERSION {
             return self.prepare(false, cluster_version, now_ms, new_id);
         }
+
+        // In earlier versions `prepare` leaves the epoch unchanged, so it is incremented here.
         let mut next = self.prepare(false, 0, now_ms, new_id)?;
         next.producer.epoch = self.producer.epoch.saturating_add(1);
         next.last_producer_epoch = NO_PRODUCER_EPOCH;

@@ -1,7 +1,7 @@
 //! The transaction coordinator: producer epochs and two-phase commit, stored in `__transaction_state`.
 //!
-//! In: [`TransactionRequest`]s and the results of marker writes. Out: records, responses, and [`Marker`]s for the broker
-//! to deliver to partition leaders.
+//! A shard takes [`TransactionRequest`]s and the results of marker writes. It produces records, responses, and
+//! [`Marker`]s, which the broker delivers to the leaders of a transaction's partitions.
 
 mod markers;
 mod metadata;

@@ -7,6 +7,7 @@ use crate::wire::ErrorCode;
 /// The next block is requested when this much of the current one is used (`PID_PREFETCH_THRESHOLD`).
 const PREFETCH_PERCENT: i64 = 90;
 
+/// The state of the request for the next block.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 enum Allocation {
     #[default]
@@ -18,6 +19,7 @@ enum Allocation {
 /// A broker's blocks of producer ids. A restart discards the rest of a block, so ids jump to the next one.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ProducerIds {
+    /// The unused ids of the current block.
     block: Range<i64>,
     block_size: i64,
     next_block: Option<Range<i64>>,
@@ -35,7 +37,8 @@ impl ProducerIds {
         }
 
         let id = self.block.next();
-        let is_nearly_used = (self.block.end - self.block.start) * 100 <= self.block_size * (100 - PREFETCH_PERCENT);
+        let unused_ids = self.block.end - self.block.start;
+        let is_nearly_used = unused_ids * 100 <= self.block_size * (100 - PREFETCH_PERCENT);
         if is_nearly_used && self.next_block.is_none() && self.allocation == Allocation::Idle {
             self.allocation = Allocation::Needed;
         }

@@ -28,7 +28,8 @@ impl CoordinatorRecord for TransactionRecord {
             .metadata
             .as_ref()
             .map(|metadata| to_value(metadata, self.is_flexible));
-        let value = value.map(|value| encode_versioned(&value, i16::from(self.is_flexible)));
+        let version = if self.is_flexible { 1 } else { 0 };
+        let value = value.map(|value| encode_versioned(&value, version));
         Ok((encode_key(&key, RECORD_TYPE)?, value.transpose()?))
     }
 

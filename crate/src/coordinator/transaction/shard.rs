@@ -78,6 +78,7 @@ pub(crate) struct Shared {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TransactionShard {
     pub(super) transactions: BTreeMap<String, TransactionMetadata>,
+    /// The prepared transactions whose markers are being written.
     pub(super) completions: BTreeSet<Completion>,
 }
 
@@ -129,8 +130,9 @@ impl TransactionShard {
             .get(id)
             .ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
 
-        // With fencing switched off, a producer of any epoch counts as the current one.
-        let unfenced = match current {
+        // An experiment can switch off producer fencing. The stored id and epoch then replace those of the request, so
+        // that a producer of any epoch passes the checks.
+        let identity_override = match current {
             Ok(metadata) if !cx.config.rules.holds(Rule::ProducerFencing) => Some(metadata.producer),
             _ => None,
         };
@@ -143,13 +145,13 @@ impl TransactionShard {
             }
             Operation::AddPartitions { producer, partitions, client_version } => {
                 let current = current?;
-                current.check_writer(unfenced.unwrap_or(producer))?;
+                current.check_writer(identity_override.unwrap_or(producer))?;
                 let next = current.add_partitions(&partitions, client_version, now_ms);
                 (TransactionResponse::Missing(BTreeSet::new()), next)
             }
             Operation::Verify { producer, partitions } => {
                 let current = current?;
-                current.check_writer(unfenced.unwrap_or(producer))?;
+                current.check_writer(identity_override.unwrap_or(producer))?;
                 let missing = partitions
                     .into_iter()
                     .filter(|partition| !current.partitions.contains(partition));
@@ -157,9 +159,10 @@ impl TransactionShard {
             }
             Operation::End { producer, commit, client_version } => {
                 let current = current?;
-                let next = current.end(unfenced.unwrap_or(producer), commit, client_version, now_ms, &mut || {
-                    cx.shared.producer_ids.generate()
-                })?;
+                let next =
+                    current.end(identity_override.unwrap_or(producer), commit, client_version, now_ms, &mut || {
+                        cx.shared.producer_ids.generate()
+                    })?;
                 (TransactionResponse::Producer(next.as_ref().unwrap_or(current).next_producer()), next)
             }
             Operation::Describe => {
@@ -187,7 +190,8 @@ impl TransactionShard {
             Some(current) => {
                 current.check_init(expected)?;
                 if current.state == State::Ongoing {
-                    // The client retries until the abort is complete.
+                    // The previous instance of the producer left a transaction open, which is aborted first. The client
+                    // retries until the abort is complete.
                     self.fence(cx, id)?;
                     return Err(ErrorCode::CONCURRENT_TRANSACTIONS);
                 }
@@ -245,10 +249,11 @@ impl TransactionShard {
         let (deadline_ms, interval) = deadline_and_scan_interval(cx, metadata);
         let remaining_ms = deadline_ms.saturating_sub(cx.now.wall_ms).max(1).unsigned_abs();
         let due = cx.now.mono + Duration::from_ms(remaining_ms);
-        let scan = due.0.checked_next_multiple_of(interval.0).unwrap_or(due.0);
-        cx.schedule(Task::Expire(id.to_owned()), Duration::from_us(scan - cx.now.mono.0));
+        let next_scan_us = due.0.checked_next_multiple_of(interval.0).unwrap_or(due.0);
+        cx.schedule(Task::Expire(id.to_owned()), Duration::from_us(next_scan_us - cx.now.mono.0));
     }
 
+    /// Aborts an open transaction that has timed out, or deletes an id that has been idle for too long.
     fn expire(&mut self, cx: &mut Cx<'_>, id: &str) {
         let Some(metadata) = self.transactions.get(id) else { return };
         let (deadline_ms, _) = deadline_and_scan_interval(cx, metadata);
@@ -277,6 +282,7 @@ fn cluster_version(cx: &Cx<'_>) -> i16 {
 fn deadline_and_scan_interval(cx: &Cx<'_>, metadata: &TransactionMetadata) -> (i64, Duration) {
     if metadata.state == State::Ongoing {
         let interval = broker_key!("transaction.abort.timed.out.transaction.cleanup.interval.ms" as Duration);
+        // A transaction times out only once it is older than its timeout, which is 1 ms later.
         (metadata.start_ms.saturating_add(i64::from(metadata.timeout_ms) + 1), cx.config.get(interval))
     } else {
         let idle_ms = cx.config.get(broker_key!("transactional.id.expiration.ms" as i32));

@@ -1,4 +1,8 @@
 //! Decides which batches and records a cleaning pass retains (`Cleaner.cleanInto`, `MemoryRecords.filterTo`).
+//!
+//! A record is removed if its key has a later record, or if its transaction was aborted. A tombstone, and the marker of
+//! a transaction without remaining records, are removed in two steps: one pass gives their batch a delete horizon, and
+//! a pass after that time removes them (KIP-534).
 
 use bytes::Bytes;
 
@@ -12,7 +16,7 @@ use crate::record::{Batch, Record};
 pub(super) struct Transactions {
     /// The aborted transactions that overlap the current segment, by producer id and marker offset.
     aborted: BTreeMap<(i64, i64), AbortedTxn>,
-    /// Producers of which a transactional batch was read since their last marker.
+    /// The producers that have a transactional batch between their last marker and the reader's position.
     with_batches: BTreeSet<i64>,
 }
 
@@ -52,7 +56,9 @@ impl Transactions {
         }
 
         if batch.is_control_batch() {
-            return batch.record_count() == 0 || !self.with_batches.remove(&batch.producer_id());
+            // A marker ends its producer's transaction, so the producer leaves `with_batches`.
+            let is_emptied = batch.record_count() == 0;
+            return is_emptied || !self.with_batches.remove(&batch.producer_id());
         }
         self.with_batches.insert(batch.producer_id());
         self.is_aborted(batch)
@@ -63,6 +69,7 @@ pub(super) struct BatchFilter<'a> {
     pub map: &'a OffsetMap,
     /// Records from this offset on are not in the map, and are retained.
     pub map_end_offset: i64,
+    /// The end of the dirty range that this pass cleans.
     pub range_end_offset: i64,
     pub producers: &'a ProducerStates,
     pub now_ms: i64,
@@ -84,7 +91,8 @@ impl BatchFilter<'_> {
         });
 
         if records.is_empty() {
-            // The last batch of the range lets consumers and followers advance to the end of the range.
+            // Two kinds of batch are kept without their records. The last batch of the range lets consumers and
+            // followers advance to the end of the range, and a producer's last batch preserves its state.
             if batch.next_offset() == self.range_end_offset || self.is_last_of_producer(batch) {
                 batch.write_retained(&[], None, out);
             }

@@ -66,10 +66,15 @@ pub(super) struct Cleaning {
 
 #[derive(Debug, Clone, Copy)]
 enum Phase {
+    /// Flushes the segments of the dirty range.
     FlushDirtyRange,
+    /// Reads the dirty range into the offset map.
     BuildMap,
+    /// Chooses the next group of segments, and creates its `.cleaned` segment. Ends the pass if none is left.
     StartGroup,
+    /// Copies the group's retained records to the `.cleaned` segment.
     Copy,
+    /// Replaces the group with the `.cleaned` segment.
     Swap,
 }
 
@@ -77,6 +82,7 @@ enum Phase {
 #[derive(Debug, Clone, Default)]
 struct Reader {
     next_base: i64,
+    /// The base offset at which reading stops.
     end: i64,
     /// The base offset of the current segment, and the scan of its batches.
     scan: Option<(i64, Scan)>,
@@ -84,7 +90,8 @@ struct Reader {
 }
 
 impl Reader {
-    /// The next batch, with a valid CRC. Its cost is subtracted from `budget`.
+    /// The next batch, with a valid CRC, or `None` after the last segment. Subtracts from `budget` one for the batch,
+    /// one for each record, and one for every [`BYTES_PER_RECORD`] bytes.
     fn next(&mut self, disk: &dyn Disk, log: &Log, budget: &mut u64) -> Result<Option<Batch<Bytes>>, LogError> {
         loop {
             if let Some((base_offset, scan)) = &mut self.scan {
@@ -100,6 +107,7 @@ impl Reader {
                 }
             }
 
+            // Open the next segment.
             let mut segments = log.segments.range(self.next_base..);
             let Some((base, segment)) = segments.next().filter(|(base, _)| **base < self.end) else { return Ok(None) };
             self.next_base = segments.next().map_or(self.end, |(base, _)| *base);
@@ -132,9 +140,8 @@ impl Log {
     /// Starts a pass over a range from [`Log::dirty_range`]. If its keys need more than `map_bytes_max`, the pass ends
     /// early and the rest of the range stays dirty.
     pub fn start_cleaning(&mut self, range: DirtyRange, map_bytes_max: u64, now_ms: i64) {
-        let holding = self.segments.range(..=range.first_dirty_offset).next_back();
-        let reader =
-            Reader { next_base: holding.map_or(0, |(base, _)| *base), end: range.end_offset, ..Reader::default() };
+        let first_dirty_segment = self.floor_base_offset(range.first_dirty_offset).unwrap_or(0);
+        let reader = Reader { next_base: first_dirty_segment, end: range.end_offset, ..Reader::default() };
 
         self.first_dirty_offset = Some(range.first_dirty_offset);
         self.cleaning.get_or_insert(Box::new(Cleaning {
@@ -178,6 +185,7 @@ impl Cleaning {
                 }
             }
             Phase::BuildMap => {
+                // The caller has flushed the files that the previous phase returned.
                 log.mark_flushed(self.range.end_offset);
                 if self.build_map(disk, log, budget)? {
                     self.reader = Reader::default();
@@ -212,7 +220,8 @@ impl Cleaning {
         Ok(CleaningStep::More)
     }
 
-    /// Returns true once the map covers the dirty range or is full. `stats.end_offset` is where it ends.
+    /// Adds keys to the map until `budget` is used up. Returns true once the map covers the dirty range or is full, and
+    /// then sets `stats.end_offset` to the first offset that the map does not cover.
     fn build_map(&mut self, disk: &dyn Disk, log: &Log, mut budget: u64) -> Result<bool, LogError> {
         while budget > 0 {
             let Some(batch) = self.reader.next(disk, log, &mut budget)? else {
@@ -242,7 +251,7 @@ impl Cleaning {
         Ok(false)
     }
 
-    /// Returns true once the whole group is copied.
+    /// Copies retained records until `budget` is used up. Returns true once the whole group is copied.
     fn copy(&mut self, disk: &mut dyn Disk, log: &Log, mut budget: u64) -> Result<bool, LogError> {
         let Some(output) = &mut self.output else { return Ok(true) };
         let filter = BatchFilter {
@@ -261,6 +270,7 @@ impl Cleaning {
             self.stats.records_before += record_count(&batch);
             self.stats.bytes_before += batch.size_in_bytes();
             let is_obsolete = self.reader.transactions.read(&batch);
+            // An abort marker whose transaction still had batches keeps its entry in the transaction index.
             if !is_obsolete && let Some(aborted) = self.reader.transactions.aborted_by(&batch) {
                 output.txn_index.append(disk, aborted)?;
             }
@@ -276,6 +286,8 @@ impl Cleaning {
             summaries.push(BatchSummary::of(&batch));
         }
         output.append(disk, &log.config, AppendedBytes::Parts(&[&retained]), &summaries)?;
+
+        // If some budget is left, the loop ended because the group has no more batches.
         Ok(budget > 0)
     }
 

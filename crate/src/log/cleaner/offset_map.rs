@@ -14,6 +14,12 @@ struct Slot {
 
 const FREE: Slot = Slot { hash: [0; 2], offset: -1 };
 
+impl Slot {
+    fn is_free(&self) -> bool {
+        self.offset < 0
+    }
+}
+
 /// A hash table with linear probing that doubles up to a limit.
 #[derive(Debug, Clone)]
 pub(super) struct OffsetMap {
@@ -24,24 +30,27 @@ pub(super) struct OffsetMap {
 
 impl OffsetMap {
     pub fn new(bytes_max: u64) -> OffsetMap {
+        // `put` fills at most 90% of the slots, so two is the smallest table that can hold an entry.
         let slots_max = (bytes_max.min(i32::MAX as u64) as usize / size_of::<Slot>()).max(2);
         OffsetMap { slots: vec![FREE; SLOTS_MIN.min(slots_max)], slots_max, len: 0 }
     }
 
     pub fn get(&self, key: &[u8]) -> Option<i64> {
-        let offset = self.slots[self.position(hash(key))].offset;
-        (offset >= 0).then_some(offset)
+        let slot = self.slots[self.position(hash(key))];
+        if slot.is_free() { None } else { Some(slot.offset) }
     }
 
-    /// Returns false if the key is new and the map is full. Kafka's default load factor is 0.9.
+    /// Stores the key's offset. Returns false if the key is new and the map is full, which it is at 90% of its largest
+    /// size (Kafka's default load factor).
     pub fn put(&mut self, key: &[u8], offset: i64) -> bool {
-        if self.len * 2 >= self.slots.len() && self.slots.len() < self.slots_max {
+        let is_half_full = self.len * 2 >= self.slots.len();
+        if is_half_full && self.slots.len() < self.slots_max {
             self.grow();
         }
 
         let hash = hash(key);
         let position = self.position(hash);
-        if self.slots[position].offset < 0 {
+        if self.slots[position].is_free() {
             if self.len >= self.slots_max * 9 / 10 {
                 return false;
             }
@@ -54,10 +63,11 @@ impl OffsetMap {
 
     fn grow(&mut self) {
         let doubled = self.slots.len() * 2;
-        // Both tables exist while entries move, so the last step starts from at most half the limit.
+        // The old and the new table both exist while entries move. To bound that peak, the table jumps to its limit
+        // from at most half of it.
         let slots = if doubled * 2 > self.slots_max { self.slots_max } else { doubled };
         for slot in std::mem::replace(&mut self.slots, vec![FREE; slots]) {
-            if slot.offset >= 0 {
+            if !slot.is_free() {
                 let position = self.position(slot.hash);
                 self.slots[position] = slot;
             }
@@ -68,7 +78,7 @@ impl OffsetMap {
     fn position(&self, hash: [u64; 2]) -> usize {
         // Scales the top 32 bits of the hash to the table's length, which need not be a power of two.
         let mut position = (((hash[0] >> 32) * self.slots.len() as u64) >> 32) as usize;
-        while self.slots[position].offset >= 0 && self.slots[position].hash != hash {
+        while !self.slots[position].is_free() && self.slots[position].hash != hash {
             position = if position + 1 == self.slots.len() { 0 } else { position + 1 };
         }
         position

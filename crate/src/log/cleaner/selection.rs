@@ -30,9 +30,12 @@ impl Log {
         self.first_dirty_offset
     }
 
-    /// What a pass would clean now. `None` unless it exceeds `min.cleanable.dirty.ratio` or `max.compaction.lag.ms`.
+    /// The range that a pass would clean now. `None` unless the range exceeds `min.cleanable.dirty.ratio`, or has a
+    /// segment older than `max.compaction.lag.ms`.
     pub fn dirty_range(&self, last_stable_offset: i64, now_ms: i64) -> Option<DirtyRange> {
         let first_dirty_offset = self.dirty_start()?;
+
+        // The range covers whole segments. It ends before the first one that is too young or has unstable offsets.
         let too_young = self
             .dirty_segments()
             .find(|segment| self.cleanable_from_ms(segment) > now_ms);
@@ -65,10 +68,11 @@ impl Log {
         if self.dirty_range(last_stable_offset, now_ms).is_some() {
             return Some(now_ms);
         }
-        let bounds = |segment| [self.cleanable_from_ms(segment), self.overdue_from_ms(segment)];
+        let deadlines = |segment| [self.cleanable_from_ms(segment), self.overdue_from_ms(segment)];
+        // `i64::MAX` means never.
         self.dirty_segments()
-            .flat_map(bounds)
-            .filter(|at| now_ms < *at && *at < i64::MAX)
+            .flat_map(deadlines)
+            .filter(|at_ms| now_ms < *at_ms && *at_ms < i64::MAX)
             .min()
     }
 
@@ -78,7 +82,8 @@ impl Log {
         is_enabled.then(|| self.first_dirty_offset.unwrap_or(0).max(self.log_start_offset))
     }
 
-    /// The segments from the one that holds [`Log::dirty_start`] on, without the active segment.
+    /// The segments from the one that holds [`Log::dirty_start`] on, without the active segment. There are none while
+    /// the log may not be compacted.
     fn dirty_segments(&self) -> impl Iterator<Item = &Segment> {
         let active = self.segment_base_offsets().next_back().unwrap_or(0);
         let first = self
@@ -98,7 +103,7 @@ impl Log {
         }
     }
 
-    /// The time from which the segment has exceeded `max.compaction.lag.ms`.
+    /// The first time at which the segment is older than `max.compaction.lag.ms`, or `i64::MAX` if it has no timestamp.
     fn overdue_from_ms(&self, segment: &Segment) -> i64 {
         let first = segment
             .first_batch_timestamp
@@ -109,8 +114,9 @@ impl Log {
             .saturating_add(1)
     }
 
-    /// The next segments with base offsets in `from..to` that fit into one segment even if nothing is removed: their
-    /// first base offset, and that of the segment after them (`Cleaner.groupSegmentsBySize`).
+    /// Chooses the next group of segments to merge into one (`Cleaner.groupSegmentsBySize`). The group takes segments
+    /// with base offsets in `from..to`, as many as fit into one segment even if nothing is removed, and at least one.
+    /// Returns the group's base offset and that of the segment after it.
     pub(super) fn next_group(&self, from: i64, to: i64) -> Option<(i64, i64)> {
         let segments = self.segments.range(from..).map(|(_, segment)| segment);
         let mut group: Option<(i64, i64)> = None;

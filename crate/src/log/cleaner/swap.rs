@@ -1,10 +1,10 @@
 //! Replaces segments with their compacted copy, so that a crash at any point leaves one or the other
 //! (`LocalLog.replaceSegments`, `LogLoader`). The steps are Kafka's, so either broker can complete the other's swap:
 //!
-//! 1. The copy is written and flushed as `.cleaned`. After a crash it is removed.
-//! 2. It is renamed to `.swap`. Once no `.cleaned` file is left, the swap is completed after a crash.
+//! 1. The copy is written and flushed as `.cleaned`. Recovery from a crash at this step removes the copy.
+//! 2. The copy's files are renamed to `.swap`. Once all of them are, recovery completes the swap instead.
 //! 3. The old segments are renamed to `.deleted`.
-//! 4. The copy loses its suffix.
+//! 4. The `.swap` suffix is removed from the copy's files.
 
 use crate::disk::{Disk, DiskError};
 use crate::log::file_names::{
@@ -28,6 +28,7 @@ impl Log {
             .map(|(base, old)| (*base, old.modified_ms))
             .collect();
         for (base, modified_ms) in old {
+            // The copy takes the modification time of the last segment that it replaces.
             cleaned.modified_ms = modified_ms;
             self.retire_segment(disk, base)?;
             if base != base_offset {
@@ -48,7 +49,8 @@ impl Log {
 
 /// Renames the files of a segment from the suffix `from` to `to`.
 ///
-/// The `.log` file is renamed first: while `.log.swap` exists, every other file at its offset is an old one.
+/// The `.log` file is renamed first. So as long as `.log.swap` exists, recovery knows that each file with the same base
+/// offset and no such suffix belongs to the old segment.
 fn change_suffix(disk: &mut dyn Disk, directory: &str, base: i64, from: &str, to: &str) -> Result<(), DiskError> {
     for suffix in SEGMENT_SUFFIXES {
         let path = segment_file(directory, base, suffix);
@@ -80,6 +82,7 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
             SEGMENT_SUFFIXES.iter().find_map(|suffix| offset_of(name, suffix))
         })
     };
+    // A remaining `.cleaned` file means that step 2 did not finish, so the swaps from its offset on are rolled back.
     let first_incomplete = bases(CLEANED_SUFFIX).min().unwrap_or(i64::MAX);
     for base in bases(SWAP_SUFFIX) {
         if base >= first_incomplete {
@@ -89,7 +92,8 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
 
         let log = format!("{}{SWAP_SUFFIX}", segment_file(directory, base, LOG_SUFFIX));
         if disk.exists(&log) {
-            // An old segment after the copy's last batch stays. It holds only records that the next pass removes again.
+            // Remove the old segments that the copy covers. One that starts after the copy's last batch stays, which is
+            // harmless: the next pass removes its records again.
             let end = next_offset(disk, log, base)?;
             for old in bases("").filter(|old| *old == base || (base..end).contains(old)) {
                 Segment::remove_files(disk, directory, old, "")?;

@@ -1,4 +1,8 @@
 //! JoinGroup and the join phase of a rebalance.
+//!
+//! In the join phase (`PreparingRebalance`), the coordinator holds each member's JoinGroup request. When all members
+//! have joined, or the rebalance timeout expires, it starts a new generation, selects a protocol and a leader, and
+//! responds to all of them. The sync phase follows (see `sync`).
 
 use bytes::Bytes;
 
@@ -25,7 +29,9 @@ const JOIN_EXTENSION_MIN_MS: i32 = 100;
 /// The first rebalance of an empty group waits for as long as members keep arriving (KIP-134).
 #[derive(Debug, Clone, Copy)]
 pub struct InitialDelay {
+    /// How much of the rebalance timeout is left after the current delay.
     remaining_ms: i32,
+    /// Whether a member has joined during the current delay.
     member_arrived: bool,
 }
 
@@ -36,8 +42,10 @@ pub fn join_error(member_id: &str, error: ErrorCode) -> GroupResponse {
 
 /// Generates a member id: the prefix, then a version 4 UUID in its hexadecimal form.
 fn generate_member_id(prefix: &str, rng: &mut Rng) -> String {
-    let [a, b, c, d, e] = [32, 16, 12, 14, 48].map(|bits| rng.below(1 << bits));
-    format!("{prefix}-{a:08x}-{b:04x}-4{c:03x}-{:04x}-{e:012x}", d | 0x8000)
+    // The five groups of a UUID, without the fixed version digit `4` and the variant bits.
+    let [first, second, third, fourth, fifth] = [32, 16, 12, 14, 48].map(|bits| rng.below(1 << bits));
+    let fourth_with_variant = fourth | 0x8000;
+    format!("{prefix}-{first:08x}-{second:04x}-4{third:03x}-{fourth_with_variant:04x}-{fifth:012x}")
 }
 
 impl ClassicMember {
@@ -67,6 +75,7 @@ impl ClassicGroup {
         } else if member_id.is_empty() {
             self.join_without_id(cx, token, client, request, member);
         } else if member.instance_id.is_none() && self.pending_members.remove(member_id) {
+            // A new member joins again, with the id that it received in MEMBER_ID_REQUIRED.
             self.add_member(cx, token, &request.protocol_type, member_id, member);
         } else {
             self.rejoin(cx, token, member_id, member);
@@ -114,10 +123,14 @@ impl ClassicGroup {
         self.members.values().map(|member| member.protocols.as_slice())
     }
 
+    /// Whether a member with these protocols may join: it has the group's protocol type, and shares at least one
+    /// protocol with all current members.
     fn supports(&self, protocol_type: &str, protocols: &[ClassicProtocol]) -> bool {
-        !protocol_type.is_empty()
-            && (self.state == GroupState::Empty || protocol_type == self.protocol_type)
-            && !common_protocols(self.protocol_lists().chain([protocols])).is_empty()
+        let has_group_type = self.state == GroupState::Empty || protocol_type == self.protocol_type;
+        if protocol_type.is_empty() || !has_group_type {
+            return false;
+        }
+        !common_protocols(self.protocol_lists().chain([protocols])).is_empty()
     }
 
     /// Each member votes for its first protocol that all members support. A tie goes to the first name.
@@ -130,6 +143,8 @@ impl ClassicGroup {
                 .find(|protocol| candidates.contains(protocol.name.as_str()))?;
             *votes.entry(&choice.name).or_insert(0) += 1;
         }
+
+        // `max_by_key` returns the last of equal elements, so the names are reversed.
         votes
             .into_iter()
             .rev()
@@ -171,7 +186,9 @@ impl ClassicGroup {
             Err(error) => return cx.respond_now(token, join_error(member_id, error)),
         };
 
-        // The leader of a stable group rejoins to trigger a rebalance, for example when a topic has grown.
+        // A member that rejoins with unchanged protocols has probably lost its response, and gets it again without a
+        // rebalance. The exception is the leader of a stable group, which rejoins in order to trigger a rebalance, for
+        // example when a topic has grown.
         let is_retry = match self.state {
             GroupState::CompletingRebalance => is_unchanged,
             GroupState::Stable => is_unchanged && !self.is_leader(member_id),
@@ -204,6 +221,7 @@ impl ClassicGroup {
         update: ClassicMember,
     ) {
         let before = self.clone();
+        // If the old member was the leader, `insert_member` makes the new member the leader in its place.
         self.leader.take_if(|leader| leader == old_id);
         if let Some(member) = self.members.remove(old_id) {
             self.insert_member(new_id.to_string(), member);
@@ -235,6 +253,7 @@ impl ClassicGroup {
         cx.respond(token, GroupResponse::Join(response));
     }
 
+    /// Starts a rebalance if none is in the join phase, and holds the member's JoinGroup until the next generation.
     fn await_generation(&mut self, cx: &mut Context<'_>, token: RequestToken, member_id: &str) {
         self.begin_join_phase(cx);
         self.hold(cx, member_id, token);
@@ -265,6 +284,7 @@ impl ClassicGroup {
         self.transition(cx, GroupState::PreparingRebalance);
     }
 
+    /// Delays the end of the join phase by `delay_ms`. `budget_ms` is the most that this and later delays may take.
     fn delay_first_generation(&mut self, cx: &mut Context<'_>, delay_ms: i32, budget_ms: i32) {
         self.initial_delay = Some(InitialDelay { remaining_ms: budget_ms - delay_ms, member_arrived: false });
         cx.schedule(self.phase_timer(), millis(delay_ms));
@@ -272,6 +292,7 @@ impl ClassicGroup {
 
     pub(super) fn on_join_timeout(&mut self, cx: &mut Context<'_>) {
         match self.initial_delay.take() {
+            // A member arrived during the initial delay and time remains, so the group waits for more members.
             Some(InitialDelay { remaining_ms: budget_ms @ 1.., member_arrived: true }) => {
                 let delay_ms = cx.shared.settings.initial_rebalance_delay_ms.min(budget_ms);
                 self.delay_first_generation(cx, delay_ms, budget_ms);

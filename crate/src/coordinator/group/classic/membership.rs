@@ -51,6 +51,7 @@ impl ClassicGroup {
                 .get(instance_id)
                 .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?
                 .clone(),
+            // A pending member has received its id but has not joined with it yet.
             _ if self.pending_members.remove(identity.member_id) => identity.member_id.to_string(),
             _ => self.check_member(identity).map(|_| identity.member_id.to_string())?,
         };
@@ -59,7 +60,7 @@ impl ClassicGroup {
     }
 
     /// Removes a member whose session has timed out. A member cannot send heartbeats while its request is held, so its
-    /// session does not expire then.
+    /// session does not expire then. A new member is the exception: its timer limits how long its first join may wait.
     pub fn on_session_timeout(&mut self, cx: &mut Context<'_>, member_id: &str) {
         let is_waiting = self.held_requests.contains_key(member_id) && !self.new_members.contains(member_id);
         if self.pending_members.remove(member_id) {
@@ -97,6 +98,7 @@ impl ClassicGroup {
         if generation == self.generation { Ok(()) } else { Err(ErrorCode::ILLEGAL_GENERATION) }
     }
 
+    /// Adds a member, which becomes the leader if the group has none.
     pub fn insert_member(&mut self, member_id: String, member: ClassicMember) {
         if let Some(instance_id) = &member.instance_id {
             self.static_members.insert(instance_id.clone(), member_id.clone());
@@ -117,7 +119,8 @@ impl ClassicGroup {
         self.release_member(cx, member_id, reason);
     }
 
-    /// Drops what refers to a member id that is no longer in the group.
+    /// Cleans up after a member id that is no longer in the group: fails its held request and cancels its session
+    /// timer.
     pub(super) fn release_member(&mut self, cx: &mut Context<'_>, member_id: &str, reason: RemovalReason) {
         if let Some(token) = self.held_requests.remove(member_id) {
             match reason {
@@ -150,6 +153,7 @@ impl ClassicGroup {
         }
     }
 
+    /// Fails a held request, which is a JoinGroup in the join phase and a SyncGroup otherwise.
     fn fail_request(&self, cx: &mut Context<'_>, token: RequestToken, member_id: &str, error: ErrorCode) {
         match self.state {
             GroupState::PreparingRebalance => cx.respond_now(token, join_error(member_id, error)),

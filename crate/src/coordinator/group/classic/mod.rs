@@ -44,6 +44,7 @@ pub struct ClassicGroup {
     unsynced_members: BTreeSet<String>,
     /// Members that have not completed a join phase.
     new_members: BTreeSet<String>,
+    /// Set while the first rebalance of an empty group waits for more members.
     initial_delay: Option<join::InitialDelay>,
 }
 
@@ -60,7 +61,8 @@ pub struct ClassicMember {
 }
 
 impl ClassicMember {
-    /// The payload for the group's protocol, or for the member's preferred one while a rebalance changes protocols.
+    /// The member's metadata for the protocol `protocol_name`. If the member does not support that protocol, which can
+    /// happen while a rebalance changes protocols, returns the metadata for its preferred one.
     pub fn subscription(&self, protocol_name: &Option<String>) -> Bytes {
         let selected = self
             .protocols
@@ -110,6 +112,7 @@ impl ClassicGroup {
                 client_id: stored.client_id,
                 client_host: stored.client_host,
                 rebalance_timeout_ms: match stored.rebalance_timeout {
+                    // The oldest version of the record has no rebalance timeout.
                     -1 => stored.session_timeout,
                     timeout => timeout,
                 },
@@ -148,6 +151,7 @@ impl ClassicGroup {
         GroupRecord::Classic(self.id.clone(), Some(value))
     }
 
+    /// Whether the members are consumers, whose subscriptions and assignments the coordinator can decode.
     pub fn is_of_consumers(&self) -> bool {
         self.protocol_type == CONSUMER_PROTOCOL_TYPE
     }
@@ -180,6 +184,7 @@ impl ClassicGroup {
         self.leader.as_deref() == Some(member_id)
     }
 
+    /// The longest rebalance timeout of any member.
     fn rebalance_timeout_ms(&self) -> i32 {
         self.members
             .values()

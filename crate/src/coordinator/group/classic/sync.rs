@@ -10,6 +10,8 @@ use crate::wire::ErrorCode;
 use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupRequestAssignment, SyncGroupResponse};
 
 impl ClassicGroup {
+    /// Handles SyncGroup. A stable group returns the member's assignment at once. Otherwise the request is held until
+    /// the leader's request brings the assignments.
     pub fn sync(
         &mut self,
         cx: &mut Context<'_>,

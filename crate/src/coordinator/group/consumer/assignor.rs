@@ -1,6 +1,8 @@
 //! The server-side assignors of KIP-848: `uniform` and `range`.
 //!
-//! In: each member's topics and previous target assignment. Out: the next target assignments, in the members' order.
+//! An assignor takes each member's topics and previous target assignment, and returns the new target assignments in
+//! the members' order. `range` splits each topic into contiguous ranges. `uniform` keeps the previous assignments where
+//! it can, and then evens out the number of partitions per member.
 //! Kafka breaks ties by the iteration order of its hash maps; here member ids and topic ids decide.
 
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -74,6 +76,7 @@ struct Topic {
 /// An assignment under construction.
 struct Plan {
     topics: Vec<Topic>,
+    /// The partitions of each member, by member index.
     assignments: Vec<Assignment>,
     unassigned: Assignment,
 }
@@ -111,15 +114,18 @@ impl Plan {
                 .subscribers
                 .shared_sort_by_key(|&index| (members[index].instance_id.is_none(), members[index].instance_id));
             let mut partitions = (0..topic.partition_count).map(|index| (topic.id, index));
-            let total = partitions.len();
-            let count = topic.subscribers.len();
+            let partition_count = partitions.len();
+            let member_count = topic.subscribers.len();
             for (rank, &member) in topic.subscribers.iter().enumerate() {
-                let quota = if rank < total % count { total / count + 1 } else { total / count };
+                // For example, 7 partitions among 3 members give quotas of 3, 2 and 2.
+                let minimum = partition_count / member_count;
+                let quota = if rank < partition_count % member_count { minimum + 1 } else { minimum };
                 self.assignments[member].extend(partitions.by_ref().take(quota));
             }
         }
     }
 
+    /// Gives each member its previous partitions, if they still exist and it still subscribes to their topic.
     fn keep_previous(&mut self, members: &[MemberSpec<'_>]) {
         for (member, assignment) in members.iter().zip(&mut self.assignments) {
             for partition @ (topic_id, _) in member.previous {
@@ -130,8 +136,9 @@ impl Plan {
         }
     }
 
-    /// Balances a group with equal subscriptions, so that sizes differ by at most one. A member keeps an extra
-    /// partition that it already has; the remaining extra partitions go to the last members.
+    /// Balances a group with equal subscriptions. Each member gets the same minimum number of partitions, and some get
+    /// one extra. A member that already has more than the minimum keeps an extra partition. The remaining extra
+    /// partitions go to the last members.
     fn fill_quotas(&mut self) {
         let count = self.assignments.len();
         let total = self.unassigned.len() + self.assignments.iter().map(Assignment::len).sum::<usize>();
@@ -142,7 +149,9 @@ impl Plan {
         let mut quotas = Vec::with_capacity(count);
         for (index, assignment) in self.assignments.iter_mut().enumerate() {
             let mut quota = minimum;
-            if extras > 0 && (assignment.len() > minimum || count - index <= extras) {
+            let has_extra = assignment.len() > minimum;
+            let remaining_members = count - index;
+            if extras > 0 && (has_extra || remaining_members <= extras) {
                 extras -= 1;
                 quota += 1;
             }
@@ -169,6 +178,7 @@ impl Plan {
                 .then(a.subscribers.len().cmp(&b.subscribers.len()))
         });
 
+        // Give each unassigned partition to the subscriber that has the fewest partitions.
         for topic in &topics {
             let mut loads = self.loads(topic);
             for &partition in self.unassigned.range(all_of(topic.id)) {
@@ -179,7 +189,8 @@ impl Plan {
         }
 
         for _ in 0..BALANCING_PASSES_MAX {
-            if topics.iter().map(|topic| self.balance_topic(topic)).sum::<usize>() == 0 {
+            let moved: usize = topics.iter().map(|topic| self.balance_topic(topic)).sum();
+            if moved == 0 {
                 break;
             }
         }
@@ -189,18 +200,25 @@ impl Plan {
     fn balance_topic(&mut self, topic: &Topic) -> usize {
         let mut loads = self.loads(topic);
         let mut moved = 0;
-        while let Some((most, from_initial, from)) = loads.pop_last() {
-            let Some(&partition) = self.assignments[from].range(all_of(topic.id)).next_back() else { continue };
-            let Some((least, to_initial, to)) = loads.pop_first().filter(|(least, ..)| most - least > 1) else { break };
-            self.assignments[from].remove(&partition);
-            self.assignments[to].insert(partition);
-            loads.extend([(most - 1, from_initial, from), (least + 1, to_initial, to)]);
+        while let Some((donor_load, donor_initial, donor)) = loads.pop_last() {
+            // A member without a partition of this topic has nothing to give.
+            let Some(&partition) = self.assignments[donor].range(all_of(topic.id)).next_back() else { continue };
+            let Some((receiver_load, receiver_initial, receiver)) = loads.pop_first() else { break };
+            // A move would not reduce a difference of one.
+            if donor_load - receiver_load <= 1 {
+                break;
+            }
+
+            self.assignments[donor].remove(&partition);
+            self.assignments[receiver].insert(partition);
+            loads.extend([(donor_load - 1, donor_initial, donor), (receiver_load + 1, receiver_initial, receiver)]);
             moved += 1;
         }
         moved
     }
 
-    /// The subscribers of a topic as (current size of the assignment, initial size, member index), least loaded first.
+    /// The subscribers of a topic, least loaded first. Each entry has the member's current number of partitions, its
+    /// number of partitions at the time of this call (which breaks ties), and its index.
     fn loads(&self, topic: &Topic) -> BTreeSet<(usize, usize, usize)> {
         let load = |member: usize| self.assignments[member].len();
         topic

@@ -1,7 +1,7 @@
 //! Members that use the classic protocol inside a consumer group, during a rolling upgrade or downgrade.
 //!
-//! Their generation is their member epoch and none of them leads. JoinGroup reconciles the member, SyncGroup returns its
-//! assignment, and Heartbeat tells it to rejoin when there is something to reconcile.
+//! Their generation is their member epoch and none of them leads. JoinGroup reconciles the member, SyncGroup returns
+//! its assignment, and Heartbeat tells it to rejoin when there is something to reconcile.
 
 use std::sync::Arc;
 
@@ -54,6 +54,8 @@ impl Member {
 }
 
 impl Draft {
+    /// Handles a JoinGroup for a consumer group: adds or updates the member and reconciles its assignment. The response
+    /// is sent without waiting for other members.
     pub fn classic_join(
         mut self,
         shard: &mut GroupShard,
@@ -72,6 +74,8 @@ impl Draft {
             return Ok(join_error(&member_id, ErrorCode::MEMBER_ID_REQUIRED));
         }
 
+        // A static member can restart with the classic protocol. If it was the last member that used the consumer
+        // protocol, the group is downgraded below.
         let replaces_consumer = self
             .static_member(identity.instance_id)
             .is_some_and(|(_, old)| old.classic().is_none());
@@ -89,7 +93,8 @@ impl Draft {
             .map_err(code)?;
         if replaces_consumer && self.can_downgrade(&cx.shared.settings) {
             self.reconcile(cx.image, &member_id, changed, Some(&reported));
-            shard.downgrade(cx, &self, self.state() != GroupState::Stable)?;
+            let needs_rebalance = self.state() != GroupState::Stable;
+            shard.downgrade(cx, &self, needs_rebalance)?;
         } else {
             self.update_targets(cx);
             self.reconcile(cx.image, &member_id, changed, Some(&reported));
@@ -110,7 +115,7 @@ impl Draft {
         }))
     }
 
-    /// Handles LeaveGroup, which also removes members of the consumer protocol, on behalf of an administrator.
+    /// Handles LeaveGroup. An administrator also uses it to remove members of the consumer protocol.
     pub fn classic_leave(
         mut self,
         shard: &mut GroupShard,
@@ -120,6 +125,7 @@ impl Draft {
         let mut errors = Vec::new();
         for identity in leaving {
             let found = match self.static_member(identity.instance_id) {
+                // An administrator removes a static member by its instance id alone.
                 Some((member_id, _)) if identity.member_id.is_empty() => Ok(member_id.clone()),
                 _ => self.check_member(*identity).map(|_| identity.member_id.to_string()),
             };
@@ -157,7 +163,8 @@ impl ModernGroup {
             return Err(ErrorCode::INCONSISTENT_GROUP_PROTOCOL);
         }
 
-        // A member that must revoke partitions learns which from this response.
+        // A member behind the assignment epoch must rejoin. The exception is a member that has partitions to revoke: it
+        // stays in its old epoch, and needs this response to learn which partitions it keeps.
         if member.current.epoch < self.assignment_epoch && member.current.state != MemberState::UnrevokedPartitions {
             return Err(self.require_rejoin(cx, identity.member_id, &member));
         }
@@ -186,9 +193,11 @@ impl ModernGroup {
             MemberState::UnrevokedPartitions => true,
             MemberState::UnreleasedPartitions => self.unreleased_partitions(&member).is_empty(),
         };
-        // Without a member of the consumer protocol, only a rejoin computes the next target.
+        // Targets are computed only in ConsumerGroupHeartbeat and JoinGroup. If all members are classic, one of them
+        // must therefore rejoin.
         let needs_target = self.assignment_epoch < self.epoch && self.has_only_classic_members();
-        if can_advance || needs_target || member.current.epoch < self.assignment_epoch {
+        let is_behind = member.current.epoch < self.assignment_epoch;
+        if can_advance || needs_target || is_behind {
             return Err(self.require_rejoin(cx, identity.member_id, &member));
         }
         Ok(())
@@ -198,6 +207,7 @@ impl ModernGroup {
         self.members.values().all(|member| member.classic().is_some())
     }
 
+    /// Starts the timer within which the member must rejoin, unless it is running. Returns the error for the member.
     fn require_rejoin(&mut self, cx: &mut Context<'_>, member_id: &str, member: &Member) -> ErrorCode {
         if self.rejoining.insert(member_id.to_string()) {
             cx.schedule(Deadline::Rebalance.of(&self.id, member_id), millis(member.metadata.rebalance_timeout_ms));

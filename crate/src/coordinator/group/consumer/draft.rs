@@ -17,6 +17,7 @@ const TIMER_RETRY_BACKOFF: Duration = Duration::from_ms(500);
 /// A copy-on-write view of a group: a heartbeat that changes nothing does not copy it.
 pub struct Draft {
     group: Arc<ModernGroup>,
+    /// The id of the member that this draft has added.
     joined: Option<String>,
     removed: Vec<(String, RemovalReason)>,
 }
@@ -66,6 +67,7 @@ impl Draft {
         }
     }
 
+    /// Removes a member that has missed a deadline. If the append fails, the timer is set again for a retry.
     pub fn expire_member(mut self, shard: &mut GroupShard, cx: &mut Context<'_>, member_id: String, missed: Deadline) {
         let task = missed.of(&self.id, &member_id);
         let reason = match missed {
@@ -85,7 +87,9 @@ impl Draft {
         }
         let interval_ms = self.assignment_interval_ms(cx);
         let age_ms = cx.now.wall_ms.saturating_sub(self.assignment_timestamp_ms);
-        if self.assignment_timestamp_ms != 0 && (0..i64::from(interval_ms)).contains(&age_ms) {
+        // A timestamp of 0 means that no targets have been computed yet. The age is negative if the clock was set back.
+        let is_recent = self.assignment_timestamp_ms != 0 && (0..i64::from(interval_ms)).contains(&age_ms);
+        if is_recent {
             return;
         }
 
@@ -115,7 +119,12 @@ impl Draft {
         group.assignment_timestamp_ms = cx.now.wall_ms;
     }
 
-    /// Moves a member one step towards its target. It gives up unsubscribed topics even before the target changes.
+    /// Moves a member one step towards its target assignment. `reported` is the partitions that the member says it
+    /// owns.
+    ///
+    /// A member that is up to date, or has yet to confirm a revocation, stays in its epoch and loses only the topics
+    /// that it has unsubscribed from. Any other member must first revoke the partitions outside its target. If there
+    /// are none, it enters the new epoch and receives the partitions of its target that no other member owns.
     pub(super) fn reconcile(
         &mut self,
         image: &MetadataImage,
@@ -168,7 +177,8 @@ impl Draft {
             return Ok(());
         }
         if self.can_downgrade(&cx.shared.settings) {
-            return shard.downgrade(cx, &self, true);
+            let needs_rebalance = true;
+            return shard.downgrade(cx, &self, needs_rebalance);
         }
         self.edit().track_regexes();
         self.edit().bump_epoch(cx.image);
@@ -178,8 +188,10 @@ impl Draft {
     /// Appends the differences from the shard's group, and replaces that group.
     pub fn commit(&self, shard: &mut GroupShard, cx: &mut Context<'_>) -> Result<(), ErrorCode> {
         let (old, mut records) = match shard.groups.get(&self.id) {
+            // The draft was never edited.
             Some(Group::Consumer(old) | Group::Share(old)) if Arc::ptr_eq(old, &self.group) => return Ok(()),
             Some(Group::Consumer(old) | Group::Share(old)) => (Some(Arc::clone(old)), Vec::new()),
+            // The group is new, or it replaces a classic group, whose record must be deleted.
             classic => (None, classic.map(Group::tombstones).unwrap_or_default()),
         };
         debug_assert!(

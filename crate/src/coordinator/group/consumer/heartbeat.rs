@@ -14,6 +14,9 @@ use crate::wire::messages::consumer_group_heartbeat::{
     ConsumerGroupHeartbeatRequest as Request, ConsumerGroupHeartbeatResponse as Response,
 };
 
+/// The `rebalance_timeout_ms` of a heartbeat that leaves the timeout unchanged.
+const UNCHANGED_TIMEOUT: i32 = -1;
+
 impl GroupShard {
     pub fn consumer_heartbeat(&mut self, cx: &mut Context<'_>, client: &Client, mut request: Request) -> Response {
         if request.member_id.is_empty() {
@@ -22,6 +25,7 @@ impl GroupShard {
         let result = self
             .draft_for(cx, &request)
             .and_then(|draft| match request.member_epoch {
+                // A negative epoch means that the member leaves.
                 ..JOIN_EPOCH => draft.leave(self, cx, request),
                 _ => draft.heartbeat(self, cx, client, request),
             });
@@ -32,6 +36,8 @@ impl GroupShard {
         })
     }
 
+    /// Drafts the group that the heartbeat is for. A member that joins upgrades a classic group that has members, and
+    /// gets a new group if the classic group is empty or no group exists.
     fn draft_for(&self, cx: &Context<'_>, request: &Request) -> Result<Draft, ApiError> {
         let id = &request.group_id;
         let not_found = |message| (ErrorCode::GROUP_ID_NOT_FOUND, Some(message));
@@ -109,6 +115,8 @@ impl Draft {
         }
     }
 
+    /// Removes a member. A static member that leaves temporarily stays in the group with its partitions, so that its
+    /// next run can take them over.
     fn leave(mut self, shard: &mut GroupShard, cx: &mut Context<'_>, request: Request) -> Result<Response, ApiError> {
         self.check_member(Identity::new(&request.member_id, &request.instance_id))?;
         let committed = if request.member_epoch == STATIC_LEAVE_EPOCH {
@@ -129,7 +137,7 @@ impl Draft {
 /// Whether a heartbeat has all fields. A member sends them when it joins and after an error, and then needs its
 /// assignment again.
 fn is_full(request: &Request) -> bool {
-    request.rebalance_timeout_ms != -1
+    request.rebalance_timeout_ms != UNCHANGED_TIMEOUT
         && (request.subscribed_topic_names.is_some() || request.subscribed_topic_regex.is_some())
         && request.topic_partitions.is_some()
 }
@@ -170,7 +178,7 @@ fn updated_member(before: &Member, client: &Client, request: &Request) -> Member
             .subscribed_topic_regex
             .clone_from(&request.subscribed_topic_regex);
     }
-    if request.rebalance_timeout_ms != -1 {
+    if request.rebalance_timeout_ms != UNCHANGED_TIMEOUT {
         metadata.rebalance_timeout_ms = request.rebalance_timeout_ms;
     }
     metadata.classic_member_metadata = None;

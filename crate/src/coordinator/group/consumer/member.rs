@@ -35,7 +35,9 @@ pub struct CurrentAssignment {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberState {
     Stable = 0,
+    /// The member must give up partitions before it can enter the next epoch.
     UnrevokedPartitions = 1,
+    /// The member waits for partitions that other members still own.
     UnreleasedPartitions = 2,
 }
 
@@ -126,7 +128,8 @@ impl CurrentAssignment {
             .any(|partition| reported.is_none_or(|reported| reported.contains(partition)))
     }
 
-    /// Takes partitions away within the current epoch.
+    /// Starts to revoke the assigned partitions for which `keep` is false, without changing the epoch. If `reported`
+    /// shows that the member has already given them up, the revocation is complete at once.
     pub fn retain(&mut self, keep: impl Fn(&PartitionId) -> bool, reported: Option<&Assignment>) {
         let (kept, revoked): (AssignmentEpochs, _) = std::mem::take(&mut self.assigned)
             .into_iter()
@@ -144,7 +147,7 @@ impl CurrentAssignment {
         }
     }
 
-    /// Enters the target's epoch, with all of the target that is free.
+    /// Enters `epoch` and assigns the partitions of `target`, except those in `unreleased`, which other members own.
     pub fn advance(&mut self, epoch: i32, target: impl Iterator<Item = PartitionId>, unreleased: &Assignment) {
         self.previous_epoch = std::mem::replace(&mut self.epoch, epoch);
         self.state = MemberState::Stable;

@@ -29,6 +29,7 @@ use crate::sorting::SharedSort;
 use crate::wire::messages::group_records::ConsumerGroupRegularExpressionValue;
 use crate::wire::{ErrorCode, Uuid};
 
+// The special member epochs with which a heartbeat joins or leaves the group.
 pub const JOIN_EPOCH: i32 = 0;
 pub const LEAVE_EPOCH: i32 = -1;
 /// A static member that leaves with this epoch keeps its partitions until its session expires.
@@ -60,7 +61,7 @@ pub struct ModernGroup {
     /// The group epoch for which the members' targets were computed.
     pub assignment_epoch: i32,
     pub members: BTreeMap<String, Arc<Member>>,
-    /// When the targets were computed, or 0.
+    /// When the targets were computed, or 0 if they never were.
     assignment_timestamp_ms: i64,
     /// A hash of the subscribed topics at the group epoch (KIP-1101).
     pub metadata_hash: i64,
@@ -108,7 +109,7 @@ impl ModernGroup {
         }
     }
 
-    /// The assignor that most members request, if any does.
+    /// The assignor that most members request, if any member requests one. `uniform` wins a tie.
     pub fn preferred_assignor(&self) -> Option<Assignor> {
         let votes = |assignor: &Assignor| {
             let requested = self
@@ -172,6 +173,7 @@ impl ModernGroup {
         cx.schedule(Deadline::Session.of(&self.id, member_id), millis(timeout_ms));
     }
 
+    /// Limits the time in which a member must confirm a revocation. A classic member has a timer for rejoining instead.
     fn update_revocation_timer(&self, cx: &mut Context<'_>, member_id: &str, member: &Member) {
         let task = Deadline::Rebalance.of(&self.id, member_id);
         if member.current.revoking.is_empty() || member.classic().is_some() {
@@ -242,7 +244,7 @@ fn generate_member_id(rng: &mut Rng) -> String {
     }
 }
 
-/// Groups partitions as messages and records do.
+/// Groups partitions by topic id, which is the layout of messages and records.
 pub fn by_topic<'a>(partitions: impl Iterator<Item = &'a PartitionId>) -> impl Iterator<Item = (Uuid, Vec<i32>)> {
     let mut topics: BTreeMap<Uuid, Vec<i32>> = BTreeMap::new();
     for &(topic_id, index) in partitions {

@@ -1,4 +1,5 @@
-//! Converts between a group and its records. Kafka's loader checks the order of tombstones, so it is kept.
+//! Converts between a consumer or share group and its records in `__consumer_offsets`. Tombstones are written in the
+//! same order as in Kafka, because Kafka checks that order when it loads a group.
 
 use std::sync::Arc;
 
@@ -42,7 +43,7 @@ impl ModernGroup {
                 self.regexes.remove(&regex);
             }
             ModernRecord::StatePartitions(value) => self.partitions = StatePartitions::from_record(&value),
-            // These only ever accompany the tombstone of their member or group.
+            // These tombstones need no action here: they are written only when their whole member or group is deleted.
             ModernRecord::Target(_, None)
             | ModernRecord::Current(_, None)
             | ModernRecord::TargetEpoch(None)

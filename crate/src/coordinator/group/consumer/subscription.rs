@@ -40,17 +40,18 @@ impl ModernGroup {
             .collect()
     }
 
-    /// Whether all members subscribe to the same names, or all to the same regular expression.
+    /// Whether all members have the same subscription, which has either topic names or a regular expression, not both.
     pub(super) fn is_homogeneous(&self) -> bool {
         let mut subscriptions = self
             .members
             .values()
             .map(|member| (&member.metadata.subscribed_topic_names, member.regex()));
         let Some((names, regex)) = subscriptions.next() else { return true };
-        (names.is_empty() || regex.is_none()) && subscriptions.all(|other| other == (names, regex))
+        let is_of_one_kind = names.is_empty() || regex.is_none();
+        is_of_one_kind && subscriptions.all(|other| other == (names, regex))
     }
 
-    /// Starts the epoch for changed members, subscriptions or topics.
+    /// Raises the group epoch after a change of members, subscriptions or topics, and stores the topics' current hash.
     pub fn bump_epoch(&mut self, image: &MetadataImage) {
         self.epoch = self.epoch.saturating_add(1);
         self.metadata_hash = self.hash_topics(image);
@@ -90,12 +91,14 @@ impl Draft {
         let before = self.members.get(member_id).cloned().unwrap_or_default();
         let names_changed = before.metadata.subscribed_topic_names != updated.metadata.subscribed_topic_names;
         let regex_changed = before.regex() != updated.regex();
-        let unresolved = updated
+        let unresolved_regex = updated
             .regex()
             .filter(|regex| regex_changed && !self.regexes.contains_key(*regex));
-        let must_bump = names_changed || (regex_changed && unresolved.is_none());
+        // The topics of a new regular expression are not known yet. `resolve_regexes` raises the epoch once they are.
+        let must_bump = names_changed || (regex_changed && unresolved_regex.is_none());
 
-        if let Some(regex) = unresolved {
+        // Reject an invalid expression before anything is changed.
+        if let Some(regex) = unresolved_regex {
             compile(regex)?;
         }
 
@@ -104,6 +107,7 @@ impl Draft {
             self.edit().track_regexes();
         }
 
+        // Hashing the topics is needed only once after each metadata update.
         if must_bump || self.topics_checked != Some(metadata_version) {
             self.edit().topics_checked = Some(metadata_version);
             if must_bump || self.hash_topics(image) != self.metadata_hash {
@@ -122,6 +126,7 @@ impl Draft {
             return false;
         }
 
+        // `version` is the metadata offset of the last resolution.
         let is_stale = last.version < cx.image.last_topic_offset().max(loaded_at_offset)
             || age_ms > cx.shared.settings.regex_refresh_interval_ms;
         self.has_unresolved_regex || is_stale
@@ -141,7 +146,7 @@ impl Draft {
             let value = group.regexes.entry(regex.to_string()).or_default();
             value.version = cx.image.end_offset - 1;
             value.timestamp = cx.now.wall_ms;
-            // An expression that only Kafka's engine accepts keeps the topics that Kafka stored.
+            // If an expression that Kafka stored does not compile here, it keeps the topics that Kafka found for it.
             if let Ok(compiled) = compile(regex) {
                 let matching = cx.image.topic_ids.keys().filter(|name| compiled.is_match(name));
                 let topics: Vec<String> = matching.cloned().collect();
@@ -176,6 +181,7 @@ fn hash_topic(topic: &TopicImage, image: &MetadataImage) -> u64 {
     };
 
     let mut bytes = vec![FORMAT_VERSION];
+    // The topic id is hashed as two little-endian 64-bit numbers.
     bytes.extend(topic.id.0.chunks(8).flat_map(|half| half.iter().rev()));
     bytes.extend(string(&topic.name));
     bytes.extend((topic.partitions.len() as i32).to_le_bytes());

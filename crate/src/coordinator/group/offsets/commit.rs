@@ -114,6 +114,7 @@ impl GroupShard {
         Ok(TxnOffsetCommitResponse { topics: topics.collect(), ..Default::default() })
     }
 
+    /// Checks that the sender may commit offsets for the group.
     fn check_committer(
         &self,
         cx: &mut Context<'_>,
@@ -161,8 +162,8 @@ fn check_classic_member(
     Ok(())
 }
 
-/// Checks that a member of a consumer group may commit. An older epoch is accepted for partitions that the member has
-/// owned since then (KIP-1251).
+/// Checks that a member of a consumer group may commit. An older member epoch is accepted if the member has owned all
+/// partitions of the request ever since that epoch (KIP-1251).
 fn check_consumer_member(
     cx: &Context<'_>,
     group: &ModernGroup,
@@ -173,7 +174,7 @@ fn check_consumer_member(
         .members
         .get(&request.member_id)
         .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
-    let stale = match (commit, member.classic()) {
+    let stale_epoch_error = match (commit, member.classic()) {
         (Commit::Plain { api_version: MEMBER_EPOCH_VERSION.. }, None) => ErrorCode::STALE_MEMBER_EPOCH,
         (Commit::Plain { .. }, None) => return Err(ErrorCode::UNSUPPORTED_VERSION),
         _ => ErrorCode::ILLEGAL_GENERATION,
@@ -181,7 +182,7 @@ fn check_consumer_member(
 
     let epoch = request.generation_id_or_member_epoch;
     let current = &member.current;
-    let has_owned = |topic: &OffsetCommitRequestTopic| {
+    let was_owned_in_epoch = |topic: &OffsetCommitRequestTopic| {
         let accepted = topic
             .partitions
             .iter()
@@ -190,8 +191,8 @@ fn check_consumer_member(
         partitions.all(|partition| current.epoch_of(&partition).is_some_and(|since| since <= epoch))
     };
 
-    let is_valid = epoch == current.epoch || (epoch < current.epoch && request.topics.iter().all(has_owned));
-    if is_valid { Ok(()) } else { Err(stale) }
+    let is_valid = epoch == current.epoch || (epoch < current.epoch && request.topics.iter().all(was_owned_in_epoch));
+    if is_valid { Ok(()) } else { Err(stale_epoch_error) }
 }
 
 fn record_value(

@@ -13,7 +13,7 @@ use crate::wire::messages::offset_delete::{
 
 /// Tombstones are split into batches well below the default `max.message.bytes`, so that any group can be deleted.
 const TOMBSTONE_BATCH_BYTES_MAX: usize = 512 << 10;
-/// A tombstone without its group id: the longest topic name and the record's overhead.
+/// The most bytes that a tombstone takes apart from its group id: the longest topic name and the record's overhead.
 const TOMBSTONE_BYTES_MAX: usize = 280;
 
 impl Group {
@@ -101,13 +101,18 @@ impl GroupShard {
         }
     }
 
+    /// Deletes a group's expired offsets, and then the group if it has neither members nor offsets. An offset does not
+    /// expire while the group subscribes to its topic or a transaction is about to replace it.
     fn expire_group(&mut self, cx: &mut Context<'_>, group_id: &str) -> Result<(), ErrorCode> {
         let Some(group) = self.groups.get(group_id).filter(|group| group.commits_offsets()) else { return Ok(()) };
         let Some(subscribed) = group.subscribed_topics() else { return Ok(()) };
         let is_empty = group.is_empty();
         let empty_since_ms = match group {
+            // The retention time of a classic group that has had members counts from when it became empty.
             Group::Classic(classic) if is_empty && !classic.protocol_type.is_empty() => classic.state_timestamp_ms,
+            // During a rebalance the subscriptions are about to change, so nothing expires.
             Group::Classic(classic) if !is_empty && classic.state != GroupState::Stable => return Ok(()),
+            // Otherwise the retention time counts from each offset's commit.
             _ => NO_TIME,
         };
 
@@ -118,6 +123,7 @@ impl GroupShard {
             let expires_ms = match (stored.value.expire_timestamp, empty_since_ms) {
                 (NO_TIME, NO_TIME) => stored.value.commit_timestamp.saturating_add(retention_ms),
                 (NO_TIME, since_ms) => since_ms.saturating_add(retention_ms),
+                // An old version of OffsetCommit let the client choose the expiry time.
                 (chosen_ms, _) => chosen_ms,
             };
             now_ms >= expires_ms && offsets.pending.is_empty() && !subscribed.contains(&partition.topic)
@@ -165,7 +171,8 @@ impl GroupShard {
             .filter(|(partition, offsets)| condition(partition, offsets));
         let partitions: Vec<TopicPartition> = matching.map(|(partition, _)| partition.clone()).collect();
 
-        for batch in partitions.chunks(TOMBSTONE_BATCH_BYTES_MAX.div_ceil(group_id.len() + TOMBSTONE_BYTES_MAX)) {
+        let tombstones_per_batch = TOMBSTONE_BATCH_BYTES_MAX.div_ceil(group_id.len() + TOMBSTONE_BYTES_MAX);
+        for batch in partitions.chunks(tombstones_per_batch) {
             let keys = batch
                 .iter()
                 .map(|partition| record_key(group_id, &partition.topic, partition.partition));

@@ -41,6 +41,7 @@ impl GroupShard {
     /// Checks the member id and epoch of a fetch. Members identify themselves only in consumer groups.
     fn check_fetcher(&self, request: &OffsetFetchRequestGroup) -> Result<(), ErrorCode> {
         let Some(Group::Consumer(group)) = self.groups.get(&request.group_id) else { return Ok(()) };
+        // A request without a member comes from an administrator, or from a client with an older version of the API.
         if request.member_id.is_none() && request.member_epoch < 0 {
             return Ok(());
         }

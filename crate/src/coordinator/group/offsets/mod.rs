@@ -80,8 +80,8 @@ impl OffsetStore {
         };
     }
 
-    /// Commits or discards a producer's pending offsets. The later record wins, not the later marker, because that is
-    /// the record that compaction keeps.
+    /// Commits or discards a producer's pending offsets. A pending offset does not replace a committed one whose record
+    /// comes later in the log, because compaction keeps the later record.
     pub fn end_transaction(&mut self, producer_id: i64, committed: bool) {
         for (group_id, partition) in self.transactions.remove(&producer_id).unwrap_or_default() {
             let offsets = self

@@ -17,6 +17,7 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
         .collect();
 
     let mut targets = vec![Assignment::new(); members.len()];
+    // A homogeneous group balances all partitions together. Otherwise each topic is a chunk of its own.
     for partitions in assignable.chunk_by(|id, next| is_homogeneous || id.0 == next.0) {
         let subscribers = members
             .iter()
@@ -52,7 +53,10 @@ struct Plan {
 impl Plan {
     fn new(members: usize, partitions: usize) -> Plan {
         let members_per_partition = members.div_ceil(partitions);
-        let taken_before = |member: usize| (members_per_partition * partitions * member).div_ceil(members);
+        // The assignments are spread as evenly as possible. For example, 3 members and 2 partitions give 2 members per
+        // partition, so there are 4 assignments, and the quotas are 2, 1 and 1.
+        let assignment_count = members_per_partition * partitions;
+        let taken_before = |member: usize| (assignment_count * member).div_ceil(members);
         Plan {
             members_per_partition,
             quotas: (0..members)
@@ -62,8 +66,8 @@ impl Plan {
         }
     }
 
-    /// Keeps the previous assignments where they fit. A member with too many partitions keeps its last ones, and a
-    /// partition with too many members does too.
+    /// Keeps the previous assignments where they fit. A member with more partitions than its quota keeps the last ones.
+    /// A partition with too many members keeps the last members.
     fn keep_previous(&mut self, previous: &[&Assignment], partitions: &[PartitionId]) {
         let range = partitions[0]..=partitions[partitions.len() - 1];
         for (member, assignment) in previous.iter().enumerate().rev() {
@@ -77,7 +81,7 @@ impl Plan {
         }
     }
 
-    /// Assigns the rest round-robin.
+    /// Gives each partition the members that it still needs, round-robin among the members below their quota.
     fn fill(&mut self) {
         let mut unfilled: VecDeque<usize> = (0..self.quotas.len())
             .filter(|member| self.quotas[*member] > 0)

@@ -1,5 +1,6 @@
-//! A group's calls to share coordinators. A call is sent once the records that announce it are committed, and ends when
-//! each of its partitions has a result.
+//! The calls that a share group makes to share coordinators in order to initialize, read or delete the state of its
+//! partitions. A call has one [`Part`] for each partition. It is sent once the group's records about it are committed,
+//! and ends when each part has a result.
 
 use crate::config::broker_key;
 use crate::coordinator::RequestToken;
@@ -31,8 +32,10 @@ pub(crate) struct PartId {
 pub struct StateCall {
     pub(super) group_id: String,
     parts: Vec<Part>,
+    /// The number of parts that have no result yet.
     remaining: usize,
-    /// The request that waits, and its response so far. The initialization after a heartbeat has none.
+    /// The client request that waits for this call, and its response so far. `None` if a heartbeat started the call,
+    /// because a heartbeat does not wait.
     waiter: Option<(RequestToken, GroupResponse)>,
 }
 
@@ -41,8 +44,9 @@ pub struct StateCall {
 pub(super) struct Part {
     pub id: PartitionId,
     pub operation: StateOperation,
+    /// The share coordinator's result. It is UNKNOWN_SERVER_ERROR until that result arrives.
     pub result: StateResult,
-    /// The partition's lag. Only a summary with a start offset has one.
+    /// The partition's lag. It is set only if the operation read a summary that has a start offset.
     pub lag: Option<Result<i64, ErrorCode>>,
 }
 
@@ -141,7 +145,8 @@ impl GroupShard {
                 Ok(()) => cx.respond(token, response),
                 Err(error) => cx.fail(token, error),
             },
-            // If the append fails, a heartbeat starts again after the retry interval.
+            // A heartbeat started this call. If its result cannot be appended, a later heartbeat initializes the
+            // partitions again after the retry interval.
             None => {
                 let _ = self.finish_initialization(cx, &group_id, &parts);
             }

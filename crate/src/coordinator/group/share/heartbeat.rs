@@ -39,6 +39,7 @@ impl GroupShard {
 
         let updated = before.updated(client, &request.rack_id, &request.subscribed_topic_names);
         group.update_member(cx.image, self.metadata_version, member_id, updated)?;
+        // Partitions that were initialized since the last assignment need a new epoch in order to be assigned.
         if group.assignment_epoch >= group.epoch && group.has_unassigned_partitions(cx.image) {
             group.edit().bump_epoch(cx.image);
         }
@@ -68,12 +69,13 @@ impl GroupShard {
             .partitions
             .updated_at_ms
             .map_or(0, |at_ms| cx.now.wall_ms.saturating_sub(at_ms));
-        // A retry beside an open call could reset state that members already use.
-        let retries = age_ms >= cx.shared.settings.share_initialize_retry_interval_ms
+        // An unfinished initialization is retried after the retry interval, but not while the group has an open call:
+        // the retry could then reset state that members already use.
+        let may_retry = age_ms >= cx.shared.settings.share_initialize_retry_interval_ms
             && !self.state_calls.iter().any(|(_, call)| call.group_id == group.id);
         let mut missing = group.subscribed_partitions(cx.image);
         missing.retain(|id| {
-            !group.partitions.initialized.contains(id) && (retries || !group.partitions.initializing.contains(id))
+            !group.partitions.initialized.contains(id) && (may_retry || !group.partitions.initializing.contains(id))
         });
 
         let operation = StateOperation::Initialize { state_epoch: group.epoch, start_offset: NO_START_OFFSET };
@@ -127,6 +129,7 @@ impl Draft {
             .retain(|id, _| member.target.contains(id) && topics.contains_key(&id.0));
         let target = member.target.iter().copied().filter(|id| topics.contains_key(&id.0));
         next.advance(self.assignment_epoch, target, &Assignment::new());
+        // `advance` overwrites the previous epoch even if the epoch stays the same, so it is restored.
         if next.epoch == member.current.epoch {
             next.previous_epoch = member.current.previous_epoch;
         }

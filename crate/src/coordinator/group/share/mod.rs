@@ -1,8 +1,9 @@
-//! Share groups (KIP-932). They have the members, epochs and drafts of a consumer group, but a partition can be assigned
-//! to several members, so nothing is ever revoked ([`heartbeat`], [`assignor`]).
+//! Share groups (KIP-932). They have the members, epochs and drafts of a consumer group, but a partition can be
+//! assigned to several members, so nothing is ever revoked ([`heartbeat`], [`assignor`]).
 //!
-//! Their offsets are in the share coordinator. A partition is assigned only once its state there is initialized
-//! ([`partitions`]). That, and the administration of [`offsets`], are [`calls`] which the broker carries out.
+//! Their offsets are stored in the share coordinator. A partition is assigned only once its state there is initialized
+//! ([`partitions`]). To initialize that state, or to describe, alter or delete [`offsets`], the group makes [`calls`]
+//! to the share coordinator, which the broker sends.
 
 mod assignor;
 mod calls;

@@ -1,5 +1,6 @@
-//! Describes, alters and deletes the offsets of a share group, and deletes the group. Each request prepares its response
-//! and starts a call, whose results complete the response.
+//! Describes, alters and deletes the offsets of a share group, and deletes the group. The offsets are stored in the
+//! share coordinator, so each request takes two steps. First a handler prepares the response and starts a
+//! [`StateCall`]. When the call has all its results, [`GroupShard::complete_response`] fills them into the response.
 
 use super::calls::{Part, StateCall};
 use crate::coordinator::RequestToken;
@@ -87,10 +88,11 @@ impl GroupShard {
         let mut group = self.share_group_or_new(&request.group_id).and_then(require_empty)?;
         let mut requested = request.topics.iter().flat_map(|topic| &topic.partitions);
         if requested.any(|partition| partition.start_offset == NO_START_OFFSET) {
-            // Within one epoch the share coordinator would ignore the reset as a duplicate.
+            // A reset to "no start offset" needs a new epoch, or the share coordinator would ignore it as a duplicate.
             group.edit().bump_epoch(cx.image);
         }
 
+        // The response lists the unknown topics first, and then the `known` ones.
         let mut topics = Vec::new();
         let mut known = Vec::new();
         let mut parts = Vec::new();
@@ -119,7 +121,7 @@ impl GroupShard {
         }
 
         if !known.is_empty() {
-            // Kafka writes the record even if no partition is valid.
+            // Kafka writes the record even if no partition is valid. `edit_partitions` marks the record as changed.
             group.edit_partitions(cx);
             group.mark_initializing(cx, &parts);
             group.commit(self, cx).map_err(|error| (error, None))?;
@@ -196,7 +198,8 @@ impl GroupShard {
         Ok(())
     }
 
-    /// Applies the results of a call, which are in the order of the response.
+    /// Fills the results of a call into its response, and updates the group. `parts` are in the same order as the
+    /// response's partitions or topics that needed a call.
     pub(super) fn complete_response(
         &mut self,
         cx: &mut Context<'_>,
@@ -241,6 +244,7 @@ impl GroupShard {
                 }
                 group.commit(self, cx)
             }
+            // The only other request that waits for a call is DeleteGroups.
             _ => self.finish_group_deletion(cx, group_id, parts),
         }
     }

@@ -17,9 +17,11 @@ const UNKNOWN_TOPIC_NAME: &str = "<UNKNOWN>";
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct StatePartitions {
     pub initializing: Assignment,
+    /// The partitions whose state exists, and which can therefore be assigned.
     pub initialized: Assignment,
+    /// The ids of the topics whose state is being deleted.
     pub deleting: BTreeSet<Uuid>,
-    /// When the record was last written or loaded. `None` if there is none.
+    /// When the record of this state was last written or loaded. `None` if the group has no such record.
     pub updated_at_ms: Option<i64>,
 }
 
@@ -35,6 +37,7 @@ impl StatePartitions {
             initializing: ids(&value.initializing_topics),
             initialized: ids(&value.initialized_topics),
             deleting: value.deleting_topics.iter().map(|topic| topic.topic_id).collect(),
+            // `ModernGroup::activate` sets the real time once the shard is loaded.
             updated_at_ms: Some(0),
         }
     }
@@ -71,7 +74,8 @@ impl StatePartitions {
         self.deleting.contains(&topic.id) || partition_ids(topic).any(|id| self.initialized.contains(&id))
     }
 
-    /// Returns the deletions to send. An interrupted deletion is repeated for the whole topic.
+    /// Marks a topic as being deleted, and returns a deletion for each of its partitions that has state. If the topic
+    /// was already marked, an earlier deletion was interrupted, so all its partitions are deleted again.
     pub(super) fn mark_deleting(&mut self, topic: &TopicImage) -> Vec<Part> {
         let is_repeated = !self.deleting.insert(topic.id);
         let mut deletions = Vec::new();
@@ -91,6 +95,7 @@ fn partition_ids(topic: &TopicImage) -> impl Iterator<Item = PartitionId> {
 }
 
 impl Draft {
+    /// Returns the partitions for editing, and sets the time of their last update to now.
     pub(super) fn edit_partitions(&mut self, cx: &Context<'_>) -> &mut StatePartitions {
         let partitions = &mut self.edit().partitions;
         partitions.updated_at_ms = Some(cx.now.wall_ms);

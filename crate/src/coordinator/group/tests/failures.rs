@@ -1,4 +1,4 @@
-//! What the recorded scenarios leave out: failed appends, lagging replicas, compacted logs and extreme input.
+//! Tests what the recorded scenarios leave out: failed appends, lagging replicas, compacted logs and extreme input.
 
 use bytes::Bytes;
 
@@ -187,6 +187,7 @@ fn a_groups_own_configuration_overrides_the_brokers() {
         });
     }
     assert_eq!(coordinator.heartbeat("a", 0).heartbeat_interval_ms, 7000);
+    // The heartbeat itself took 1 ms, so this stops 1 ms before the session timeout.
     coordinator.wait(49_998);
     assert_eq!(coordinator.removals(), []);
     coordinator.wait(1);

@@ -27,6 +27,7 @@ struct Log {
 
 impl Log {
     fn append(&mut self, batch: &[u8]) {
+        // The first field of a batch is its base offset.
         let placed = Bytes::from([&self.end_offset.to_be_bytes(), &batch[size_of::<i64>()..]].concat());
         self.end_offset = Batches::new(placed.clone()).next().unwrap().unwrap().next_offset();
         self.bytes.extend_from_slice(&placed);

@@ -106,6 +106,7 @@ impl Replay {
             "request" => self
                 .coordinator
                 .send(index, &step.client, step.version, self.operation(step)),
+            // Every third step's reload uses the log that Kafka wrote, which checks that we can load Kafka's records.
             "reload" if index.is_multiple_of(3) => {
                 self.member_ids.clear();
                 self.coordinator.load(self.kafka_log.clone());
@@ -120,6 +121,7 @@ impl Replay {
                     .runtime
                     .on_marker(0, step.producer, step.commit, self.coordinator.log.end_offset);
             }
+            // Any other step is a metadata record.
             _ => {
                 self.coordinator.image.end_offset = index as i64;
                 // The frame of a metadata record has a one-byte version.
@@ -145,6 +147,7 @@ impl Replay {
         }
     }
 
+    /// Decodes a recorded request, with Kafka's member ids replaced by ours.
     fn operation(&self, step: &Step) -> Operation {
         let body = &self
             .member_ids
@@ -206,6 +209,7 @@ impl Replay {
         if responses.is_empty() { Ok(()) } else { Err(format!("Kafka did not respond yet: {responses:?}")) }
     }
 
+    /// Pairs the member ids in Kafka's JoinGroup response with those in ours.
     fn learn_member_ids(&mut self, kafkas: &Value, ours: &Value) {
         let ids = |response: &Value| -> Vec<String> {
             let members = [response]
