@@ -1,8 +1,9 @@
-//! Finds an item among those that are left of a numbered sequence.
+//! Finds an item by its sequence number, in a list from which some items have been removed.
 
 /// The index of the item with this number. The numbers must ascend.
 pub(crate) fn index_of<T>(items: &[T], number: usize, number_of: impl Fn(&T) -> usize) -> Option<usize> {
-    // The newest items usually have no gaps, so their distance from the last one finds them without a search.
+    // The newest items usually have no gaps in their numbers. If so, the wanted item is as many places before the last
+    // one as its number is less, and no search is needed.
     let distance = number_of(items.last()?).checked_sub(number)?;
     if let Some(index) = (items.len() - 1).checked_sub(distance)
         && number_of(&items[index]) == number

@@ -1,6 +1,7 @@
 //! Characters that get into text when it is copied from a web page or from Markdown, or typed with an input method.
 //!
-//! They are valid in many places, so they are never an error by themselves. They explain one.
+//! Such characters are valid in many places, so they are never an error by themselves. But when a text that contains one
+//! is rejected, the error message points the character out as the likely cause.
 
 use std::fmt;
 
@@ -24,7 +25,7 @@ pub(crate) fn with_line_feeds(text: &str) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
-/// A suspect character or sequence. Its text follows "has" in a sentence, and includes the remedy.
+/// A suspect character or sequence. Its message completes a sentence such as "the value has …", and includes the remedy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Pasted {
     Invisible(char),
@@ -48,6 +49,7 @@ impl Pasted {
             return Some(pasted);
         }
 
+        // Quotes around the whole value, as in `acks="all"`.
         let value = text.split_once('=').map_or(text, |(_, value)| value);
         let is_quote = |c: char| matches!(half_width(c), '`' | '"' | '\'');
         if let Some(first) = value.chars().next()
@@ -120,7 +122,7 @@ impl fmt::Display for Pasted {
     }
 }
 
-/// A line for the first argument with such characters.
+/// A hint about the first command-line argument that contains a suspect character, if any does.
 pub(crate) fn note_on_arguments(arguments: &[String]) -> Option<Message> {
     let note = |argument: &String| {
         let pasted = Pasted::find(argument)?;

@@ -1,5 +1,5 @@
-//! The lines that have scrolled out of a terminal or of a program's output. A chapter's marked output is compared with
-//! them too.
+//! The lines that have scrolled out of a terminal or of a program's output. They are kept so that the output that a
+//! chapter expects can be compared with all that was printed.
 
 use std::sync::Arc;
 

@@ -1,4 +1,7 @@
-//! One stable sort for all types. Each call of a standard sort adds 4 KB of wasm.
+//! A stable sort whose code is shared by all item types.
+//!
+//! The standard sorts are generic, so each use adds 4 KB of wasm. Here one standard sort orders the *indices* through a
+//! `dyn` comparison, and a small generic function then moves the items into that order.
 
 use std::cmp::Ordering;
 
@@ -40,6 +43,7 @@ fn permute<T>(items: &mut [T], mut sources: Vec<usize>) {
     for start in 0..items.len() {
         let mut at = start;
         loop {
+            // Setting `sources[at]` to `at` marks the position as done, so a later `start` on this cycle stops at once.
             let source = std::mem::replace(&mut sources[at], at);
             if source == start {
                 break;

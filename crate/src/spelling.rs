@@ -1,11 +1,11 @@
-//! A misspelt word in an error message: its excerpt, and the word that was probably meant.
+//! Helpers for error messages about a misspelt word: finding the word that was probably meant, and shortening a quote.
 
 use crate::message::{Message, message};
 
 /// The candidate with the fewest edits, if it is near enough to be meant.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let lowercase = word.to_ascii_lowercase();
-    // More than a third of the word changed is another word.
+    // A candidate is too far if it needs more edits than a third of the longer word's length, plus one.
     let edits_max = |candidate: &str| 1 + word.chars().count().max(candidate.chars().count()) / 3;
     candidates
         .into_iter()
@@ -41,7 +41,7 @@ pub(crate) fn is_typo(name: &str, known: &str) -> bool {
     let name = name.to_ascii_lowercase();
     let known = known.to_ascii_lowercase();
 
-    // A swap of two letters is two edits.
+    // Swapping two letters, as in `recrod`, counts as two edits, so two are allowed if the letters are the same.
     let has_same_letters = name.len() == known.len() && name.chars().all(|c| known.contains(c));
     let edits_max = if has_same_letters { 2 } else { 1 };
     edits(&name, &known, edits_max).is_some()

@@ -1,4 +1,5 @@
-//! The codecs' names and errors. The page's engine has these without the codecs themselves.
+//! The codecs' names and errors. They are in a file of their own because the page's main wasm module includes them, but
+//! loads the codecs themselves on demand.
 
 /// A codec, by its number in a batch's attributes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

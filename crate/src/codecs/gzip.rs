@@ -50,6 +50,7 @@ pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     }
 }
 
+/// Checks a member's header, and advances `bytes` past it and its optional fields.
 fn skip_header(bytes: &mut &[u8]) -> Result<(), Refused> {
     let whole = *bytes;
     let [first, second, method, flags, ..] = take::<10>(bytes)?;
@@ -61,8 +62,9 @@ fn skip_header(bytes: &mut &[u8]) -> Result<(), Refused> {
         let length = u16::from_le_bytes(take(bytes)?);
         take_slice(bytes, length.into())?;
     }
-    for text in [NAME, COMMENT] {
-        if flags & text != 0 {
+    // The file name and the comment each end with a zero byte.
+    for text_flag in [NAME, COMMENT] {
+        if flags & text_flag != 0 {
             let end = bytes.iter().position(|byte| *byte == 0).ok_or(Refused::Corrupt)?;
             take_slice(bytes, end + 1)?;
         }
@@ -82,6 +84,7 @@ fn skip_header(bytes: &mut &[u8]) -> Result<(), Refused> {
 fn inflate_member(bytes: &mut &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Refused> {
     let mut state = Box::<DecompressorOxide>::default();
     let start = out.len();
+    // The end of the output so far. `out` is longer, by the room that the decompressor may write into.
     let mut length = start;
     loop {
         if length == out.len() {
@@ -101,6 +104,7 @@ fn inflate_member(bytes: &mut &[u8], out: &mut Vec<u8>, limit: usize) -> Result<
         }
         match status {
             TINFLStatus::Done => break,
+            // The buffer is full, so the next iteration grows it.
             TINFLStatus::HasMoreOutput if length == out.len() => {}
             TINFLStatus::FailedCannotMakeProgress => return Err(Refused::Truncated),
             _ => return Err(Refused::Corrupt),

@@ -1,6 +1,7 @@
-//! LZ4 frames, compatible with Kafka's Lz4BlockOutputStream and Lz4BlockInputStream. Writes independent 64 KiB blocks
-//! without checksums or a content size, and accepts both when reading. As in Kafka, a content checksum is skipped
-//! without verification.
+//! LZ4 frames, compatible with Kafka's Lz4BlockOutputStream and Lz4BlockInputStream.
+//!
+//! It writes independent 64 KiB blocks, without checksums or a content size. When reading, it accepts checksums and a
+//! content size. As in Kafka, a content checksum is skipped without verification.
 
 use lz4_flex::block::{compress_into, decompress_into, get_maximum_output_size};
 
@@ -43,6 +44,7 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
     out.push(descriptor_checksum(&descriptor));
 
     for block in bytes.chunks(BLOCK_BYTES) {
+        // A block is preceded by its length in four bytes, which are filled in last.
         let length_at = out.len();
         let start = length_at + 4;
         let compressed = if level == FAST_LEVEL {
@@ -69,6 +71,7 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
         }
     }
 
+    // A length of zero ends the frame.
     out.extend_from_slice(&0u32.to_le_bytes());
     out
 }
@@ -88,8 +91,10 @@ fn take_header(bytes: &mut &[u8]) -> Result<FrameHeader, Refused> {
     let descriptor = *bytes;
     let [flags, block_descriptor] = take(bytes)?;
     let block_bytes_max = match block_descriptor {
-        // 64 KiB, 256 KiB, 1 MiB and 4 MiB.
-        0x40 | 0x50 | 0x60 | 0x70 => 1usize << (2 * (block_descriptor >> 4) + 8),
+        0x40 => 64 << 10,
+        0x50 => 256 << 10,
+        0x60 => 1 << 20,
+        0x70 => 4 << 20,
         _ => return Err(Refused::Corrupt),
     };
 

@@ -13,6 +13,7 @@ const HASH_BITS: u32 = 15;
 /// Knuth's multiplicative hash: a prime near 2³² divided by the golden ratio.
 const HASH_MULTIPLIER: u32 = 2_654_435_761;
 
+/// A repetition: the `length` bytes at position `at` equal those that start `offset` bytes earlier.
 #[derive(Clone, Copy)]
 struct Match {
     at: usize,
@@ -59,13 +60,14 @@ impl Chains<'_> {
         let mut candidate = *self.newest.get(self.hash(at)?)?;
 
         for _ in 0..self.attempts {
+            // Positions are stored plus one, so 0 is the end of the chain.
             let Some(position) = (candidate as usize).checked_sub(1) else { break };
             if at - position > OFFSET_MAX {
                 break;
             }
 
-            let there = self.input.get(position..).unwrap_or_default();
-            let length = wanted.iter().zip(there).take_while(|(a, b)| a == b).count();
+            let earlier = self.input.get(position..).unwrap_or_default();
+            let length = wanted.iter().zip(earlier).take_while(|(a, b)| a == b).count();
             if length >= MATCH_BYTES_MIN && best.is_none_or(|best| length > best.length) {
                 best = Some(Match { at, offset: at - position, length });
             }
@@ -81,6 +83,7 @@ pub fn compress_block(input: &[u8], level: i32) -> Vec<u8> {
     let mut chains = Chains { input, newest, before: Vec::with_capacity(input.len()), attempts };
     let mut out = Vec::with_capacity(input.len());
 
+    // The input from `anchor` to the next match is written as literals.
     let mut anchor = 0;
     let mut at = 0;
     while at + MATCH_START_MARGIN <= input.len() {
@@ -104,6 +107,8 @@ pub fn compress_block(input: &[u8], level: i32) -> Vec<u8> {
 
 /// Writes one sequence: a token, the literals and a match. The last sequence has no match.
 fn write_sequence(out: &mut Vec<u8>, literals: &[u8], found: Option<Match>) {
+    // The token has the number of literals in its high four bits, and the match's length above the minimum in its low
+    // four. A value of 15 means that further length bytes follow.
     let matched = found.map_or(0, |found| found.length - MATCH_BYTES_MIN);
     out.push((literals.len().min(15) as u8) << 4 | matched.min(15) as u8);
     extend_length(out, literals.len());

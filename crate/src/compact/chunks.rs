@@ -1,6 +1,10 @@
-//! A sequence in short vectors, so that an insertion or a removal moves few items.
+//! The storage of the compact maps: a sorted sequence, split into short vectors (chunks) so that an insertion or a
+//! removal moves few items.
 //!
-//! Its methods are not inlined, so that types of one size share their code.
+//! A search bisects the chunks by their last items, and then one chunk. In a long sequence it first tries the items
+//! around the position at which the previous search ended (the hint).
+//!
+//! The methods are not inlined, so that item types of the same size can share their code.
 
 use std::cmp::Ordering;
 use std::ops::Range;
@@ -71,6 +75,7 @@ impl<T> Chunks<T> {
         self.chunks.get_mut(chunk)?.get_mut(index)
     }
 
+    /// The position of the previous item. `None` at the start.
     #[inline(never)]
     pub fn before(&self, at: Position) -> Option<Position> {
         match at.parts() {
@@ -79,10 +84,12 @@ impl<T> Chunks<T> {
         }
     }
 
+    /// The position of the next item, or the end.
     #[inline(never)]
     pub fn after(&self, at: Position) -> Position {
         let (chunk, index) = at.parts();
         match self.chunks.get(chunk..) {
+            // After a chunk's last item comes the start of the next chunk, if there is one.
             Some([items, _, ..]) if index + 1 == items.len() => Position::new(chunk + 1, 0),
             _ => Position(at.0 + 1),
         }
@@ -91,14 +98,14 @@ impl<T> Chunks<T> {
     /// Returns the position of `key`, or else the one where it belongs, like [`slice::binary_search_by`].
     #[inline(never)]
     pub fn search<Q: ?Sized>(&self, key: &Q, compare: fn(&T, &Q) -> Ordering) -> Result<Position, Position> {
-        let Some((_, others)) = self.chunks.split_last() else { return Err(Position(0)) };
+        let Some((_, all_but_last)) = self.chunks.split_last() else { return Err(Position(0)) };
         let found = if self.len >= HINTED_ITEMS_MIN
             && let Some(found) = self.search_near_hint(key, compare)
         {
             found
         } else {
             // The key belongs in the first chunk whose last item is not less, or else in the last chunk.
-            let (Ok(chunk) | Err(chunk)) = bisect(others, |items| compare(&items[items.len() - 1], key));
+            let (Ok(chunk) | Err(chunk)) = bisect(all_but_last, |items| compare(&items[items.len() - 1], key));
             let position = |index| Position::new(chunk, index);
             bisect(&self.chunks[chunk], |item| compare(item, key))
                 .map(position)
@@ -140,7 +147,8 @@ impl<T> Chunks<T> {
     fn make_room(&mut self, at: Position) -> (&mut Vec<T>, usize) {
         let (mut chunk, mut index) = at.parts();
         match self.chunks.get_mut(chunk) {
-            // Many maps keep one large item, such as a log's only segment. A vector would begin with room for four.
+            // The sequence is empty. Many maps only ever have one large item, such as a log's only segment, so this
+            // allocates room for one item and not for a vector's default of four.
             None => self.chunks = vec![Vec::with_capacity(1)],
             Some(full) if full.len() == CHUNK_ITEMS_MAX => {
                 // An append starts a new chunk, so that ascending keys leave full chunks behind.
@@ -159,7 +167,7 @@ impl<T> Chunks<T> {
         (&mut self.chunks[chunk], index)
     }
 
-    /// Removes the item at `at`, which becomes the position of the next item.
+    /// Removes the item at `at`, and updates `at` to the position of the next item.
     #[inline(never)]
     pub fn remove(&mut self, at: &mut Position) -> T {
         let (chunk, index) = at.parts();
@@ -205,9 +213,11 @@ impl<T> Chunks<T> {
         }
     }
 
+    /// Removes and returns the items from `at` on.
     pub fn split_off(&mut self, at: Position) -> Self {
         let (chunk, index) = at.parts();
         let mut chunks = self.chunks.split_off(chunk);
+        // The items before `at` in its chunk stay here.
         if index > 0 {
             self.chunks.push(chunks[0].drain(..index).collect());
             chunks.retain(|items| !items.is_empty());

@@ -1,4 +1,4 @@
-//! The methods of the standard `BTreeMap` that the crate uses.
+//! A compact replacement for the standard `BTreeMap`, with the methods that the crate uses. See the parent module.
 
 use std::borrow::Borrow;
 use std::cmp::Ordering;
@@ -18,6 +18,7 @@ pub struct BTreeMap<K, V>(Chunks<(K, V)>);
 
 collection!(BTreeMap<K, V>, (K, V), (key, value) => (key, value));
 
+// Each line defines an iterator type: `Name(inner iterator) -> item type, inner item => item`.
 iterator!(Range<'a, K, V>(chunks::Iter<'a, (K, V)>) -> (&'a K, &'a V), (key, value) => (key, value), Clone);
 iterator!(Keys<'a, K, V>(chunks::Iter<'a, (K, V)>) -> &'a K, (key, _) => key, Clone);
 iterator!(Values<'a, K, V>(chunks::Iter<'a, (K, V)>) -> &'a V, (_, value) => value, Clone);
@@ -208,7 +209,7 @@ impl<K: Ord, V> BTreeMap<K, V> {
     }
 }
 
-/// The one iterator that knows its length.
+/// An iterator over all entries. Unlike the other iterators here, it knows its length.
 pub struct Iter<'a, K, V> {
     range: Range<'a, K, V>,
     len: usize,

@@ -1,9 +1,12 @@
-//! The page's maps and sets: the interface and the order of the standard B-trees, in much less code.
+//! Replacements for the standard `BTreeMap` and `BTreeSet` in the page's wasm. They have the same interface and order,
+//! and compile to much less code.
 //!
 //! The engine has over 200 types of map, and each type of B-tree is 5 KB of wasm. Native builds keep the B-trees, so
-//! every comparison of trace hashes also compares the two. Add a method of the standard types when the crate needs it.
+//! every comparison of trace hashes also compares the two implementations. When the crate needs another method of the
+//! standard types, add it here.
 //!
-//! They differ in two ways: a reversed range is empty and does not panic, and only a map's `iter` knows its length.
+//! These types differ from the standard ones in two ways: a reversed range is empty and does not panic, and only a
+//! map's `iter` knows its length.
 
 mod chunks;
 mod map;
@@ -14,8 +17,10 @@ mod tests;
 pub use self::map::BTreeMap;
 pub use self::set::BTreeSet;
 
-/// Implements `Default`, `Extend`, `FromIterator` and `From` an array for a map or a set. `$entry` destructures an item
-/// into the arguments of `insert`.
+/// Implements `Default`, `Extend`, `FromIterator` and `From` an array for a map or a set.
+///
+/// In `collection!(BTreeMap<K, V>, (K, V), (key, value) => (key, value))`, the second argument is the item type. The
+/// third is a pattern for an item, followed by the arguments that are passed to `insert`.
 macro_rules! collection {
     ($name:ident<$key:ident $(, $value:ident)?>, $item:ty, $entry:pat => ($($argument:ident),*)) => {
         impl<$key $(, $value)?> Default for $name<$key $(, $value)?> {
@@ -49,10 +54,12 @@ macro_rules! collection {
 }
 use collection;
 
-/// Defines an iterator that maps each item of another: `Name(inner) -> item, pattern => mapped`, and optionally
-/// `Clone`.
+/// Defines an iterator type that wraps another iterator and maps each of its items.
 ///
-/// Unlike that of an `impl Iterator`, its borrow ends with its last use.
+/// `iterator!(Keys<'a, K, V>(Inner) -> &'a K, (key, _) => key, Clone)` defines `Keys`, which wraps an `Inner` and turns
+/// each `(key, _)` into `key`. The final `Clone` is optional; the two `@` rules implement it or do nothing.
+///
+/// A named type is used because its borrow ends with its last use, unlike that of an `impl Iterator`.
 macro_rules! iterator {
     ($name:ident<$($parameter:tt),*>($inner:ty) -> $item:ty, $entry:pat => $mapped:expr $(, $clone:ident)?) => {
         pub struct $name<$($parameter),*>($inner);

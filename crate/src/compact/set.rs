@@ -1,4 +1,4 @@
-//! The methods of the standard `BTreeSet` that the crate uses.
+//! A compact replacement for the standard `BTreeSet`, with the methods that the crate uses. See the parent module.
 
 use std::borrow::Borrow;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! The standard B-trees are the reference.
+//! Applies random operations to the compact collections and to the standard B-trees, and compares the results.
 
 use std::collections as reference;
 use std::ops::Bound;

@@ -1,4 +1,4 @@
-//! A run's checks with each violation as a kind and two numbers, and each failure as English text.
+//! `Session::checks` as it was released: each violation is a kind and two numbers, and each failure is English text.
 
 use serde::Serialize;
 

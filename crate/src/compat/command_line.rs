@@ -1,4 +1,5 @@
-//! For programs that run tools themselves: parses one command, without variables or files.
+//! The released `tools::command_line::parse`, for programs that run Kafka's tools themselves. It parses one shell
+//! command, without variables or files.
 
 use crate::sh::{self, Command, Operation, SyntaxError, Word};
 use crate::tools::ToolKind;
@@ -69,6 +70,7 @@ pub fn parse(line: &str) -> Result<CommandLine, String> {
         Ok(line) => line.script,
     };
 
+    // The words of each command of the only pipeline. An entry is `None` if `words` does not support the command.
     let mut stages = Vec::new();
     for operation in &script {
         match operation {

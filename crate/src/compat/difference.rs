@@ -1,4 +1,5 @@
-//! Where two branches first differ: the first mark that one has and the other lacks, or has at another time.
+//! Finds where the timelines of two branches first differ: at the first mark that one has and the other lacks, or has at
+//! another time.
 
 use crate::history::kinds::MarkKind;
 use crate::history::story::{Mark, Story};
@@ -54,7 +55,8 @@ impl Difference {
     }
 }
 
-/// A mark's two numbers and its text, for comparison. String ids are local to a story, so the text replaces its id.
+/// A mark's two numbers and its text, for comparison. A number that is the id of a string is replaced by −1, because
+/// such ids differ between stories.
 fn content<'a>(story: &'a Story, mark: &Mark) -> (i64, i64, Option<&'a str>) {
     match story.text_of(mark) {
         None => (mark.a, mark.b, None),

@@ -1,4 +1,4 @@
-//! Share links in a viewer.
+//! The methods of the released [`Viewer`] that write and apply share links, which are lists of a user's actions.
 
 use super::viewer::Viewer;
 use crate::history::action::{Entry, Target, UserAction};

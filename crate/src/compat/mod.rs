@@ -1,4 +1,4 @@
-//! What only programs written against an earlier release need. Nothing else in the crate calls it.
+//! Keeps the API of earlier releases working, on top of the current one. Nothing else in the crate calls it.
 //!
 //! Each item keeps its released path through a hidden re-export, and a method through an `impl` block here.
 //!

@@ -1,4 +1,5 @@
-//! A chain of causes with each link as a kind, two numbers and a text.
+//! The released form of "why did this happen to my record": a chain of causes, in which each link is a kind, two numbers
+//! (`a` and `b`) and a text. This file converts the current typed events (`typed`) to that form.
 
 use serde::Serialize;
 
@@ -10,7 +11,7 @@ use crate::session::{Session, SessionError};
 use crate::sim::Verb;
 use crate::view::why as typed;
 
-/// One link: the effect first, its causes after it.
+/// One link of a chain of causes, which lists an effect before its causes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WhyLink {
     pub event: u64,
@@ -119,6 +120,7 @@ impl Session {
 }
 
 impl LinkEvent {
+    /// The event's `a` and `b` in the released form.
     fn numbers(&self) -> Numbers {
         Numbers(match *self {
             Self::Fault { ref fault, .. } => [fault_parameter(fault), UNUSED],

@@ -62,7 +62,7 @@ pub(super) fn base_name(name: &str) -> Option<&str> {
 }
 
 impl<'a> BrokerConfigs<'a> {
-    /// The value of a key in one layer.
+    /// The value to which a key is set in one layer, if it is set there.
     pub(super) fn set(&self, source: ConfigSource, name: &str) -> Option<&'a str> {
         let in_layer = |layer: Option<&'a BTreeMap<String, String>>| layer?.get(name).map(String::as_str);
         match source {
@@ -74,9 +74,11 @@ impl<'a> BrokerConfigs<'a> {
         }
     }
 
-    /// All candidate values for a key, in order of precedence (`ConfigHelper.configSynonyms`). Synonyms are omitted
-    /// until a value under the key's own name is found. Kafka does this so as not to show a listener's value as a
-    /// global one; as a side effect, an unset `log.retention.ms` does not list `log.retention.hours`.
+    /// All candidate values for a key, in order of precedence (`ConfigHelper.configSynonyms`).
+    ///
+    /// The list starts with the first value under the key's own name; values of synonyms that come before it are
+    /// omitted. Kafka does this so as not to show a listener's value as a global one. As a side effect, the list for an
+    /// unset `log.retention.ms` is empty, even if `log.retention.hours` is set.
     pub fn synonyms(&self, name: &str) -> Vec<Synonym> {
         const LAYERS: [ConfigSource; 4] =
             [ConfigSource::Broker, ConfigSource::ClusterDefault, ConfigSource::StaticBroker, ConfigSource::Default];
@@ -110,7 +112,8 @@ impl<'a> BrokerConfigs<'a> {
             return Some(value);
         }
 
-        // A dynamic value overrides the static values of all its synonyms.
+        // A dynamic value overrides the static values of all its synonyms. For example, a dynamic `log.retention.ms`
+        // hides a static `log.retention.hours`.
         let synonyms = UNIT_SYNONYMS.iter().find(|names| names.contains(&name));
         if synonyms.is_some_and(|names| names.iter().any(|other| dynamic(other).is_some())) {
             return None;

@@ -41,6 +41,7 @@ pub fn check_client_metrics(subscription: &str, configs: &BTreeMap<String, Strin
         ));
     }
 
+    // Each pattern is `attribute=value`, such as `client_id=app-.*`.
     for pattern in value::list(configs.get("match").map(String::as_str).unwrap_or_default()) {
         let is_legal = pattern.split_once('=').is_some_and(|(name, value)| {
             MATCHED_BY.contains(&name.trim()) && !value.is_empty() && !value.contains('=')

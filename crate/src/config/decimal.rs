@@ -2,7 +2,8 @@
 
 use std::cmp::Ordering;
 
-/// `0.DIGITS × 10^exponent`, without leading or trailing zeros. Zero has no digits.
+/// The number `0.DIGITS × 10^exponent`. For example, 12.5 has the digits `125` and the exponent 2, and 0.03 has `3` and
+/// −1. The digits are ASCII, without leading or trailing zeros. Zero has no digits.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Decimal {
     negative: bool,
@@ -59,7 +60,7 @@ impl Decimal {
 
     /// The first six decimal places of a number from 0 to 1, as an integer.
     pub fn millionths(&self) -> u32 {
-        // The result for 1 has seven digits.
+        // Six decimal places take `exponent + 6` digits: six for 0.5 (500000), and seven for 1 (1000000).
         let length = (self.exponent + 6).clamp(0, 7) as usize;
         let digits = self.digits.iter().chain(std::iter::repeat(&b'0')).take(length);
         digits.fold(0, |number, digit| number * 10 + u32::from(digit - b'0'))
@@ -79,11 +80,14 @@ impl Decimal {
 
         let sign = if self.negative { "-" } else { "" };
         match self.exponent {
+            // From 1 to below 10^7, such as `12.5`. If the digits end before the point, zeros fill the gap: `1200.0`.
             exponent @ 1..=7 => match (exponent as usize).saturating_sub(digits.len()) {
                 0 => format!("{sign}{}", with_point_after(exponent as usize)),
                 zeros => format!("{sign}{digits}{}.0", "0".repeat(zeros)),
             },
+            // From 0.001 to below 1, such as `0.0125`.
             exponent @ -2..=0 => format!("{sign}0.{}{digits}", "0".repeat(exponent.unsigned_abs() as usize)),
+            // Scientific notation, such as `1.25E7`.
             exponent => format!("{sign}{}E{}", with_point_after(1), exponent - 1),
         }
     }

@@ -1,4 +1,4 @@
-//! The durations of `by_duration:` (KIP-1106).
+//! Parses the duration in an offset reset strategy such as `by_duration:PT1H30M` (KIP-1106).
 
 /// The units before and after the `T`, each in its order, with its length in milliseconds.
 const DATE_UNITS: &[(char, i64)] = &[('D', 86_400_000)];

@@ -23,7 +23,8 @@ impl GroupConfigs<'_> {
         key.parse(value.as_deref())
     }
 
-    /// The group's own number within the broker's bounds, which may have changed since it was set (KIP-1240).
+    /// The number that the group sets for a key, clamped to the broker's minimum and maximum, which may have changed
+    /// since it was set (KIP-1240). `None` if the group sets no number, or if the key has no such bounds.
     fn bounded_override(&self, name: &str) -> Option<String> {
         let number: i64 = self.group?.get(name)?.trim().parse().ok()?;
         let (min_key, max_key) = bounds_of(name);
@@ -97,8 +98,8 @@ fn bound(broker: BrokerConfigs<'_>, name: &str) -> Option<i64> {
     BROKER_KEYS.find(name).is_some().then(|| broker.number(name))
 }
 
-/// The names of the broker keys that bound a group key: `group.KIND.min.REST` and `group.KIND.max.REST`. They may not
-/// exist.
+/// The names of the broker keys that bound a group key. For `consumer.session.timeout.ms` they are
+/// `group.consumer.min.session.timeout.ms` and `group.consumer.max.session.timeout.ms`. Such keys may not exist.
 fn bounds_of(name: &str) -> (String, String) {
     let (kind, rest) = name.split_once('.').unwrap_or((name, ""));
     let rest = if rest == "num.standby.replicas" { "standby.replicas" } else { rest };

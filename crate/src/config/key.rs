@@ -1,12 +1,20 @@
 //! Tables of configuration keys, as `org.apache.kafka.common.config.ConfigDef` declares them.
 //!
 //! A table is plain text, to keep the wasm binary small. Each line defines one key: name, type, default, validator and
-//! flags. A default of `-` means none or null, and `""` is the empty string.
+//! flags, as in `leader.replication.throttled.rate long 9223372036854775807 >=0 d`. A default of `-` means none or null,
+//! and `""` is the empty string.
 //!
-//! Validators: `-` accepts anything; `>=1`, `1..9` and `-1|1..9` are numeric ranges; `in:a,b` is a choice, applied to
-//! each element of a list, and `IN:a,b` is its case-insensitive form; `list` accepts non-empty elements; `nonempty` is
-//! a non-empty string; `throttled` is a replica list; `reset` is an offset reset strategy. A `!` after `in` or `list`
-//! forbids an empty list.
+//! | Validator | Accepts |
+//! |---|---|
+//! | `-` | anything |
+//! | `>=1`, `1..9` | a number in this range; a prefix of `-1` and a vertical bar also allows −1 |
+//! | `in:a,b` | one of these values; for a list, each element must be one |
+//! | `IN:a,b` | one of these values, in any case |
+//! | `list` | a list without empty elements |
+//! | `in!:a,b`, `list!` | what `in` and `list` accept, except for an empty list |
+//! | `nonempty` | a non-empty string |
+//! | `throttled` | a list of replicas |
+//! | `reset` | an offset reset strategy |
 //!
 //! Flags: `a` implemented, `d` dynamic, `n` per-broker only, `l` per-listener only, `i` internal.
 

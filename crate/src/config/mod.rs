@@ -245,7 +245,8 @@ impl ServerConfig {
         self.given.iter().map(|(key, value)| (*key, value.as_str()))
     }
 
-    /// `queued.max.request.bytes`, or `None` for no limit. Kafka has none by default.
+    /// `queued.max.request.bytes`, or `None` for no limit. Kafka has no limit by default. Our default is 256 MiB, or
+    /// twice the largest request if that is more.
     pub(crate) fn queued_request_bytes_max(&self) -> Option<u64> {
         const DEFAULT: i64 = 256 << 20;
         let bytes = match self.given("queued.max.request.bytes") {
@@ -370,8 +371,10 @@ fn check_bootstrap_servers(
     Ok(())
 }
 
-/// The advertised controller listeners. One without an advertised address uses its bind address, except that the first
-/// uses the node's voter address if it binds every interface (`KafkaConfig.effectiveAdvertisedControllerListeners`).
+/// The advertised address of each controller listener (`KafkaConfig.effectiveAdvertisedControllerListeners`).
+///
+/// It is the listener's entry in `advertised`, if there is one, and otherwise its bind address. The exception is a
+/// first listener that binds every interface, which advertises the node's address in `controller.quorum.voters`.
 fn advertised_by_controller(listeners: &[Listener], advertised: &[Listener], voter: Option<&Address>) -> Vec<Listener> {
     let mut effective = Vec::new();
     for (index, listener) in listeners.iter().enumerate() {
@@ -492,7 +495,8 @@ fn parse_listeners(
     Ok(listeners)
 }
 
-/// Whether a refused setting is a positive segment size, for which `internal.segment.bytes` is the key to use.
+/// Whether a setting that was rejected is a positive segment size, and so only below Kafka's minimum. The user can then
+/// be told to set `internal.segment.bytes` instead.
 pub(crate) fn is_small_segment(key: &str, value: &str) -> bool {
     matches!(key, "log.segment.bytes" | "segment.bytes") && value.parse::<i32>().is_ok_and(|bytes| bytes > 0)
 }

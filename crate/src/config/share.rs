@@ -22,8 +22,8 @@ pub(crate) enum ShareOffsetReset {
 }
 
 impl GroupConfigs<'_> {
-    /// The group's share settings. Every ShareFetch calls this, so it searches the key tables only for the group's own
-    /// values.
+    /// The group's share settings. Every ShareFetch calls this, so it avoids the slow lookup in the key tables
+    /// (`self.get`) for each key that the group does not set.
     pub fn share(&self) -> ShareConfig {
         let is_set = |name: &str| self.group.is_some_and(|overrides| overrides.contains_key(name));
         let number = |key: TypedKey<Group, i32>, default: BrokerKey<i32>| {
@@ -49,6 +49,7 @@ impl GroupConfigs<'_> {
             record_lock_duration: Duration::from_ms(u64::try_from(lock_ms).unwrap_or(0)),
             delivery_count_limit: i16::try_from(deliveries).unwrap_or(i16::MAX),
             max_record_locks: locks.into(),
+            // The defaults are `true` and `read_uncommitted`.
             is_renew_enabled: !is_set(renew.name()) || self.get(renew),
             is_read_committed: is_set(isolation.name()) && self.get(isolation) == "read_committed",
         }

@@ -163,6 +163,7 @@ fn default_value(key: &Key) -> Option<(String, ConfigSource)> {
     Some((key.default?.to_string(), ConfigSource::Default))
 }
 
+/// Converts a value to milliseconds, given the `factor` of its unit.
 fn scaled(value: &str, factor: i64) -> String {
     match value.parse::<i64>() {
         // −1 stands for "no limit" in every unit.

@@ -135,6 +135,7 @@ impl<S: Scope, T: Value> TypedKey<S, T> {
     pub const fn checked(name: &str) -> Self {
         let Some(key) = S::KEYS.find(name) else { panic!("unknown configuration key") };
 
+        // This is `T::TYPES.contains(&key.kind)`, which a `const fn` cannot call.
         let mut index = 0;
         while index < T::TYPES.len() && T::TYPES[index] as u8 != key.kind as u8 {
             index += 1;

@@ -58,7 +58,7 @@ pub(crate) fn invalid(key: &str, value: impl Into<String>, why: impl Into<String
     ConfigError::Invalid { key: key.to_string(), value: value.into(), why: why.into() }
 }
 
-/// The error for an invalid value, like [`invalid`], but for a reason that is ours and so has translations.
+/// The error for an invalid value, like [`invalid`]. Use it if the reason is steplog's own text, which has translations.
 pub(super) fn malformed(key: &str, value: &str, why: Message) -> Localized<ConfigError> {
     Localized { error: invalid(key, value, why.to_string()), message: invalid_value(key, value, why) }
 }
@@ -89,7 +89,7 @@ pub(crate) fn described_value(key: &Key, value: &str) -> String {
     parse(key, value).unwrap_or_else(|_| value.to_string())
 }
 
-/// `ConfigDef.parseValue`. A list whose validator is a `ValidList` keeps only the first of equal elements.
+/// Parses a value like `ConfigDef.parseValue`. It also removes duplicates from a list that has a list validator.
 fn parse(key: &Key, value: &str) -> Result<String, &'static str> {
     let parsed = canonical(key.kind, value)?;
     if !has_list_validator(key) {
@@ -171,7 +171,8 @@ fn out_of_range(rule: &str, parsed: &str) -> Option<String> {
     let (low, high) = rule.strip_prefix("-1|").unwrap_or(rule).split_once("..")?;
     let too_low = compare_with(low) == Some(Ordering::Less);
     let too_high = compare_with(high) == Some(Ordering::Greater);
-    if !(too_low || too_high) || (allows_minus_one && parsed == "-1") {
+    let is_in_range = !too_low && !too_high;
+    if is_in_range || (allows_minus_one && parsed == "-1") {
         return None;
     }
 

@@ -2,6 +2,9 @@
 //!
 //! Cloning is cheap, because file contents are copy-on-write. The disk tracks written and flushed data separately:
 //! [`MemoryDisk::process_kill`] keeps all written data, [`MemoryDisk::power_cut`] only flushed data.
+//!
+//! The structure is that of a Unix file system. A path names an inode, and an open file refers to one, so a removed file
+//! stays readable while it is open. Directories are not stored: they are the prefixes of the paths.
 
 use std::ops::Bound;
 use std::sync::{Arc, LazyLock};
@@ -18,12 +21,15 @@ const CHUNK_BYTES_MAX: usize = 16 * 1024;
 /// A [`Disk`] in memory, which distinguishes written from flushed data.
 #[derive(Debug, Clone, Default)]
 pub struct MemoryDisk {
+    /// The inode number of each file, by its path.
     names: BTreeMap<String, u32>,
     inodes: BTreeMap<u32, Inode>,
     open: BTreeMap<FileId, OpenFile>,
     next_inode: u32,
     next_file: u32,
+    /// See [`MemoryDisk::set_capacity`].
     capacity: Option<u64>,
+    /// See [`MemoryDisk::set_record_limit`].
     record_limit: Option<u64>,
     /// The sum of [`Content::data_len`] over the written content of all inodes.
     used: u64,
@@ -109,6 +115,7 @@ impl MemoryDisk {
         self.failed.clear();
         self.open.clear();
 
+        // With all files closed, only a name refers to an inode, and inodes without a name are freed.
         let named: BTreeSet<u32> = self.names.values().copied().collect();
         self.inodes.retain(|number, inode| {
             inode.references = 1;
@@ -160,8 +167,8 @@ impl MemoryDisk {
         })
     }
 
-    /// The length of each file below `directory` whose name ends with `suffix`, by path. A failed directory is readable
-    /// here, and in [`MemoryDisk::peek`].
+    /// The length of each file below `directory` whose name ends with `suffix`, by path. Like [`MemoryDisk::peek`], this
+    /// works even if the directory has failed.
     pub(crate) fn lengths_in(&self, directory: &str, suffix: &str) -> Vec<(&str, u64)> {
         let prefix = format!("{directory}/");
         let below = self
@@ -216,6 +223,7 @@ impl MemoryDisk {
             .ok_or_else(|| DiskError::NotFound { path: handle.path.to_string() })
     }
 
+    /// Changes the written content of a file, and updates the space in use.
     fn edit(&mut self, file: FileId, edit: impl FnOnce(&mut Content)) -> Result<(), DiskError> {
         let OpenFile { inode, path } = self.handle(file)?.clone();
         let inode = self
@@ -256,6 +264,7 @@ impl MemoryDisk {
     /// `path` itself, if it is a file, and all files below it.
     fn names_under<'a>(&'a self, path: &'a str) -> impl Iterator<Item = &'a String> {
         let from_path = self.names.range::<str, _>((Bound::Included(path), Bound::Unbounded));
+        // Each name that starts with `path`, with the byte that follows `path` in it, if any.
         let next_bytes = from_path.map_while(move |(name, _)| Some((name, name.strip_prefix(path)?.bytes().next())));
         // Siblings such as `path.tmp` sort between `path` and `path/`, so the search goes past them.
         let candidates = next_bytes.take_while(|(_, next)| *next <= Some(b'/'));
@@ -452,7 +461,7 @@ impl Content {
             let (fits, rest) = bytes.split_at(bytes.len().min(CHUNK_BYTES_MAX - data.len()));
             let len = data.len() + fits.len();
             let data = Arc::make_mut(data);
-            // Doubling the capacity could take it beyond the size of a chunk.
+            // Grow to a power of two. The vector's own doubling could take the capacity beyond the size of a chunk.
             data.reserve_exact(len.next_power_of_two() - data.len());
             data.extend_from_slice(fits);
             self.len += fits.len() as u64;
@@ -473,8 +482,8 @@ impl Content {
 
         let Some((&start, first)) = self.chunks.range(..=position).next_back() else { return Bytes::new() };
         let is_last = start + first.len() == self.len;
-        // The last chunk can still grow. Sharing it would force the next append to copy it, so small reads copy their
-        // bytes instead.
+        // A read within one chunk shares that chunk and copies nothing. But if the last chunk can still grow, sharing
+        // would force the next append to copy all of it, so a small read of it copies its own bytes instead.
         let can_grow = is_last && first.len() < CHUNK_BYTES_MAX as u64;
         let is_small_read = (end - position) * 2 <= first.len();
         if let Chunk::Data(data) = first
@@ -502,6 +511,7 @@ impl Content {
             self.chunks.insert(self.len, Chunk::Zeros(len - self.len));
         } else {
             self.data_len -= data_len(&self.chunks.split_off(&len));
+            // The last remaining chunk may reach beyond the new end.
             if let Some((&start, last)) = self.chunks.iter_mut().next_back() {
                 match last {
                     Chunk::Data(data) if start + data.len() as u64 > len => {
@@ -533,7 +543,8 @@ impl Content {
         self.len = old_len.max(end);
     }
 
-    /// Removes and returns the chunks from `position` on, which must be inside the file.
+    /// Removes and returns the chunks from `position` on, which must be inside the file. Of a chunk that spans
+    /// `position`, it returns a copy of the tail, and leaves it to the caller to truncate the original.
     fn split_off(&mut self, position: u64) -> BTreeMap<u64, Chunk> {
         let mut detached = self.chunks.split_off(&position);
         self.data_len -= data_len(&detached);

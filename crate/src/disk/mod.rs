@@ -138,9 +138,9 @@ impl Slice {
 /// [`Disk::replace`]. It also loses a new file altogether, unless the file or its directory was flushed. Removing and
 /// renaming are durable when the call returns.
 ///
-/// The `_deferred` methods let a disk leave the slow part to another thread. That part is complete before a later flush
-/// of the same directory, or of any file in it, returns. A replacement does not become durable before a flush that was
-/// deferred earlier in its directory.
+/// The `_deferred` methods may return early, and leave the slow part (the fsync) to another thread. Two orders are
+/// guaranteed. A later flush of the same directory, or of any file in it, returns only when the deferred work is
+/// complete. And a replaced file does not become durable before a flush that was deferred earlier in its directory.
 pub trait Disk {
     /// Opens a file, creating it and its directories if `create` is set. At most one handle per path may write.
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError>;
@@ -201,8 +201,8 @@ pub trait Disk {
     fn flush_deferred(&mut self, file: FileId) -> Result<(), DiskError> {
         self.flush(file)
     }
-    /// [`Disk::flush_directory`] without the wait. A later flush in a direct subdirectory completes it too. A power cut
-    /// does not keep a later change to the directory's names without the earlier ones.
+    /// [`Disk::flush_directory`] without the wait. A later flush in a direct subdirectory completes it too. Changes to
+    /// the directory's names become durable in order: if a power cut keeps one, it keeps all earlier ones.
     fn flush_directory_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
         self.flush_directory(directory)
     }

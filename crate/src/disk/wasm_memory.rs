@@ -23,8 +23,8 @@ pub(crate) fn shortage(bytes: usize) -> Option<String> {
     ))
 }
 
-/// Grows the memory in one step, if it has no large free block. The allocator grows it by 64 KiB at a time, and above
-/// 64 MiB V8 collects all garbage after each step.
+/// Grows the memory in one large step, by allocating and freeing a block. Otherwise the allocator would grow it by
+/// 64 KiB at a time, and above 64 MiB V8 collects all garbage after each such step.
 pub(crate) fn grow_ahead() {
     can_allocate(GROWTH_BYTES);
 }

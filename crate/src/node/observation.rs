@@ -1,4 +1,4 @@
-//! What the frames of a real client prove about it.
+//! Facts about a real client (a user's own program, connected to the cluster), derived from its requests and responses.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};

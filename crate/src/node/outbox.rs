@@ -1,4 +1,4 @@
-//! Appends effects together with their causes.
+//! The [`Outbox`], to which a node appends its effects. It records with each effect the events that have caused it.
 
 use super::{At, Causes, Effect, EffectKind, EventId, Note};
 

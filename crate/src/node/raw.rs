@@ -39,6 +39,7 @@ pub enum RawResponse {
     Silent,
 }
 
+/// A field of the request or of its batch that a script can set. See [`RawField::ALL`] for the accepted values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum RawField {
     Version,

@@ -3,6 +3,8 @@
 //!
 //! Only the simulator and tests can disable a rule. There is no configuration key for it.
 
+/// Defines [`Rule`] and [`Rule::ALL`] from rows of the form `Variant = "name", "source", breaks Invariant;`, where the
+/// invariant is the one that can be violated without the rule.
 macro_rules! rules {
     ($($(#[doc = $meaning:literal])+ $rule:ident = $name:literal, $source:literal, breaks $invariant:ident;)*) => {
         /// One rule of the protocol.

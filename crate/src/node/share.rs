@@ -43,7 +43,8 @@ pub struct ShareTransition {
     pub lock: Option<Duration>,
 }
 
-/// Why records changed their state. At the delivery limit, what would make them available archives them.
+/// Why records changed their state. A record that has reached the delivery limit is archived by any cause that would
+/// otherwise make it available again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum TransitionCause {

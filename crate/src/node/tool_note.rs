@@ -1,4 +1,5 @@
-//! What a console tool does with its client. Its calls stay inside the tool, so the views need these notes.
+//! The notes in which a console tool reports what it does with its client. The views cannot see a tool's client calls
+//! otherwise, because they happen inside the tool.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};

@@ -15,6 +15,8 @@ pub const RECORD_BATCH_OVERHEAD: usize = 61;
 /// The only format that Kafka 4 appends.
 pub const MAGIC_VALUE_V2: i8 = 2;
 
+// The position of each field in the header.
+const BASE_OFFSET_OFFSET: usize = 0;
 const LENGTH_OFFSET: usize = 8;
 const PARTITION_LEADER_EPOCH_OFFSET: usize = 12;
 const MAGIC_OFFSET: usize = 16;
@@ -78,7 +80,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
     }
 
     pub fn base_offset(&self) -> i64 {
-        i64::from_be_bytes(self.field(0))
+        i64::from_be_bytes(self.field(BASE_OFFSET_OFFSET))
     }
 
     /// The batch's size minus [`LOG_OVERHEAD`].
@@ -187,7 +189,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
     pub fn records(&self) -> Result<Records<'_>, RecordError> {
         match self.compression_type() {
             CompressionType::None => Ok(self.records_in(self.compressed_records())),
-            packed => Err(RecordError::Compressed { compression: packed }),
+            compression => Err(RecordError::Compressed { compression }),
         }
     }
 
@@ -200,9 +202,9 @@ impl<T: AsRef<[u8]>> Batch<T> {
     }
 
     /// Iterates over the records in the result of [`Batch::decompressed_records`].
-    pub fn records_in<'a>(&self, unpacked: &'a [u8]) -> Records<'a> {
+    pub fn records_in<'a>(&self, decompressed: &'a [u8]) -> Records<'a> {
         Records::new(
-            unpacked,
+            decompressed,
             self.record_count(),
             self.base_offset(),
             self.base_timestamp(),
@@ -226,7 +228,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
     ) -> [u8; RECORD_BATCH_OVERHEAD] {
         let mut header = [0; RECORD_BATCH_OVERHEAD];
         header.copy_from_slice(&self.0.as_ref()[..RECORD_BATCH_OVERHEAD]);
-        put(&mut header, 0, base_offset.to_be_bytes());
+        put(&mut header, BASE_OFFSET_OFFSET, base_offset.to_be_bytes());
         put(&mut header, PARTITION_LEADER_EPOCH_OFFSET, leader_epoch.to_be_bytes());
 
         if self.timestamp_type() != timestamp_type || self.max_timestamp() != max_timestamp {
@@ -296,7 +298,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
 impl<T: AsRef<[u8]> + AsMut<[u8]>> Batch<T> {
     /// The CRC does not cover this field, so it stays valid.
     pub fn set_base_offset(&mut self, offset: i64) {
-        put(self.0.as_mut(), 0, offset.to_be_bytes());
+        put(self.0.as_mut(), BASE_OFFSET_OFFSET, offset.to_be_bytes());
     }
 
     /// The CRC does not cover this field, so it stays valid.
@@ -340,7 +342,7 @@ impl Header {
         }
 
         let length = (batch.len() - LOG_OVERHEAD) as i32;
-        put(batch, 0, self.base_offset.to_be_bytes());
+        put(batch, BASE_OFFSET_OFFSET, self.base_offset.to_be_bytes());
         put(batch, LENGTH_OFFSET, length.to_be_bytes());
         put(batch, PARTITION_LEADER_EPOCH_OFFSET, self.partition_leader_epoch.to_be_bytes());
         put(batch, MAGIC_OFFSET, MAGIC_VALUE_V2.to_be_bytes());

@@ -61,6 +61,7 @@ impl Batches {
 
     /// The size of the next batch, or `None` if it is incomplete.
     fn next_size(&self) -> Result<Option<usize>, BatchError> {
+        // A batch starts with its base offset in 8 bytes, followed by its length.
         let Some(length) = self.rest.get(8..LOG_OVERHEAD) else { return Ok(None) };
         let length = i32::from_be_bytes(std::array::from_fn(|i| length[i]));
         if length < MIN_RECORD_OVERHEAD {

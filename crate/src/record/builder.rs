@@ -236,6 +236,7 @@ pub(super) fn put_record<'a>(
     }
 }
 
+/// The size of a record after its length field. The first byte is the attributes.
 fn body_size(offset_delta: i32, timestamp_delta: i64, data: usize) -> usize {
     1 + size_of_varlong(timestamp_delta) + size_of_varint(offset_delta) + data
 }
@@ -251,6 +252,7 @@ fn data_size<'a>(key: Option<&[u8]>, value: Option<&[u8]>, headers: impl Iterato
     size + size_of_varint(count)
 }
 
+/// The size of a length and its bytes. Null is the length −1, which takes one byte.
 fn nullable_size(bytes: Option<&[u8]>) -> usize {
     bytes.map_or(1, |bytes| size_of_varint(bytes.len() as i32) + bytes.len())
 }

@@ -1,6 +1,6 @@
 //! Recognises the message formats 0 and 1 of Kafka before 0.11, which steplog does not read.
 
-/// Offset, size and CRC precede the bytes that the CRC covers.
+/// The position of the magic byte. The offset, the size and the CRC precede it, and the CRC covers all bytes from here.
 const MAGIC_OFFSET: usize = 16;
 /// The polynomial of CRC-32, with its bits reversed.
 const CRC32_POLYNOMIAL: u32 = 0xedb8_8320;

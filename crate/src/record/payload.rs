@@ -8,15 +8,17 @@ use serde::Serialize;
 const SCHEMA_PREFIX_BYTES: usize = 5;
 /// Registries count up from 1. A larger number is more likely other data.
 const SCHEMA_ID_MAX: u32 = 1 << 24;
-/// Eight bytes that would be a larger integer are tried as a double. Timestamps in microseconds are below it.
+/// Eight bytes are shown as an integer if its magnitude is below this, as that of a timestamp in microseconds is.
+/// Otherwise they are tried as a double.
 const INTEGER_MAX: u64 = 1 << 56;
 /// Outside this range, a double is more likely other data.
 const DOUBLE_MAGNITUDES: std::ops::Range<f64> = 1e-9..1e15;
 
 /// Keys and values are cut to this many characters.
 const TEXT_CHARS_MAX: usize = 40;
+/// Enough bytes for one character more than is shown, at up to four bytes each in UTF-8.
 const TEXT_BYTES_MAX: usize = 4 * (TEXT_CHARS_MAX + 1);
-/// JSON objects often differ only in a later field, which the page selects as their label.
+/// The limit for a JSON object is higher, because such values often differ only in a later field.
 const JSON_BYTES_MAX: usize = 160;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -65,6 +67,7 @@ pub(crate) fn as_text(bytes: &[u8], bytes_max: usize) -> Option<&str> {
         .then_some(text)
 }
 
+/// Reads four bytes as an `int`, and eight as a `long` or a `double` if the result is plausible.
 fn as_number(bytes: &[u8]) -> Option<(PayloadFormat, String)> {
     if let Ok(bytes) = bytes.try_into() {
         return Some((PayloadFormat::Int32, i32::from_be_bytes(bytes).to_string()));
@@ -119,12 +122,13 @@ impl Payload {
     }
 }
 
-/// A key or value for display: without the dots that a `size` pads it with, and cut if it is long. Binary data is a
-/// number or hex.
+/// A key or value as short text for display. Binary data is shown as a number or in hex, and long text is cut. The dots
+/// with which a script pads a value to a given size (`v1......`) are removed.
 pub(crate) fn display_text(bytes: &[u8]) -> String {
     let padding = bytes.iter().rev().take_while(|byte| **byte == b'.').count();
-    // One dot ends a sentence.
-    let end = if padding > 1 && padding < bytes.len() { bytes.len() - padding } else { bytes.len() };
+    // A single dot is kept, because it may end a sentence. So is a value that has only dots.
+    let is_padded = padding > 1 && padding < bytes.len();
+    let end = if is_padded { bytes.len() - padding } else { bytes.len() };
     let is_text = as_text(bytes, TEXT_BYTES_MAX).is_some();
     let text = Payload::new(if is_text { &bytes[..end] } else { bytes }, TEXT_BYTES_MAX).into_label();
 
@@ -136,7 +140,8 @@ pub(crate) fn display_text(bytes: &[u8]) -> String {
 
 /// A record's value for the picture. It is the [`display_text`], except that more of a JSON object is shown.
 pub(crate) fn value_text(bytes: &[u8]) -> String {
-    match as_text(bytes, JSON_BYTES_MAX).filter(|text| text.starts_with('{') && !bytes.ends_with(b"..")) {
+    let is_padded = bytes.ends_with(b"..");
+    match as_text(bytes, JSON_BYTES_MAX).filter(|text| text.starts_with('{') && !is_padded) {
         Some(text) if text.len() < bytes.len() => format!("{text}…"),
         Some(text) => text.to_owned(),
         None => display_text(bytes),

@@ -1,5 +1,5 @@
-//! The faults that kill a Java program. The runner applies them itself, right after the step that makes one due, so
-//! they hit the same line in every run mode.
+//! The faults that kill a Java program, and may restart it. The runner applies them itself, right after the program step
+//! that makes one due, so that they affect the same line in every run mode.
 
 use super::recorder::Recorder;
 use super::{Order, Programs};
@@ -8,8 +8,10 @@ use crate::node::Instant;
 
 #[derive(Debug, Clone, Copy)]
 enum Phase {
+    /// The fault waits for its condition to begin.
     Waiting,
     KillsAt(Instant),
+    /// The program was killed at this time, and waits for its restart.
     DownSince(Instant),
 }
 
@@ -80,20 +82,23 @@ impl ClientFaults {
 }
 
 impl Programs {
+    /// Kills and restarts the programs whose faults are due.
     pub(super) fn apply_client_faults(&mut self, now: Instant, out: &mut Vec<Order>) {
         while let Some((index, step)) = self.client_faults.take_due(now, &self.experiment, &self.recorder) {
             let FaultKind::KillClient { client, restart, .. } = &self.experiment.faults[index].what else { continue };
             let will_restart = restart.is_some();
             let Some(owner) = self.experiment.clients.iter().position(|known| known.name == *client) else { continue };
 
+            let runs_program = true;
             if step == Step::Kill {
                 self.kill(owner, out);
                 self.recorder.fault_began(now, index);
                 if will_restart {
-                    self.processes[owner].begin_after_boot(true);
+                    // Mark the process as starting, so that it does not count as ended while it is down.
+                    self.processes[owner].begin_after_boot(runs_program);
                 }
             } else if !self.processes[owner].is_running() {
-                self.processes[owner].begin(true);
+                self.processes[owner].begin(runs_program);
             }
         }
     }

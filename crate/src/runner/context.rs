@@ -64,7 +64,7 @@ impl<'a> Context<'a> {
             .order_without_line(self.client_for(&command), command, self.out)
     }
 
-    /// Gives a command to the producer that the program has beside its own client. Returns `None` if it has none.
+    /// Gives a command to the producer that the script names with `use`. Returns `None` if it names none.
     pub fn order_to_producer(&mut self, command: Command) -> Option<CallId> {
         let producer = self.processes.producer_of(self.client);
         if producer == self.client {
@@ -118,7 +118,7 @@ impl<'a> Context<'a> {
         self.processes.kill(self.client, self.out)
     }
 
-    /// Counts a restart if the process was killed. Its program then creates its clients itself.
+    /// Marks a killed process as up again, and counts the restart. It boots no client: a Java program creates its own.
     pub fn revive(&mut self) {
         self.processes.revive(self.client);
     }
@@ -135,7 +135,8 @@ impl<'a> Context<'a> {
         self.processes[self.client].is_running()
     }
 
-    /// The name of the result to which a Java program's `handle` adds its records until the next restart.
+    /// The name of the result to which a Java program's `handle` adds its records. An experiment can declare one
+    /// result for each start of the program. The last one applies to all further starts.
     pub fn handled_list(&self) -> &'a str {
         let results = self.experiment.results_of(&self.client().name);
         let restarts = self.processes[self.client].restarts() as usize;
@@ -217,7 +218,8 @@ impl<'a> Context<'a> {
     }
 }
 
-/// Removes the run's suffix from the topics and ids in a client's text.
+/// Removes the run's suffix from the topics and ids in a client's text. A run adds a suffix to these names to make them
+/// unique on the cluster, but programs and measures use the plain names.
 pub(super) fn without_suffix(text: &str, suffix: &Suffix, experiment: &Experiment) -> String {
     let mut text = text.to_string();
 

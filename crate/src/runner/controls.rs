@@ -1,5 +1,8 @@
-//! The lab's interface for the reader's controls. It applies each to a client's [`DirectControl`], its process and its
-//! program.
+//! Applies the controls of the lab to the clients: crash, close, restart, send, change a rate, and so on.
+//!
+//! "The reader" is the person who uses the page. An `action` is the sequence number of one use of a control; a failure
+//! is recorded under that number. Calls that a control makes on a client are queued in its [`DirectControl`]. The
+//! `owner` of a client is the client whose program drives it (see [`Programs::owner_of`]).
 
 use std::sync::Arc;
 
@@ -64,7 +67,8 @@ impl Programs {
         self.processes.owner(client).is_some_and(Process::may_call)
     }
 
-    /// The reader's stream, or the program's, and the time between its records.
+    /// The stream of records that the client sends, and the time between two records. A stream that the reader has
+    /// started takes precedence over the one that the client's program sends.
     pub(crate) fn stream_of(&self, client: usize) -> Option<(Stream, Duration)> {
         match self.direct(client)?.stream() {
             Some(stream) => Some((stream.clone(), stream.interval())),
@@ -98,7 +102,7 @@ impl Programs {
             .max()
     }
 
-    /// Why the n-th control failed after it was accepted.
+    /// The error of an action that was accepted and failed later.
     pub(crate) fn action_error(&self, action: usize) -> Option<&Message> {
         self.actions.error(action)
     }
@@ -144,6 +148,8 @@ impl Programs {
         self.processes[client].direct.transact(action, control);
     }
 
+    /// Replaces the stream of records that the client sends. A rate of zero stops it. If the client's program sends a
+    /// stream of its own, that program ends.
     pub(crate) fn set_stream(&mut self, now: Instant, client: usize, action: usize, stream: Stream) {
         if self.outline(client).stream.is_some() {
             self.stop_program(client);
@@ -169,8 +175,8 @@ impl Programs {
         }
     }
 
-    /// Closes, crashes or restarts a client. A producer named by `use` is in the same process as its consumer, so a
-    /// command affects both.
+    /// Closes, crashes or restarts a client. A producer that a consumer's script names with `use` is in the same process
+    /// as that consumer, so a command affects both.
     pub(crate) fn command_client(
         &mut self,
         now: Instant,
@@ -182,6 +188,7 @@ impl Programs {
         let owner = self.owner_of(client);
         match command {
             ClientCommand::Close => {
+                // A Java program gets Ctrl-C. A script cannot handle that, so the runner closes its clients for it.
                 let is_interrupted = match self.enter(now, owner, out) {
                     Some((program, mut cx)) => program.interrupt(&mut cx),
                     None => false,
@@ -218,9 +225,12 @@ impl Programs {
         self.client_faults = ClientFaults::default();
     }
 
+    /// Starts the process of `owner`, on behalf of the reader's `action`.
     fn start(&mut self, owner: usize, action: usize, out: &mut Vec<Order>) {
+        // A Java program creates its own clients, so there is no client to boot first.
         if self.is_started_by_program(owner) {
-            self.processes[owner].begin(true);
+            let runs_program = true;
+            self.processes[owner].begin(runs_program);
             return;
         }
 
@@ -243,7 +253,8 @@ impl Programs {
         self.processes.make_direct_calls(now, out);
     }
 
-    /// Stops the program and closes its clients, if the reader has asked for that and no call is in progress.
+    /// Stops the program and closes its clients, if the reader has asked for that and the program is neither in a call
+    /// nor in the middle of an iteration of its endless loop. Returns whether it did so.
     pub(super) fn close_if_due(&mut self, client: usize) -> bool {
         let process = &self.processes[client];
         if !process.direct.is_close_requested() {
@@ -261,7 +272,8 @@ impl Programs {
         is_due
     }
 
-    /// An exception that leaves an endless loop ends the process, as it would end `main`.
+    /// Kills the process if its program has ended inside an endless loop, which means that it has failed. In Java, such
+    /// an exception would end `main`.
     fn exit_if_failed(&mut self, client: usize, out: &mut Vec<Order>) {
         let process = &self.processes[client];
         if !process.has_ended() || !self.position(client).is_endless {
@@ -295,8 +307,9 @@ impl Programs {
             AdminCommand::CreateTopics { topics } => {
                 for topic in topics.into_iter().map(Topic::created_as) {
                     let declared = &mut self.experiment_mut().topics;
-                    match declared.iter_mut().find(|deleted| deleted.name == topic.name) {
-                        Some(deleted) => *deleted = topic,
+                    // A topic that was deleted and created again replaces its old declaration.
+                    match declared.iter_mut().find(|old| old.name == topic.name) {
+                        Some(old) => *old = topic,
                         None => declared.push(topic),
                     }
                 }

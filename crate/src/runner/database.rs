@@ -105,13 +105,17 @@ impl DatabaseWrite {
     fn apply_to(self, rows: &mut Vec<(String, String)>) {
         let DatabaseWrite { key, value, on_conflict, .. } = self;
         let Some(value) = value else {
-            rows.retain(|row| row.0 != key);
+            rows.retain(|(row_key, _)| *row_key != key);
             return;
         };
 
-        let existing = if on_conflict == Insert::Always { None } else { rows.iter_mut().find(|row| row.0 == key) };
+        // `Insert::Always` adds a row even if its key exists, so it does not look for one.
+        let existing = match on_conflict {
+            Insert::Always => None,
+            _ => rows.iter_mut().find(|(row_key, _)| *row_key == key),
+        };
         match existing {
-            Some(row) if on_conflict == Insert::Upsert => row.1 = value,
+            Some((_, old_value)) if on_conflict == Insert::Upsert => *old_value = value,
             Some(_) => {}
             None => rows.push((key, value)),
         }

@@ -1,5 +1,5 @@
-//! Calls that the reader makes on a client beside its program: sends, streams, transactions and admin requests, and
-//! crashing, closing and restarting it.
+//! Calls that the reader (the person who uses the page) makes on a client directly, and not through its program: sends,
+//! streams, transactions and admin requests, and crashing, closing and restarting it.
 //!
 //! Each client makes these calls one at a time, like one application thread. An `action` is the number of the control
 //! that asked for a call; a failure is recorded under that number.
@@ -13,9 +13,10 @@ use crate::message::Message;
 use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, NewTopic, Reply, TransactionCommand};
 use crate::ordered::BTreeMap;
 
-/// What the reader's actions on all clients share.
+/// The state that is common to the reader's actions on all clients.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Actions {
+    /// The error of each action that has failed, by the action's number.
     errors: Arc<BTreeMap<usize, Message>>,
     streams_started: usize,
 }
@@ -33,8 +34,9 @@ impl Actions {
     }
 
     pub fn start_stream(&mut self, now: Instant, stream: Stream) -> Streaming {
+        let stream_index = self.streams_started;
         self.streams_started += 1;
-        Streaming::start(now, stream, self.streams_started - 1)
+        Streaming::start(now, stream, stream_index)
     }
 }
 
@@ -52,7 +54,7 @@ pub(super) struct DirectControl {
     /// The processing time for each record that the program handles, in place of the program's own.
     processing_time: Option<Duration>,
     /// The action that closes the client once its program is between two calls.
-    closing: Option<usize>,
+    close_request: Option<usize>,
     /// The action that started the client last.
     started_by: Option<usize>,
     /// Whether the client had a `transactional.id` when it last started.
@@ -104,7 +106,7 @@ impl DirectControl {
         match command {
             Command::Crash => {
                 self.current = None;
-                self.closing = None;
+                self.close_request = None;
                 self.process = ProcessStatus::default();
                 self.queue.clear();
                 self.sends.clear();
@@ -135,15 +137,15 @@ impl DirectControl {
     }
 
     pub fn request_close(&mut self, action: usize) {
-        self.closing = Some(action);
+        self.close_request = Some(action);
     }
 
     pub fn is_close_requested(&self) -> bool {
-        self.closing.is_some()
+        self.close_request.is_some()
     }
 
     pub fn take_close_request(&mut self) -> Option<usize> {
-        self.closing.take()
+        self.close_request.take()
     }
 
     pub fn will_be_closed(&self) -> bool {
@@ -204,7 +206,7 @@ impl DirectControl {
         self.stream = streaming.map(|streaming| (action, streaming));
     }
 
-    /// When the stream's next record is due. It pauses between transactions.
+    /// When the stream's next record is due. The stream of a transactional producer pauses while no transaction is open.
     pub fn stream_timeout(&self) -> Option<Instant> {
         let (_, streaming) = self.stream.as_ref()?;
         if self.is_transactional && !self.is_in_transaction() {
@@ -255,7 +257,8 @@ impl DirectControl {
         if is_busy { None } else { Some(command.clone()) }
     }
 
-    /// Records that the client was given [`DirectControl::next_command`] as `call`.
+    /// Records that the client was given [`DirectControl::next_command`] as `call`. `is_streamed` says that the command
+    /// sends a record of the stream, whose callback is not tracked.
     pub fn on_called(&mut self, call: CallId, is_streamed: bool) {
         self.current = Some(call);
         if !is_streamed && let Some((action, Command::Send(_))) = self.queue.front() {
@@ -289,7 +292,7 @@ impl DirectControl {
                 (Command::Transaction(TransactionCommand::Init), Some(_)) => {
                     self.process.has_initialized_transactions = false;
                 }
-                // A transaction that could not be ended is still open.
+                // After a failed `Begin` no transaction is open. After a failed commit or abort it is still open.
                 (Command::Transaction(command), Some(_)) => {
                     self.process.is_in_transaction = command != TransactionCommand::Begin;
                 }
@@ -298,6 +301,7 @@ impl DirectControl {
             }
         }
 
+        // The reply is reported only if it is an error, and belongs to a call that the reader has made.
         Some(Completion::Failed { action: action?, exception: error? })
     }
 }

@@ -61,7 +61,7 @@ pub(crate) struct FaultStep {
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum FaultStepKind {
     Inject(sim::Fault),
-    /// Start counting the frames that match.
+    /// The fault affects frames: start counting the frames that match it.
     Arm,
     /// Call [`super::Programs::start_fault`], which needs the state of the run at that time.
     Start,
@@ -71,7 +71,7 @@ pub(crate) enum FaultStepKind {
 pub(super) struct FaultSchedule {
     /// The indexes of the faults whose start or end waits for a condition.
     waiting: Vec<(usize, FaultTransition)>,
-    /// The revision of the measures at which none of those conditions held.
+    /// The [`Recorder::revision`] at which those conditions were last evaluated.
     checked_revision: Option<u64>,
     /// The node that each fault's selector resolved to, by the fault's index.
     targets: BTreeMap<usize, i32>,
@@ -97,10 +97,11 @@ impl FaultSchedule {
 
     /// Removes and returns the transitions whose conditions now hold.
     pub fn take_due(&mut self, experiment: &Experiment, recorder: &Recorder) -> Vec<(usize, FaultTransition)> {
-        // Most events change no measure.
-        if self.checked_revision.replace(recorder.revision()) == Some(recorder.revision()) {
+        // A condition can change only when the measures do, and most events change none of them.
+        if self.checked_revision == Some(recorder.revision()) {
             return Vec::new();
         }
+        self.checked_revision = Some(recorder.revision());
 
         let due = self.waiting.extract_if(.., |(index, transition)| {
             let condition = experiment
@@ -117,6 +118,7 @@ impl FaultSchedule {
         let mut steps = Vec::new();
         for (index, fault) in run.experiment.faults.iter().enumerate() {
             let When::At(offset) = fault.begins else { continue };
+            // A fault whose target depends on the state of the run can be resolved only when it begins.
             if offset == Duration::ZERO || fault.what.is_known_before() {
                 steps.extend(self.start(index, now + offset, run));
             } else {
@@ -159,7 +161,7 @@ impl FaultSchedule {
         steps
     }
 
-    /// The index of the experiment's fault that has not begun yet, and that `fault` starts.
+    /// Finds the fault of the experiment that has not begun yet and whose first step injects `fault`. Returns its index.
     pub fn pending(&self, fault: sim::Fault, run: RunState<'_>) -> Option<usize> {
         (0..run.experiment.faults.len()).find(|index| {
             if run.recorder.measures().fault_at.contains_key(index) {

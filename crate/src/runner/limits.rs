@@ -1,21 +1,23 @@
-//! Stops a run whose programs grow without bound. The reader rejects what it can foresee, but not a loop without a
-//! count.
+//! Stops a run whose programs use memory or statements without bound. Reading an experiment file rejects the excesses
+//! that can be computed in advance, but cannot know how long a loop without a count runs.
 
 use super::recorder::Recorder;
 use crate::message::{Message, message};
 
+/// The most that the programs may send, print and store.
 const BYTES_MAX: u64 = 1 << 30;
 const STATEMENTS_MAX: u64 = 50_000_000;
 
-/// What the runner keeps for a record, a row or a response, beside its content.
+/// The estimated memory for a record, a row or a response, in addition to its content.
 pub(super) const ITEM_BYTES: usize = 256;
-/// What the runner keeps for a printed line, beside its text.
+/// The estimated memory for a printed line, in addition to its text.
 pub(super) const LINE_BYTES: usize = 64;
 
 /// How many processed records and printed lines a run without an end keeps.
 const RECENT_MAX: usize = 100;
 
-/// How many old items such a run drops from a list. It drops many at once, so that it seldom has to.
+/// How many old items a run without an end drops from a list of `len` items. The list grows to twice [`RECENT_MAX`]
+/// before it is cut back, so that this seldom happens.
 pub(super) fn surplus(len: usize) -> usize {
     if len > 2 * RECENT_MAX { len - RECENT_MAX } else { 0 }
 }
@@ -48,7 +50,8 @@ impl Limits {
         self.may_be_endless |= is_endless;
     }
 
-    /// The usage that does not count. Without an end, only what the programs do at one instant is limited.
+    /// The usage to subtract before the limits are checked. In a run that may be endless it is all usage so far, so that
+    /// only what the programs do in one tick is limited. In any other run it is zero.
     pub fn baseline(&self, recorder: &Recorder) -> Usage {
         if self.may_be_endless {
             Usage { bytes: recorder.bytes(), statements: self.statements }

@@ -1,8 +1,11 @@
 //! Runs an experiment's client programs, without I/O.
 //!
-//! In: the time, client replies, and node crashes and restarts. Out: commands for clients, and the next timeout. All
-//! four run modes use this state machine, and it sees only what a client sees, never a simulator note, so a program
-//! behaves the same in each.
+//! [`Programs`] is a state machine. Its inputs are the time, the replies of clients, and the crashes and restarts of
+//! nodes. Its outputs are [`Order`]s (commands for clients) and the next timeout. All four run modes use it. It sees
+//! only what a client sees, and nothing of the simulator, so a program behaves the same in each mode.
+//!
+//! A `client` is an index into [`Experiment::clients`]. "The reader" is the person who uses the page's controls. The
+//! "measures" are the results of the run, on which the experiment's facts are checked.
 //!
 //! The caller invokes [`Programs::warm_up`] once the cluster is ready, passes in replies until [`Programs::is_warm`],
 //! and then calls [`Programs::begin`], which is t = 0.
@@ -119,7 +122,7 @@ impl Programs {
             programs.load(client);
         }
 
-        // A Java program starts its declared producer too.
+        // The producer that is declared for a Java program is also started by that program, and not by the run mode.
         for owner in 0..experiment.clients.len() {
             if programs.is_started_by_program(owner)
                 && let Some(producer) = programs.declared_producer(owner)
@@ -137,12 +140,14 @@ impl Programs {
         let producer = if is_created { None } else { self.declared_producer(index) };
         self.processes.add(client, producer);
         if is_created {
-            self.processes.reserve(index, index, client.kind);
+            let owner = index;
+            self.processes.reserve(index, owner, client.kind);
         }
         self.programs.push(self.instantiate(&client.name));
     }
 
-    /// A client's program before its start. Only this function of the runner depends on the language.
+    /// Creates the initial state of a client's program, if it has one. Only this function of the runner depends on the
+    /// program's language.
     fn instantiate(&self, client: &str) -> Option<Box<dyn Program>> {
         let index = self
             .experiment
@@ -158,7 +163,7 @@ impl Programs {
         })
     }
 
-    /// The other declared client that receives the sends of a client's program.
+    /// The producer to which a client's program sends, if that is a separate client of the experiment.
     fn declared_producer(&self, client: usize) -> Option<usize> {
         let name = self
             .experiment
@@ -244,7 +249,8 @@ impl Programs {
         self.tick(now, out);
     }
 
-    /// Resumes the programs whose timers have expired.
+    /// Runs everything that is due at `now`: finished worker tasks, faults of clients, each program until it blocks, and
+    /// then the calls that the reader has requested.
     pub fn tick(&mut self, now: Instant, out: &mut Vec<Order>) {
         let baseline = self.limits.baseline(&self.recorder);
         for client in 0..self.programs.len() {
@@ -301,8 +307,8 @@ impl Programs {
         cx.is_running() && program.is_ready(&cx)
     }
 
-    /// Appends the clients that programs have created to the experiment. The run mode finds each there when it gets its
-    /// first order.
+    /// Appends the clients that programs have created to the experiment, where the run mode looks each one up when it
+    /// gets its first order. Such a client has a process already, but no entry in `programs`.
     fn declare_created_clients(&mut self) {
         while let Some(client) = self
             .processes
@@ -410,7 +416,7 @@ impl Programs {
         (0..self.programs.len()).filter(move |client| self.owner_of(*client) == owner)
     }
 
-    /// Whether its program is declared to process records, or a reader's edit of it does.
+    /// Whether the client's program processes records, either as the experiment declares it or as the reader has edited it.
     pub(crate) fn handles_records(&self, client: usize) -> bool {
         let declared = self.experiment.program_of(client_name(&self.experiment, client));
         declared.is_some_and(|program| program.handles_records()) || self.calls_handle(client)
@@ -488,8 +494,8 @@ impl Programs {
             .map_or(&[], |process| process.database.uncommitted_writes())
     }
 
-    /// The records that a client's program has processed, in order, across restarts. After a `repeat forever` or a
-    /// reader's control, only the newest, which include all those of the last event.
+    /// The records that a client's program has processed, in order, across restarts. In a run without an end (after a
+    /// `repeat forever` or a reader's control) only the newest are kept, which include all those of the last event.
     pub fn processed(&self, client: usize) -> &[ProcessedRecord] {
         self.processes
             .get(client)
@@ -613,8 +619,8 @@ impl Programs {
 
     // --- limits ---
 
-    /// Stops the run if all that the programs have done exceeds a limit. A run that is meant to have no end does not
-    /// call it.
+    /// Stops the run if the programs' total usage since t = 0 exceeds a limit. A run that is meant to have no end does
+    /// not call this.
     pub(crate) fn enforce_limits(&mut self) {
         self.enforce_limits_since(Usage::default());
     }

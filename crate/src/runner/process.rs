@@ -1,8 +1,10 @@
 //! The application process around each client: whether it is up, and which client receives a command.
 //!
-//! A producer named by `use` belongs to the process of its consumer, which is its owner. A client that a program
-//! creates belongs to that program's process. Every order passes through [`Processes`], and an owner numbers the calls
-//! of all its clients.
+//! One process can have several clients. The client that has the program is their *owner*. The others are the producer
+//! that a script names with `use`, and the clients that a Java program creates. Every client has a [`Process`] entry,
+//! but the owner's entry says whether the process is down, and numbers the calls of all its clients.
+//!
+//! Every [`Order`] passes through [`Processes`].
 
 use std::ops::{Deref, DerefMut};
 
@@ -29,18 +31,21 @@ pub(super) struct Process {
     pub processed: Processed,
     pub direct: DirectControl,
     phase: Phase,
+    /// The line that the program is at, from 0.
     line: Option<u32>,
-    /// The client named by `use`.
+    /// The producer that the program names with `use`.
     producer: Option<usize>,
+    /// Set if a Java program starts this client.
     created: Option<Created>,
     overrides: Overrides,
     is_down: bool,
     restarts: u32,
+    /// How many calls the process's clients have been given, which is also the id of the last one.
     calls: u64,
 }
 
-/// A client that a Java program starts by itself. After a restart, the program's new clients take the places of its old
-/// ones.
+/// The slot of a client that a Java program starts by itself. After a restart, the program's new clients reuse the slots
+/// of its old ones.
 #[derive(Debug, Clone)]
 struct Created {
     /// The client whose program creates this one. It is this client itself, if the experiment declares it for the
@@ -49,7 +54,7 @@ struct Created {
     kind: ClientKind,
     /// The client's settings. `None` until the program has created it.
     config: Option<BTreeMap<String, String>>,
-    /// Whether the running program has created it.
+    /// Whether the slot is in use: the program has created the client since its last start.
     is_taken: bool,
     /// The client's declaration, until it is added to the experiment.
     declaration: Option<Client>,
@@ -209,23 +214,24 @@ impl Processes {
         self[client].created.get_or_insert(Created::new(owner, kind, None));
     }
 
-    /// Starts a client in the process of `owner`, and returns its index. The declaration's name is used only if no
-    /// place is free.
+    /// Starts a client in the process of `owner`, and returns its index. It reuses a free slot of the same kind, whose
+    /// name it keeps. If there is none, it adds a client with the declaration's name.
     pub fn create(&mut self, owner: usize, declaration: Client, out: &mut Vec<Order>) -> usize {
         let kind = declaration.kind;
         let config = declaration.config.clone();
 
-        let is_free = |place: &Created| place.owner == owner && place.kind == kind && !place.is_taken;
+        let is_free = |slot: &Created| slot.owner == owner && slot.kind == kind && !slot.is_taken;
         let client = self
             .iter()
             .position(|process| process.created.as_ref().is_some_and(is_free))
             .unwrap_or(self.len());
         if client == self.len() {
             self.add(&declaration, None);
-            self[client].begin(false);
+            let runs_program = false;
+            self[client].begin(runs_program);
             self[client].created = Some(Created::new(owner, kind, Some(declaration)));
         } else if self[client].direct.is_closed() {
-            // `kill` has left this closed client alive until its place is needed.
+            // The slot's previous client was closed, and so `kill` did not crash it. That happens now.
             self.order(client, Command::Crash, out);
         }
 
@@ -284,8 +290,13 @@ impl Processes {
     }
 
     pub fn is_down(&self, client: usize) -> bool {
-        self.owner(client).is_none_or(|owner| owner.is_down)
-            || self[client].created.as_ref().is_some_and(|created| !created.is_taken)
+        let is_process_down = self.owner(client).is_none_or(|owner| owner.is_down);
+        if is_process_down {
+            return true;
+        }
+
+        // A client that a Java program starts is down until the program has created it.
+        self[client].created.as_ref().is_some_and(|created| !created.is_taken)
     }
 
     /// Whether the client is running, and is not closed or about to be.
@@ -343,11 +354,13 @@ impl Processes {
             self.order_all(owner, Command::Crash, out);
         }
 
+        // Free the slots of the clients that the program has created.
         for client in 0..self.len() {
             let Process { created: Some(created), direct, .. } = &mut self[client] else { continue };
-            if created.owner == owner && std::mem::take(&mut created.is_taken) {
+            if created.owner == owner && created.is_taken {
+                created.is_taken = false;
                 created.booting = None;
-                // A closed client is killed only when its place is needed, so that it is not shown as crashed.
+                // A closed client is crashed only when its slot is reused, so that the page does not show it as crashed.
                 if !direct.has_finished_closing() {
                     self.order(client, Command::Crash, out);
                 }
@@ -358,7 +371,8 @@ impl Processes {
 
     /// Lets a new or killed process run again.
     pub fn revive(&mut self, owner: usize) {
-        if std::mem::take(&mut self[owner].is_down) {
+        if self[owner].is_down {
+            self[owner].is_down = false;
             self[owner].restarts += 1;
         }
     }
@@ -382,8 +396,8 @@ impl Processes {
     /// Makes the reader's next call on every client that is not in one.
     pub fn make_direct_calls(&mut self, now: Instant, out: &mut Vec<Order>) {
         for client in 0..self.len() {
-            let is_streamed =
-                self.stream_timeout(client).is_some_and(|at| at <= now) && self[client].direct.queue_record(now);
+            let is_record_due = self.stream_timeout(client).is_some_and(|at| at <= now);
+            let is_streamed = is_record_due && self[client].direct.queue_record(now);
             if let Some(command) = self[client].direct.next_command() {
                 let call = self.order_without_line(client, command, out);
                 self[client].direct.on_called(call, is_streamed);

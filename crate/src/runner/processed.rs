@@ -1,4 +1,4 @@
-//! The records that a program has processed, and the result that counts them.
+//! The records that a program has processed, and the named result (count, offsets, values) in which facts see them.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use crate::script::{Field, QueryResult};
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ProcessedRecord {
-    /// The name after `handle as`, or `handled`.
+    /// The name of the result that counts the record: `x` for the statement `handle as x`, and `handled` by default.
     pub list: String,
     pub partition: TopicPartition,
     pub offset: i64,
@@ -75,6 +75,7 @@ pub(super) fn no_records(experiment: &Experiment) -> QueryResult {
     result
 }
 
+/// Adds a record to each field of a result that [`no_records`] has created.
 pub(super) fn add_record(result: &mut QueryResult, record: &ConsumerRecord, delivery_count: i16) {
     for field in result {
         match field {

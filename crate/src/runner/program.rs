@@ -1,4 +1,4 @@
-//! What the runner knows of a program, in any language.
+//! The [`Program`] trait, through which the runner drives both scripts and Java programs, and the types that it returns.
 
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -15,7 +15,7 @@ use crate::scrollback::Scrollback;
 
 /// A program's execution state, as plain data that a keyframe can clone. It acts only through its [`Context`].
 ///
-/// The marker traits are those that the released [`super::Programs`] has.
+/// The marker traits are required because the public [`super::Programs`] contains programs and must keep those traits.
 pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
     fn is_ready(&self, cx: &Context<'_>) -> bool;
 
@@ -31,7 +31,7 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
     /// The time of [`Program::next_timeout`] has come.
     fn on_timeout(&mut self, cx: &mut Context<'_>);
 
-    /// Prints the output of its finished tasks. Those of a script have none.
+    /// Prints the output of the program's finished worker tasks. Only the tasks of a Java program have output.
     fn print(&mut self, _text: &str, _cx: &mut Context<'_>) {}
 
     /// Handles Ctrl-C. Returns false if the program has nothing that would handle it.
@@ -41,8 +41,8 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
 
     fn inject(&mut self, _fault: JavaFault) {}
 
-    /// Abandons the current statement. If the program is resumed again, it starts from its first line. Returns what
-    /// stepping must know of that.
+    /// Abandons the current statement. If the program is resumed again, it starts from its first line. Returns a note
+    /// if the page steps through this program's lines and must stop here.
     fn stop(&mut self) -> Option<ProgramNote>;
 
     /// Drops what the process had in memory, including its pending callbacks.
@@ -55,7 +55,7 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
 
     fn outline<'a>(&self, experiment: &'a Experiment) -> Outline<'a>;
 
-    /// Whether it uses the `handle(record)` that Java is supplied with.
+    /// Whether this is a Java program that calls the predefined method `handle(record)`.
     fn calls_handle(&self) -> bool {
         false
     }
@@ -110,7 +110,7 @@ pub(super) struct Outline<'a> {
     pub stream: Option<(Stream, Duration)>,
 }
 
-/// The state of a program that starts and exits as a process of its own. Any other has the default.
+/// The state of a Java program's process. A script has the default value.
 #[derive(Default)]
 pub(crate) struct Lifecycle<'a> {
     pub is_running: bool,

@@ -53,7 +53,7 @@ pub(super) struct Recorder {
 }
 
 impl Recorder {
-    /// Every name that the experiment declares has a value from the start.
+    /// Creates a recorder in which every list, counter, response and table that the programs name exists and is empty.
     pub fn new(experiment: &Experiment) -> Recorder {
         let mut recorder = Recorder::default();
         for list in record_lists(experiment) {
@@ -79,6 +79,7 @@ impl Recorder {
         &self.measures
     }
 
+    /// The measures, for a change. This increases the revision.
     fn edit(&mut self) -> &mut Measures {
         self.revision += 1;
         &mut self.measures
@@ -132,6 +133,7 @@ impl Recorder {
         true
     }
 
+    /// Records when a script first executed `reach` with this label.
     pub fn reach(&mut self, now: Instant, label: &str) {
         let at = self.since_begin(now);
         self.edit().reached.entry(label.to_string()).or_insert(at);
@@ -157,6 +159,7 @@ impl Recorder {
             .map(|(at, text)| (*at, &**text))
     }
 
+    /// Appends a Java program's exact output, for [`Recorder::take_written`].
     pub fn write(&mut self, stream: Stream, text: &str) {
         match self.written.last_mut() {
             Some((last, written)) if *last == stream => written.push_str(text),
@@ -261,11 +264,12 @@ impl Recorder {
         }
     }
 
+    /// Stores the result of a query under the name that the script has given it.
     pub fn keep(&mut self, name: &str, result: QueryResult) {
         self.edit().kept.insert(name.to_string(), result);
     }
 
-    /// Replaces the latest result of a query in a condition. A query that failed has none.
+    /// Replaces the latest result of a query that a condition refers to. `None` means that the query has failed.
     pub fn set_asked(&mut self, question: &Question, result: Option<QueryResult>) {
         match result {
             Some(result) => self.edit().asked.insert(question.clone(), result),
@@ -311,28 +315,28 @@ impl Recorder {
         ITEM_BYTES * (measures.sends.len() + rows) + SMALL_ITEM_BYTES * (measures.printed.len() + measures.polled.len())
     }
 
-    /// Drops the oldest processed records and printed lines.
+    /// Drops the oldest processed records and printed lines, and remembers in `shortened` which lists have lost items.
     pub fn forget_old(&mut self, experiment: &Experiment) {
         let mut shortened = Vec::new();
         for name in record_lists(experiment) {
             let Some(result) = self.measures.kept.get_mut(name) else { continue };
             for (field, value) in result {
-                let old = match value {
+                let dropped = match value {
                     Value::List(items) => items.drain(..surplus(items.len())).len(),
                     Value::Texts(items) => items.drain(..surplus(items.len())).len(),
                     _ => 0,
                 };
-                if old > 0 {
+                if dropped > 0 {
                     self.revision += 1;
                     shortened.push(Expr::Kept(name.clone(), *field));
                 }
             }
         }
 
-        let old = surplus(self.printed_at.len());
-        if old > 0 {
-            self.printed_at.drain(..old);
-            self.edit().printed.drain(..old);
+        let dropped = surplus(self.printed_at.len());
+        if dropped > 0 {
+            self.printed_at.drain(..dropped);
+            self.edit().printed.drain(..dropped);
             shortened.push(Expr::Texts(Texts::Printed));
         }
 

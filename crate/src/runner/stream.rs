@@ -13,7 +13,7 @@ impl Stream {
         Duration(US_PER_SECOND / u64::from(self.per_second.max(1)))
     }
 
-    /// What the values of a run's n-th stream start with: `a` to `z`, then `aa`.
+    /// The prefix of the values of a run's n-th stream, from 0. They go like spreadsheet columns: `a` to `z`, then `aa`.
     pub(crate) fn value_prefix(n: usize) -> String {
         let letter = char::from(b'a' + (n % 26) as u8);
         if n < 26 { letter.into() } else { format!("{}{letter}", Stream::value_prefix(n / 26 - 1)) }
@@ -48,7 +48,7 @@ impl Streaming {
     }
 
     pub fn next_record(&mut self) -> ProducerRecord {
-        // A stream with zero keys sends records without one.
+        // The keys cycle through `k0`, `k1`, and so on. If `keys` is 0, `checked_rem` gives `None`: no key.
         let key = self
             .sent
             .checked_rem(self.stream.keys.into())

@@ -7,7 +7,7 @@ use crate::ordered::BTreeMap;
 use crate::script::expression::{Context, Expr, Ids, Value};
 use crate::script::{Measures, Sent};
 
-/// The lists that a send joins when it completes.
+/// The lists of send ids that depend on a send's outcome. A completed send can be in several of them.
 const OUTCOMES: [Ids; 4] = [Ids::Ok, Ids::Failed, Ids::Thrown, Ids::OffsetMinusOne];
 
 #[derive(Debug, Clone, Default)]
@@ -24,6 +24,7 @@ struct ClientTally {
 }
 
 impl ClientTally {
+    /// The length of a list of this client's sends. `None` for a list that has no running total.
     fn count(&self, ids: Ids) -> Option<usize> {
         match ids {
             Ids::Sent => Some(self.sends.len()),
@@ -71,9 +72,11 @@ impl Context for Tallied<'_> {
 
     fn known_length(&self, list: &Expr) -> Option<usize> {
         match list {
+            // A list of all clients' sends, as in `count(ok)`.
             Expr::Ids(ids) if OUTCOMES.contains(ids) => {
                 self.tally.by_client.values().map(|tally| tally.count(*ids)).sum()
             }
+            // A list of one client's sends.
             Expr::By(inner, client) if let Expr::Ids(ids) = **inner => {
                 match self.tally.by_client.get(client.as_str()) {
                     Some(tally) => tally.count(ids),

@@ -10,6 +10,7 @@ const TASKS_MAX: usize = 1_000;
 pub(super) struct WorkerPool {
     /// The time at which each thread finishes its last task.
     idle_at: Vec<Instant>,
+    /// Whether a record's key selects its thread. Otherwise the thread that is idle first takes it.
     by_key: bool,
     /// The unfinished tasks, in the order in which they will finish.
     tasks: Vec<Scheduled>,
@@ -21,7 +22,8 @@ pub(super) struct Task {
     pub delivery_count: i16,
     /// The name of the result that counts the record.
     pub list: String,
-    /// What the program prints when the record counts, so that no crash comes between the two.
+    /// The text that a Java program prints for this record. It is printed at the moment at which the record counts as
+    /// processed, so that a crash cannot separate the two.
     pub output: String,
 }
 
@@ -33,6 +35,7 @@ struct Scheduled {
     finishes_at: Instant,
 }
 
+/// A worker thread, as the page shows it.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Thread<'a> {
     /// The thread's unfinished records. Only a pool that selects threads by key has a queue for each.
@@ -103,6 +106,7 @@ impl WorkerPool {
         let mut threads = vec![Thread::default(); self.idle_at.len()];
         for Scheduled { task, thread, starts_at, finishes_at } in &self.tasks {
             let Some(Thread { records, percent }) = threads.get_mut(*thread) else { continue };
+            // The first task of a thread is the one that it is working on.
             if records.is_empty() {
                 let passed = now.max(*starts_at).since(*starts_at);
                 let needed = finishes_at.since(*starts_at);

@@ -1,8 +1,10 @@
 //! Regular expressions in the syntax of RE2/J, which Kafka's brokers use.
 //!
-//! regex-lite does the matching. It reads hyphens, braces, escapes and repetitions differently, so a pattern is checked
-//! by RE2/J's rules, and is rewritten with explicit sets of characters. Case folding and Unicode classes know only
-//! ASCII, which is all that a topic's name can have.
+//! The crate regex-lite does the matching, but it reads hyphens, braces, escapes and repetitions differently. So a
+//! [`Translator`] reads the pattern once from left to right, checks it by RE2/J's rules, and writes an equivalent one in
+//! which every literal and class is an explicit set of characters. For example, `a+` becomes `[\x{61}-\x{61}]{1,}`.
+//!
+//! Case folding and Unicode classes cover only ASCII, which is all that a topic's name can contain.
 
 mod sets;
 #[cfg(test)]
@@ -44,6 +46,7 @@ struct Flags {
 
 #[derive(Default)]
 struct Translator<'a> {
+    /// The part of the pattern that has not been read yet.
     rest: &'a str,
     output: String,
     flags: Flags,
@@ -52,10 +55,12 @@ struct Translator<'a> {
     group_names: BTreeSet<&'a str>,
     /// Whether the output ends with something that can be repeated.
     has_operand: bool,
+    /// Whether the last thing read is a repetition operator. Another one is then an error, as in `a**`.
     follows_repetition: bool,
 }
 
 impl<'a> Translator<'a> {
+    /// Skips `prefix` if the pattern continues with it, and returns whether it did.
     fn skip(&mut self, prefix: &str) -> bool {
         let Some(rest) = self.rest.strip_prefix(prefix) else { return false };
         self.rest = rest;
@@ -75,6 +80,7 @@ impl<'a> Translator<'a> {
         Some(taken)
     }
 
+    /// Reads the next element of the pattern, and appends its translation to the output.
     fn translate_next(&mut self) -> Parsed<()> {
         if let Some(counts) = self.take_repetition()? {
             return self.add_repetition(counts);
@@ -120,6 +126,7 @@ impl<'a> Translator<'a> {
         self.add_operand(&self.folded(CharacterSet::range(literal, literal)).to_pattern());
     }
 
+    /// Adds the other case of each letter to the set, if the flag `i` is on.
     fn folded(&self, set: CharacterSet) -> CharacterSet {
         if self.flags.ignores_case { set.with_both_cases() } else { set }
     }
@@ -149,6 +156,7 @@ impl<'a> Translator<'a> {
             }
         }
 
+        // The forms are `{n}`, `{n,}` and `{n,m}`.
         let Some((min, mut rest)) = self.rest.strip_prefix('{').and_then(leading_count) else { return Ok(None) };
         let mut max = Some(min);
         if let Some(after_comma) = rest.strip_prefix(',') {
@@ -166,7 +174,7 @@ impl<'a> Translator<'a> {
     }
 
     fn add_repetition(&mut self, (min, max): (u32, Option<u32>)) -> Parsed<()> {
-        // A lazy repetition matches the same whole names as a greedy one.
+        // A further `?` makes the repetition lazy. It is dropped, because that does not change which whole names match.
         self.skip("?");
         if self.follows_repetition {
             return Err("invalid nested repetition operator");
@@ -193,6 +201,7 @@ impl<'a> Translator<'a> {
                 return Err("duplicate capture group name");
             }
         } else if self.skip("?") && self.take_flags()? == ')' {
+            // Flags alone, as in `(?i)`, open no group.
             return Ok(());
         }
 
@@ -232,6 +241,7 @@ impl<'a> Translator<'a> {
         Ok(if is_negated { set.negated() } else { set })
     }
 
+    /// Reads one member of a bracketed set: `[:alpha:]`, a class such as `\d`, a range such as `a-z`, or a character.
     fn take_set_member(&mut self) -> Parsed<CharacterSet> {
         if self.rest.starts_with("[:")
             && let Some(opening_and_name) = self.take_until(":]")
@@ -259,7 +269,7 @@ impl<'a> Translator<'a> {
         let mut set = find(name).ok_or(INVALID_RANGE)?;
 
         if name == "Ll" && self.flags.ignores_case {
-            // RE2/J's table of this class's other cases has only two ASCII letters.
+            // With the flag `i`, RE2/J adds only K and S to the lowercase letters, and not the whole alphabet.
             set.add(CharacterSet::of_pairs("KKSS"));
         } else {
             set = self.folded(set);
@@ -289,8 +299,8 @@ impl<'a> Translator<'a> {
         Ok(Some(if letter.is_ascii_uppercase() { set.negated() } else { set }))
     }
 
-    /// Reads a character or an escape, and returns its code point. The pattern can end before a literal only between
-    /// brackets.
+    /// Reads a character or an escape, and returns its code point. If the pattern has ended, we must be inside an
+    /// unclosed `[`, because no other caller reads at the end.
     fn take_literal(&mut self) -> Parsed<u32> {
         let first = self.take_char().ok_or("missing closing ]")?;
         if first != '\\' {
@@ -303,7 +313,8 @@ impl<'a> Translator<'a> {
             .take(3)
             .take_while(|byte| (b'0'..=b'7').contains(byte))
             .count();
-        // A single digit other than 0 would be a backreference.
+        // Up to three octal digits are a code point. A single digit other than 0 would be a backreference, and is
+        // rejected below.
         if digits > 1 || self.rest.starts_with('0') {
             let (octal, rest) = self.rest.split_at(digits);
             self.rest = rest;

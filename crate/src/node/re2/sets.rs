@@ -2,7 +2,7 @@
 
 use crate::sorting::SharedSort;
 
-// These tables are read by `CharacterSet::of_pairs`.
+// In these tables, each two characters are the first and the last of a range: `09AZ` means `[0-9A-Z]`.
 const WORD: &str = "09AZ__az";
 const LETTERS: &str = "AZaz";
 const POSIX_CLASSES: [(&str, &str); 14] = [
@@ -140,13 +140,14 @@ impl CharacterSet {
     pub fn to_pattern(&self) -> String {
         let mut ranges = String::new();
         for &(first, last) in &self.0 {
-            // regex-lite refuses a surrogate, and no text has one.
+            // regex-lite rejects surrogates, and no text has any, so a bound that is one moves to just outside them.
             let first = u32::from(char::from_u32(first).unwrap_or('\u{e000}'));
             let last = u32::from(char::from_u32(last).unwrap_or('\u{d7ff}'));
             if first <= last {
                 ranges.push_str(&format!(r"\x{{{first:x}}}-\x{{{last:x}}}"));
             }
         }
+        // `[^\s\S]` matches nothing.
         if ranges.is_empty() { r"[^\s\S]".to_owned() } else { format!("[{ranges}]") }
     }
 }

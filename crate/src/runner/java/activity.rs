@@ -23,7 +23,7 @@ const TALLIES_MAX: usize = 20;
 pub(crate) struct Activity {
     /// How many sends have succeeded.
     pub sent: u64,
-    /// How many sends the program has begun.
+    /// How many times the program has called `send`, whatever the result.
     pub sends: u64,
     /// How many records its polls have returned. `None` before the first poll.
     pub received: Option<u64>,
@@ -38,11 +38,12 @@ pub(crate) struct Activity {
     pub(super) may_print_times: bool,
     /// The first thread besides `main` that an exception has ended, and the exception's class.
     pub(super) lost_thread: Option<(String, String)>,
-    /// The first line of each exception that it has printed with its stack trace, or that a future has kept from its
-    /// task.
+    /// The first line of each exception that the program has printed with its stack trace, or that an executor's task
+    /// has thrown into its `Future`.
     pub exceptions: Vec<String>,
     /// The calls that have no result yet, sorted by id.
     pending: VecDeque<(CallId, Pending)>,
+    /// The records and calls whose outcome is final, except for those in `failed_sends` and `unsent`.
     done: Tallies,
     failed_sends: Tallies,
     /// The sends of each transaction that is neither committed nor aborted, by the client's index.
@@ -267,16 +268,21 @@ impl Activity {
     }
 }
 
+/// What has happened to a record, or to a call of a method.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Outcome {
     Sent,
     Aborted,
     Uncommitted,
     SendFailed,
+    /// A send had no result when the program exited.
     Unsent,
     Received,
+    /// A call has returned normally.
     Succeeded,
+    /// A call has thrown.
     Failed,
+    /// A call had no result when the program exited.
     Abandoned,
 }
 
@@ -284,7 +290,7 @@ pub(super) enum Outcome {
 #[derive(Debug, Clone)]
 struct Tally {
     outcome: Outcome,
-    /// The topic of records, or else a method.
+    /// The topic if records are counted, or the method's name if calls are.
     subject: String,
     count: usize,
     /// Distinct values or names to quote. It keeps one more than is quoted, to show that there are others.
@@ -300,6 +306,7 @@ impl Tallies {
         self.add(outcome, topic, &|| Some(value.as_deref().map_or_else(|| "null".to_owned(), display_text)));
     }
 
+    /// Counts one record or call. `example` is called only if the tally has room for another example.
     fn add(&mut self, outcome: Outcome, subject: &str, example: &dyn Fn() -> Option<String>) {
         if let Some(tally) = self.entry(outcome, subject) {
             tally.count += 1;
@@ -320,16 +327,17 @@ impl Tallies {
 
     /// Finds or adds the tally for an outcome and a subject. `None` if there is no room for another.
     fn entry(&mut self, outcome: Outcome, subject: &str) -> Option<&mut Tally> {
-        let known = self
-            .0
-            .iter()
-            .position(|tally| tally.outcome == outcome && tally.subject == subject);
-        let index = known.unwrap_or(self.0.len());
-        if known.is_none() && index < TALLIES_MAX {
-            self.0
-                .push(Tally { outcome, subject: subject.to_owned(), count: 0, examples: Vec::new() });
+        let is_wanted = |tally: &Tally| tally.outcome == outcome && tally.subject == subject;
+        if let Some(index) = self.0.iter().position(is_wanted) {
+            return self.0.get_mut(index);
         }
-        self.0.get_mut(index)
+        if self.0.len() >= TALLIES_MAX {
+            return None;
+        }
+
+        self.0
+            .push(Tally { outcome, subject: subject.to_owned(), count: 0, examples: Vec::new() });
+        self.0.last_mut()
     }
 
     fn sentences(&self) -> Vec<Message> {

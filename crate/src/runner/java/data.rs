@@ -9,6 +9,7 @@ use crate::node::{
     ProducerRecord, TopicPartition,
 };
 
+/// A [`Data::List`] of the given values, each converted with [`ToData`].
 macro_rules! list {
     ($($item:expr),* $(,)?) => { Data::List(vec![$($item.to_data()),*]) };
 }
@@ -27,6 +28,7 @@ impl Arguments {
     }
 }
 
+/// A type that can be read from the interpreter's data. The result is `None` if the data has another type.
 pub(super) trait FromData: Sized {
     fn from_data(data: Data) -> Option<Self>;
 }

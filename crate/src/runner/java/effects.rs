@@ -1,5 +1,7 @@
-//! The native methods behind a fragment's `handle(record)` and `db` (`steplog.app` in `crate/java`), and the
-//! ones that report exceptions.
+//! The native methods behind `handle(record)` and `db`, which a Java listing can use without declaring them
+//! (`steplog.app` in `crate/java`), and the native methods that report exceptions.
+//!
+//! An [`Effect`] is a call of `handle` or `db` that changes something. An injected fault can make such a call throw.
 
 use super::Activity;
 use super::data::{Arguments, ToData};
@@ -25,12 +27,15 @@ pub(super) enum FailingCall {
 }
 
 impl FailingCall {
+    /// Whether this call must throw. The first call after the injection selects the effect that fails, so that only
+    /// retries of that effect fail again.
     fn fails(&mut self, call: &Effect, now: Instant) -> bool {
         if let FailingCall::Next(remaining) = *self {
             *self = FailingCall::Repeated { effect: call.clone(), remaining, until: now + LONG_FAULT };
         }
 
         let FailingCall::Repeated { effect, remaining, until } = self else { return false };
+        // A write to the same row counts as a retry, even with another value.
         let is_same = match (&*effect, call) {
             (Effect::Write { table, key, .. }, Effect::Write { table: other_table, key: other_key, .. }) => {
                 (table, key) == (other_table, other_key)
@@ -101,7 +106,8 @@ impl Effects<'_, '_> {
         Some(Data::Null)
     }
 
-    /// Notes an effect that is complete after `duration`. Returns false if the call must throw instead.
+    /// Records that the program begins an effect, which is complete after `duration`. If an injected fault makes the
+    /// call throw, it records that instead, and returns false.
     fn attempt(&mut self, effect: Effect, duration: Duration) -> bool {
         let throws = self.failing_call.fails(&effect, self.cx.now);
         let operation =
@@ -110,6 +116,8 @@ impl Effects<'_, '_> {
         !throws
     }
 
+    /// Writes or deletes a row. With `replaces`, an existing row with the key is overwritten. With `is_conditional`, the
+    /// write happens only if the row's current value is `expected`.
     fn write_row(&mut self, arguments: &mut Arguments) -> Option<WriteResult> {
         let table: String = arguments.take()?;
         let key: String = arguments.take()?;
@@ -144,6 +152,7 @@ impl Effects<'_, '_> {
 
     /// Commits or rolls back the database transaction, and returns whether it has committed.
     fn end_transaction(&mut self, commits: bool) -> Option<bool> {
+        // A commit without writes changes nothing, so no fault can make it fail.
         let is_empty = !self.cx.database().has_uncommitted_writes();
         if commits && (is_empty || self.attempt(Effect::CommitDatabase, Duration::ZERO)) {
             self.cx.database().commit().ok()?;
@@ -165,6 +174,7 @@ impl Effects<'_, '_> {
         let record =
             ConsumerRecord { partition, offset, timestamp: -1, leader_epoch: -1, key, value, headers: Vec::new() };
 
+        // `index` is `None` if the program declares no processing times.
         let index = offset.unsigned_abs().checked_rem(self.processing.len() as u64);
         let programmed = index.map_or(DEFAULT_PROCESSING_TIME, |index| self.processing[index as usize]);
         let duration = self.cx.processing_time().unwrap_or(programmed);

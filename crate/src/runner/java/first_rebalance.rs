@@ -1,8 +1,11 @@
 //! Notices a program that relies on getting its partitions sooner than Kafka gives them by default.
 //!
-//! Kafka delays an empty classic group's first rebalance by 3 s, and our clusters by less. That only slows down a
-//! program that polls until it has what it needs. One that polls a given number of times, or stops at an empty poll,
-//! gets nothing.
+//! Kafka delays an empty classic group's first rebalance by 3 s, and our clusters by less. A program that polls until it
+//! has what it needs is only slower on Kafka. But a program that polls a fixed number of times, or stops at the first
+//! empty poll, would get no records there.
+//!
+//! The runner therefore follows each consumer's calls, estimates when they would happen on Kafka, and sets
+//! [`FirstRebalance::is_relied_on`] if the program needs its partitions before Kafka would have assigned them.
 
 use crate::experiment::{Experiment, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_REBALANCE_DELAY as DELAY};
 use crate::node::{Command, Duration, Instant, Reply};
@@ -14,11 +17,12 @@ pub(super) struct FirstRebalance {
     is_subscribed: bool,
     /// When Kafka would assign its partitions.
     due_at: Option<Instant>,
-    /// How much longer its polls would have taken without records.
-    saved: Duration,
+    /// The time by which its polls have returned before their timeouts. On Kafka they would have had no records, and
+    /// would have blocked for that much longer.
+    time_saved: Duration,
     /// When the poll in progress times out.
     poll_deadline: Option<Instant>,
-    /// Whether the program has polled in a loop that waits for something.
+    /// Whether the program has made a poll that is not in a loop with a fixed count, and so may wait for records.
     has_waited: bool,
     last_records_at: Option<Instant>,
     is_last_poll_empty: bool,
@@ -27,7 +31,7 @@ pub(super) struct FirstRebalance {
 }
 
 impl FirstRebalance {
-    /// Starts watching a consumer. Returns `None` if one with this configuration waits as long here as on Kafka.
+    /// Starts watching a consumer. Returns `None` if its first rebalance takes as long on this cluster as on Kafka.
     pub fn of(config: &BTreeMap<String, String>, experiment: &Experiment) -> Option<FirstRebalance> {
         let is_classic = config
             .get("group.protocol")
@@ -58,7 +62,7 @@ impl FirstRebalance {
         match reply {
             Reply::Polled { records, .. } => {
                 let deadline = self.poll_deadline.take().unwrap_or(now);
-                self.saved = self.saved + deadline.max(now).since(now);
+                self.time_saved = self.time_saved + deadline.max(now).since(now);
                 self.is_last_poll_empty = records.is_empty();
                 if !records.is_empty() {
                     self.last_records_at = self.last_records_at.max(Some(now));
@@ -74,13 +78,16 @@ impl FirstRebalance {
         self.is_subscribed = false;
     }
 
+    /// Records that the consumer has unsubscribed or closed, or that the program has exited.
     pub fn stopped(&mut self, now: Instant) {
         if self.is_subscribed
-            && let Some(at) = self.last_records_at
+            && let Some(last_records_at) = self.last_records_at
         {
+            // A loop that ends at the first empty poll would end on Kafka before the partitions are assigned.
             let stops_at_empty_poll = self.has_waited && self.is_last_poll_empty;
-            let got_records_early = self.due_at.is_some_and(|due_at| at < due_at);
-            let has_given_up = stops_at_empty_poll && got_records_early && now < at + DELAY;
+            let got_records_early = self.due_at.is_some_and(|due_at| last_records_at < due_at);
+            let stops_soon_after_records = now < last_records_at + DELAY;
+            let has_given_up = stops_at_empty_poll && got_records_early && stops_soon_after_records;
             self.is_relied_on |= has_given_up || self.is_too_early(now);
         }
         self.is_subscribed = false;
@@ -94,6 +101,8 @@ impl FirstRebalance {
         if !self.is_subscribed || self.has_waited || is_in_poll {
             return false;
         }
-        Some(now + self.saved) < self.due_at
+
+        let now_on_kafka = now + self.time_saved;
+        self.due_at.is_some_and(|due_at| now_on_kafka < due_at)
     }
 }

@@ -1,4 +1,5 @@
-//! What a Java program reaches during one time slice: the run's output, its effects, and Kafka clients.
+//! Implements the Java interpreter's [`Host`]. It receives what a program prints, and passes each call of a native method
+//! to [`Effects`] (`handle` and `db`) or to [`KafkaCalls`] (the Kafka clients).
 
 use super::activity::{Activity, Pending};
 use super::data::Arguments;
@@ -23,7 +24,7 @@ const OUTPUT_MAX_MIB: usize = 64;
 /// run.
 const CLIENTS_MAX: usize = 500;
 
-/// What a process has in memory outside the machine.
+/// The state of a Java process that is kept outside the interpreter. It is lost when the process ends.
 #[derive(Debug, Clone, Default)]
 pub(super) struct HostState {
     pub kafka: KafkaCalls,
@@ -33,6 +34,7 @@ pub(super) struct HostState {
     pub failing_call: FailingCall,
 }
 
+/// The host of one program during one time slice.
 pub(super) struct RunHost<'a, 'b> {
     pub cx: &'a mut Context<'b>,
     pub state: &'a mut HostState,
@@ -40,6 +42,7 @@ pub(super) struct RunHost<'a, 'b> {
     /// The lines of the polls that run a given number of times.
     pub counted_polls: &'a [u32],
     pub activity: &'a mut Activity,
+    /// Whether the cluster is steplog's own, and not an external one.
     pub is_own_cluster: bool,
     /// The lines that the page shows. If this is `None`, the caller of the run takes the exact output.
     pub output: Option<&'a mut Output>,
@@ -81,6 +84,7 @@ impl Host for RunHost<'_, '_> {
 
         enter(caller.line, self.cx);
         let mut arguments = Arguments::new(arguments);
+        // Source 0 is the program's own file.
         let line = caller.line.filter(|at| at.source == 0).map(|at| at.line);
         let mut effects = Effects {
             activity: self.activity,
@@ -112,7 +116,8 @@ impl Host for RunHost<'_, '_> {
     }
 }
 
-/// Attributes later orders to the line of `at`. A line of another file, or of the set-up, keeps the previous line.
+/// Attributes the following client commands to the line of `at`, if that is in the program's own file (source 0).
+/// Otherwise they keep the previous line. A [`Location`] counts lines from 1, and the runner from 0.
 pub(super) fn enter(at: Option<Location>, cx: &mut Context<'_>) {
     if let Some(at) = at.filter(|at| at.source == 0) {
         cx.enter_line(at.line.saturating_sub(1));
@@ -176,7 +181,7 @@ impl Clients for ProgramClients<'_, '_> {
             rebalance.called(&command, self.is_counted_poll, self.cx.now);
         }
 
-        let followed = ClientCall::of(&command);
+        let checked_call = ClientCall::of(&command);
         let pending = Pending::of(&command);
         let call = match &mut self.measured {
             Some(measured) => measured.order(client, command, self.cx),
@@ -184,8 +189,8 @@ impl Clients for ProgramClients<'_, '_> {
         };
 
         self.activity.called(call, pending);
-        if let Some(followed) = followed {
-            Operation::Called(call, followed).note(self.line, self.cx);
+        if let Some(checked_call) = checked_call {
+            Operation::Called(call, checked_call).note(self.line, self.cx);
         }
         call
     }

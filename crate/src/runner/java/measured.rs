@@ -1,4 +1,4 @@
-//! Adds the sends and polls of an experiment's Java program to the run's measures, as a script's are.
+//! Records the sends and polls of a Java program in the run's measures, on which the experiment's facts are checked.
 
 use crate::node::{CallId, Command, Reply};
 use crate::ordered::BTreeMap;
@@ -13,16 +13,18 @@ pub(super) struct MeasuredCalls {
 }
 
 impl MeasuredCalls {
-    /// Gives the command to a client of the program.
+    /// Gives the command to a client of the program. If it is a send, it is also recorded.
     pub fn order(&mut self, client: usize, command: Command, cx: &mut Context<'_>) -> CallId {
         let Command::Send(record) = &command else { return cx.order_to(client, command) };
-        let value = identifying_value("", record.key.as_deref(), record.value.as_deref());
+        let interceptor_prefix = "";
+        let value = identifying_value(interceptor_prefix, record.key.as_deref(), record.value.as_deref());
         let id = cx.recorder.add_send(cx.now, &cx.client().name, &record.topic, value);
         let call = cx.order_to(client, command);
         self.sends.insert(call, id);
         call
     }
 
+    /// Records the records that a poll has returned, or the progress of a send.
     pub fn reply(&mut self, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
         let result = match reply {
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {

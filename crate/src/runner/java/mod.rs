@@ -1,7 +1,7 @@
 //! A Java program as a process: it runs the interpreter, and connects it to the run's clock, output and clients.
 //!
-//! The client that the experiment declares for it is down until the program creates one of that kind. Its other clients
-//! are appended to the experiment.
+//! An experiment declares one client for each program. That client is down until the program constructs a client of the
+//! same kind. Any further clients that the program constructs are appended to the experiment.
 
 mod activity;
 mod data;
@@ -61,11 +61,12 @@ pub(super) struct Java {
     compiled: Result<Arc<Compilation>, Vec<CompileError>>,
     /// Whether the reader has added the program. If so, it is no part of the experiment's result.
     is_added: bool,
+    /// Whether [`JavaFault::Jitter`] was injected: the current thread is delayed whenever it stops at a line.
     has_jitter: bool,
     /// See [`JavaFault::AutoCommit`].
     expires_auto_commit: bool,
     state: State,
-    /// Why it has exited with an error, each time.
+    /// The error of each exit with an error, oldest first.
     errors: Vec<Message>,
     /// The output of its last start.
     output: Output,
@@ -87,7 +88,8 @@ enum State {
 struct Jvm {
     machine: Machine,
     host: HostState,
-    /// When it gets Ctrl-C, or after that, when it is killed.
+    /// When the process gets Ctrl-C (its `stop_at`). Once it is interrupted, this is when it is killed if its shutdown
+    /// hooks have not finished.
     deadline: Option<Instant>,
     is_interrupted: bool,
     /// Whether it got Ctrl-C because its `stop_at` had come.
@@ -133,7 +135,7 @@ impl Java {
         if let State::Running(jvm) = &self.state { Some(jvm) } else { None }
     }
 
-    /// When the program can run next. A process that is running again after its end starts at once.
+    /// When the program can run next. After its end, this is asked only if it was restarted, and then it starts at once.
     fn next_run(&self) -> Option<Instant> {
         match &self.state {
             State::New | State::Ended(_) => Some(Instant::ZERO),
@@ -182,8 +184,8 @@ impl Java {
         }));
     }
 
-    /// Clears the output for a new start. The old output is kept, unless the program exited and has no automatic
-    /// restart.
+    /// Clears the output for a new start. After a crash, or an exit of a program that restarts automatically, the old
+    /// output moves to `earlier_output`. After any other exit, all old output is dropped.
     fn rotate_output(&mut self) {
         let output = std::mem::take(&mut self.output);
         match self.ending() {
@@ -214,8 +216,10 @@ impl Java {
             self.errors.push(failure.clone());
         }
 
+        let restarts_automatically = has_exited && !self.source.restart_after.is_empty();
         match failure {
-            Some(_) if has_exited && !self.source.restart_after.is_empty() => self.restart_later(cx),
+            Some(_) if restarts_automatically => self.restart_later(cx),
+            // The failure of a program that the reader has added does not fail the experiment.
             Some(failure) if !self.is_added => cx.fail(failure),
             _ => cx.exit(),
         }
@@ -224,6 +228,7 @@ impl Java {
     /// Schedules the start that follows the latest error. The program ends instead if `restart_after` has no further
     /// pause, or if the pause lasts until `stop_at`.
     fn restart_later(&mut self, cx: &mut Context<'_>) {
+        // The n-th error is followed by the n-th pause.
         let Some(pause) = self.source.restart_after.get(self.errors.len() - 1) else {
             cx.exit();
             return;
@@ -236,7 +241,8 @@ impl Java {
         }
     }
 
-    /// Lets the running process act on the run. `act` returns the line at which it has stopped.
+    /// Calls `act` with the interpreter and its host, and then ends the process if it has exited or must stop. `act`
+    /// returns the line at which the interpreter has paused, if any.
     fn with_host(
         &mut self,
         cx: &mut Context<'_>,
@@ -267,6 +273,7 @@ impl Java {
         }
     }
 
+    /// Tells the page, if it steps through lines, that the program has paused at `at`, or has ended (`None`).
     fn note_stop(&self, at: Option<Location>, cx: &mut Context<'_>) {
         if self.setup.stops_at_lines {
             host::enter(at, cx);
@@ -382,7 +389,7 @@ impl Program for Java {
         }
     }
 
-    /// Stepping stops at a crash, as at an exit.
+    /// Marks the process as killed. The note makes stepping by line stop at a crash, as it does at an exit.
     fn stop(&mut self) -> Option<ProgramNote> {
         if self.ending().is_some() {
             return None;

@@ -1,4 +1,4 @@
-//! What an exercise's checker follows of a Java program.
+//! The operations of a Java program, such as sends, polls and commits, which are recorded for the checker of exercises.
 
 use bytes::Bytes;
 
@@ -16,7 +16,8 @@ pub(crate) enum Operation {
     /// The process has exited with this code, which is `None` if its shutdown hooks did not finish.
     Exited(Option<i32>),
     Called(CallId, ClientCall),
-    /// A call has completed, with the class of its exception if it has failed. A send that has not failed continues.
+    /// A call has completed, with the class of its exception if it has failed. A send ends here only if it has failed;
+    /// otherwise `Acknowledged` follows.
     Completed(CallId, Option<&'static str>),
     /// A send has succeeded. With `acks=0` the offset is −1.
     Acknowledged(CallId, TopicPartition, i64),
@@ -54,6 +55,7 @@ pub(crate) enum Effect {
     CommitDatabase,
 }
 
+/// A call on a Kafka client that matters to the checker.
 #[derive(Debug, Clone)]
 pub(crate) enum ClientCall {
     Poll,

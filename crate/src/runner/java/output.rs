@@ -18,7 +18,7 @@ const LINE_BYTES_MAX: usize = 10_000;
 pub(super) struct Output {
     lines: Arc<VecDeque<(Stream, Arc<str>)>>,
     pub scrollback: Scrollback,
-    /// The last line of each stream, until its line break.
+    /// The incomplete last line of each stream, indexed by [`Stream`].
     open: [String; 2],
     log: Arc<Vec<Arc<ClientLogLine>>>,
 }

@@ -1,5 +1,7 @@
-//! The `on` lines: the callbacks of sends and commits, and the rebalance listener. They run when a reply arrives,
-//! whatever the current statement is.
+//! Runs a script's `on` lines, such as `on error: print "{class}"` below a `send`. They are the callbacks of sends and
+//! commits, and the rebalance listener. They run when a reply arrives, whatever the current statement is.
+//!
+//! `words` are the values of the placeholders in a `print`, such as `{class}`.
 
 use super::cursor::Location;
 use super::scope::Words;
@@ -24,11 +26,12 @@ pub(super) struct Callbacks {
     listener: Option<(CallId, Listener)>,
 }
 
+/// A send or an asynchronous commit, and the statement that has made it.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct InFlight {
     pub call: CallId,
     pub at: Location,
-    /// The id of a send that is in the measures.
+    /// The send's id in the measures. `None` for a commit, and for a send in `repeat forever`, which is not recorded.
     pub send_id: Option<usize>,
 }
 
@@ -71,6 +74,7 @@ impl Callbacks {
         self.subscribed_at = subscribed_at;
     }
 
+    /// Forgets all pending callbacks, but keeps the location of the rebalance listener.
     pub fn clear(&mut self) {
         *self = Callbacks { subscribed_at: self.subscribed_at, ..Callbacks::default() };
     }

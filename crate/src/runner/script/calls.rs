@@ -27,7 +27,8 @@ impl Interrupt {
     }
 }
 
-/// Makes a call and unwraps the expected variant of its reply.
+/// Makes a call and unwraps the expected variant of its reply: `call!(calls, command => Offset)` is the value in
+/// `Reply::Offset`. If the reply has not arrived or is an error, the enclosing function returns an [`Interrupt`].
 macro_rules! call {
     ($calls:expr, $command:expr => $variant:ident) => {
         match $calls.call($command)? {
@@ -43,6 +44,7 @@ impl<'a> Calls<'a> {
         Calls(replies.iter())
     }
 
+    /// Returns the stored reply to this call. Without one, it interrupts the statement so that the call is made.
     pub fn call(&mut self, command: Command) -> Result<&'a Reply, Interrupt> {
         match self.0.next() {
             None => Err(Interrupt::Call(Box::new(command))),

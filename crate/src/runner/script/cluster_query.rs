@@ -1,5 +1,8 @@
-//! An admin client's queries: one whose result is stored, or those of a `wait until`, repeated until its condition
-//! holds. A query may take several requests: `logs` reads each replica separately.
+//! Runs an admin client's queries of the cluster, such as `x = describe(t-0)`, or those that the condition of
+//! `wait until leader(t-0) == 1` needs. The latter are repeated until the condition holds.
+//!
+//! Each query is a [`Question`], and may take several requests. `offsets` lists the earliest offset and then the latest.
+//! `logs` describes the partition, and then, for each replica, lists both offsets and fetches the records.
 
 use crate::checksum::crc32c_append;
 use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};
@@ -22,8 +25,9 @@ pub(super) struct ClusterQuery {
     /// The questions, at least one, which run in order.
     questions: Vec<Question>,
     /// The index of the current question.
-    at: usize,
+    current: usize,
     progress: Progress,
+    /// The request that is in flight, or that will be sent after the backoff.
     command: AdminCommand,
     /// The call in flight; `None` during the backoff.
     call: Option<CallId>,
@@ -36,7 +40,7 @@ pub(super) struct ClusterQuery {
 struct Progress {
     result: QueryResult,
     replicas: Vec<i32>,
-    /// The logs of the first of `replicas`, in the same order. The last one is still being read.
+    /// The logs that were read so far, in the order of `replicas`. The last one is still being read.
     logs: Vec<ReplicaLog>,
 }
 
@@ -45,12 +49,15 @@ struct ReplicaLog {
     log_start: i64,
     log_end: i64,
     high_watermark: i64,
+    /// The CRC-32C of the batches that were read.
     digest: u32,
     /// Each leader epoch with its first offset.
     epochs: Vec<(i32, i64)>,
+    /// The offset of the next fetch.
     next_offset: i64,
 }
 
+/// The log of a replica that does not respond. It is also the initial value, before anything is known.
 const UNAVAILABLE: ReplicaLog =
     ReplicaLog { log_start: -1, log_end: -1, high_watermark: -1, digest: 0, epochs: Vec::new(), next_offset: -1 };
 
@@ -79,11 +86,11 @@ impl ClusterQuery {
         let command = first_command(questions.first()?, cx);
         let call = Some(cx.order(Command::Admin(command.clone())));
         let until = cx.now + REQUEST_TIMEOUT;
-        Some(ClusterQuery { questions, at: 0, progress: Progress::default(), command, call, until })
+        Some(ClusterQuery { questions, current: 0, progress: Progress::default(), command, call, until })
     }
 
     pub fn question(&self) -> &Question {
-        &self.questions[self.at]
+        &self.questions[self.current]
     }
 
     pub fn waits_for(&self, call: CallId) -> bool {
@@ -94,7 +101,8 @@ impl ClusterQuery {
         self.until
     }
 
-    /// Handles the end of the backoff, or a request timeout. Returns as [`ClusterQuery::on_reply`] does.
+    /// Handles the end of the backoff, or a request timeout, by sending the request again. A replica that times out
+    /// counts as unavailable instead. Returns the result of the current question if that completes it.
     pub fn on_timeout(&mut self, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
         let is_for_replica =
             matches!(self.command, AdminCommand::ListOffset { of: Some(_), .. } | AdminCommand::FetchReplica { .. });
@@ -108,7 +116,7 @@ impl ClusterQuery {
 
     /// Returns the result of the current question, or sends its next request.
     pub fn on_reply(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
-        let question = &self.questions[self.at];
+        let question = &self.questions[self.current];
         let partition = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
         match self.progress.next(question.asks, partition, reply) {
             Next::Request(command) => {
@@ -122,9 +130,9 @@ impl ClusterQuery {
 
     /// Sends the first request of the next question. Returns false after the last question.
     pub fn start_next_question(&mut self, cx: &mut Context<'_>) -> bool {
-        let Some(question) = self.questions.get(self.at + 1) else { return false };
+        let Some(question) = self.questions.get(self.current + 1) else { return false };
         let command = first_command(question, cx);
-        self.at += 1;
+        self.current += 1;
         self.request(command, cx);
         true
     }
@@ -133,7 +141,7 @@ impl ClusterQuery {
     pub fn back_off(self, cx: &Context<'_>) -> ClusterQuery {
         let command = first_command(&self.questions[0], cx);
         let until = cx.now + QUERY_INTERVAL;
-        ClusterQuery { at: 0, progress: Progress::default(), command, call: None, until, ..self }
+        ClusterQuery { current: 0, progress: Progress::default(), command, call: None, until, ..self }
     }
 
     fn request(&mut self, command: AdminCommand, cx: &mut Context<'_>) {
@@ -188,6 +196,7 @@ impl Progress {
                 Next::Done
             }
             (QueryKind::Offsets, Reply::Offset(offset)) => {
+                // The first reply is the earliest offset, and the second the latest.
                 let is_first = self.result.is_empty();
                 let field = if is_first { Field::Earliest } else { Field::Latest };
                 self.result.push((field, Value::Int(*offset)));
@@ -243,7 +252,8 @@ impl Progress {
         let Some(partition) = partition else { return self.next_replica(None) };
         let Some((node, log)) = self.current_replica() else { return self.next_replica(Some(partition)) };
 
-        if log.log_start < 0 {
+        let is_start_known = log.log_start >= 0;
+        if !is_start_known {
             log.log_start = offset;
             return Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: Some(node) });
         }

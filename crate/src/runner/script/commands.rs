@@ -15,9 +15,11 @@ use crate::script::program::plugins::prefix_of;
 use crate::script::program::{Datum, Number, RawSend, SendRecord, StartAt};
 use crate::script::suffix::Suffix;
 
+/// Executes a `send` statement: records it in the measures, and gives it to the producer.
 pub(super) fn send(send: &SendRecord, source: &Source, scope: &Scope, cx: &mut Context<'_>) -> InFlight {
     let record = record_to_send(send, scope, cx.suffix);
 
+    // Every replica stores the record, so the memory limit counts it once for each.
     let topic = cx.experiment.topics.iter().find(|topic| topic.name == send.topic);
     let replicas = topic.map_or(1, |topic| usize::from(topic.replication_factor.unsigned_abs()));
     cx.recorder.add_bytes(
@@ -43,6 +45,7 @@ fn record_to_send(send: &SendRecord, scope: &Scope, suffix: &Suffix) -> Producer
         let datum = datum.as_ref()?;
         Some(Bytes::from(datum.padded(scope.fill(&datum.text))))
     };
+    // A timestamp that counts grows by 1 ms in each iteration of the enclosing loop.
     let added_ms = if send.timestamp_counts { scope.cursor.location().iteration } else { 0 };
 
     ProducerRecord {
@@ -68,6 +71,7 @@ fn payload_bytes(record: &ProducerRecord) -> usize {
     size(&record.key) + size(&record.value) + header_bytes
 }
 
+/// Executes a `produce_raw` statement, which sends a Produce request with the header fields that the script gives.
 pub(super) fn produce_raw(raw: &RawSend, scope: &Scope, cx: &mut Context<'_>) -> CallId {
     let iteration = i64::try_from(scope.cursor.location().iteration).unwrap_or(0);
     let topic = cx.suffix.topic(raw.instead.as_ref().unwrap_or(&raw.topic));

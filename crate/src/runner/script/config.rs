@@ -1,4 +1,4 @@
-//! The settings that a program prints, and the clients that it only constructs.
+//! Implements the script statements `print config` and `construct`, which only validates a client's config.
 
 use crate::client::{AdminConfig, ConfigError, ConsumerSettings, ProducerSettings, ShareConsumerSettings};
 use crate::experiment::{Client, ClientKind};

@@ -9,6 +9,7 @@ use crate::ordered::BTreeMap;
 use crate::runner::context::Context;
 use crate::script::program::{ConsumerCall, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, TransactionCall};
 
+/// Makes the calls of a consumer statement. It is run again after each reply, as [`super::calls`] describes.
 pub(super) fn consumer_calls(
     statement: &ConsumerCall,
     source: &Source,
@@ -22,7 +23,7 @@ pub(super) fn consumer_calls(
             .any(|on| handles(source, scope.cursor.location(), *on));
         Command::Subscribe { to, listener }
     };
-    // Without offsets, a commit takes the consumer's positions.
+    // `None` makes the commit use the consumer's positions, which are the offsets after the polled records.
     let explicit = |offsets: &Offsets| match offsets {
         Offsets::Polled => None,
         _ => Some(offsets_to_commit(offsets, scope, cx)),
@@ -56,6 +57,7 @@ pub(super) fn consumer_calls(
     calls.call(command).map(|_| ())
 }
 
+/// Polls once, and repeats the statement unless the goal is reached.
 fn poll_until(goal: &PollGoal, scope: &Scope, cx: &Context<'_>, calls: &mut Calls<'_>) -> Result<(), Interrupt> {
     calls.call(Command::Poll { timeout: POLL_UNTIL_TIMEOUT })?;
     let is_done = match goal {
@@ -86,6 +88,7 @@ pub(super) fn transaction_calls(
     calls.call(Command::Transaction(command)).map(|_| ())
 }
 
+/// The offset to commit for each partition, which is the offset after the last of the selected records.
 fn offsets_to_commit(offsets: &Offsets, scope: &Scope, cx: &Context<'_>) -> Vec<(TopicPartition, i64)> {
     let records = match offsets {
         Offsets::Explicit(partition, offset) => return vec![(cx.suffix.partition(partition), *offset)],
@@ -102,6 +105,7 @@ fn offsets_to_commit(offsets: &Offsets, scope: &Scope, cx: &Context<'_>) -> Vec<
         .collect()
 }
 
+/// Whether the consumer has partitions, and its position in each has reached the end offset.
 fn is_caught_up(calls: &mut Calls<'_>) -> Result<bool, Interrupt> {
     let partitions = call!(calls, Command::Assignment => Assignment).clone();
     if partitions.is_empty() {

@@ -1,4 +1,7 @@
-//! Control flow: the next statement, and the loops around it.
+//! A script's control flow: the next statement, and the loops that contain it.
+//!
+//! A script is a flat list of steps. A block begins with a *head* step, such as `repeat` or `if`, and ends with an `End`
+//! step that has the index of its head.
 
 use super::Source;
 use crate::node::Duration;
@@ -32,6 +35,7 @@ pub(super) struct Location {
 }
 
 impl Cursor {
+    /// The statement that is being executed, which is the one before `next_step`.
     pub fn location(&self) -> Location {
         Location { step: self.next_step.saturating_sub(1), iteration: self.iteration().unwrap_or(0) }
     }
@@ -66,6 +70,7 @@ impl Cursor {
         self.next_step = self.location().step;
     }
 
+    /// Moves the cursor back to the last step, if an edit has made the script too short for its position.
     pub fn keep_within(&mut self, source: &Source) {
         self.next_step = self.next_step.min(source.steps.len().saturating_sub(1));
     }
@@ -82,7 +87,8 @@ impl Cursor {
         self.next_step = target;
     }
 
-    /// Runs the first line of a block: enters the block or skips it. `holds` is the value of its condition.
+    /// Runs the head of a block: enters the block or skips it. `holds` is the value of the head's condition, if it has
+    /// one. `record_count` is the number of records that a `for each record` would visit.
     pub fn enter_block(&mut self, head: &StatementKind, holds: Option<bool>, record_count: usize) {
         let enters = match head {
             StatementKind::ForEachRecord { .. } => record_count > 0,
@@ -109,6 +115,7 @@ impl Cursor {
     /// `repeat until` holds. Returns the pause before the next statement.
     pub fn end_block(&mut self, source: &Source, head: usize, is_done: bool, record_count: usize) -> Duration {
         let opener = source.steps.get(head).map(|step| &step.what);
+        // After one branch of an `if` has run, the remaining branches are skipped.
         if let Some(StatementKind::If { .. } | StatementKind::Else { .. }) = opener {
             self.next_step = source.statement_end(head) + 1;
         }
@@ -122,6 +129,7 @@ impl Cursor {
         };
 
         if !repeats {
+            // Jumping to the step after the loop drops the loop's state.
             self.jump(source, self.next_step);
             return Duration::ZERO;
         }

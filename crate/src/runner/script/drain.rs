@@ -1,5 +1,8 @@
 //! `drain(topic)`: reads every partition from its beginning to the end offset it had at the start. In every run mode,
 //! this is how a run measures which records are in the log.
+//!
+//! A drain makes one consumer call at a time, in the order of [`Phase`]: it counts the partitions, assigns them, seeks
+//! to their beginnings, lists their end offsets, and then polls until each has reached its end offset.
 
 use crate::message::{Message, message};
 use crate::node::{CallId, Command, ConsumerRecord, Duration, FetchedBatch, Instant, Reply, SeekTo, TopicPartition};
@@ -23,14 +26,18 @@ pub(super) struct Drain {
     phase: Phase,
     partitions: Vec<TopicPartition>,
     /// The end offset of each unfinished partition.
-    missing: BTreeMap<TopicPartition, i64>,
-    /// The offset after the batch that reaches that end offset, once it is fetched.
-    last_batches: BTreeMap<TopicPartition, i64>,
+    unfinished: BTreeMap<TopicPartition, i64>,
+    /// For each partition whose last batch has been fetched, the offset after that batch. The last batch is the one
+    /// that reaches the end offset.
+    last_batch_ends: BTreeMap<TopicPartition, i64>,
+    /// When a poll last returned a batch.
     last_batch_at: Instant,
+    /// What goes into the measures at the end.
     read: Drained,
     records: Vec<ConsumerRecord>,
 }
 
+/// The call whose reply the drain waits for.
 #[derive(Debug, Clone, Copy, Default)]
 enum Phase {
     #[default]
@@ -40,7 +47,8 @@ enum Phase {
     Seek(usize),
     EndOffsets,
     Poll,
-    /// After an empty poll: markers and aborted records advance the position without returning anything.
+    /// Reading a position after an empty poll. A partition may have ended with transaction markers or aborted records,
+    /// which advance the position although the poll returns nothing.
     Position,
 }
 
@@ -67,7 +75,7 @@ impl Drain {
             (Phase::Assign, Reply::Done) => self.seek(0),
             (Phase::Seek(done), Reply::Done) => self.seek(done + 1),
             (Phase::EndOffsets, Reply::Offsets(ends)) => {
-                self.missing = ends.iter().filter(|(_, end)| *end > 0).cloned().collect();
+                self.unfinished = ends.iter().filter(|(_, end)| *end > 0).cloned().collect();
                 self.last_batch_at = cx.now;
                 self.poll()
             }
@@ -84,10 +92,15 @@ impl Drain {
                 if records.is_empty() { self.check_position() } else { self.poll() }
             }
             (Phase::Position, Reply::Offset(position)) => {
-                if self.missing.first_key_value().is_some_and(|(_, end)| position < end) {
+                // This is the position in the first unfinished partition.
+                if self
+                    .unfinished
+                    .first_key_value()
+                    .is_some_and(|(_, end)| position < end)
+                {
                     self.poll()
                 } else {
-                    self.missing.pop_first();
+                    self.unfinished.pop_first();
                     self.check_position()
                 }
             }
@@ -102,7 +115,7 @@ impl Drain {
     }
 
     pub fn is_complete(&self) -> bool {
-        matches!(self.phase, Phase::Poll | Phase::Position) && self.missing.is_empty()
+        matches!(self.phase, Phase::Poll | Phase::Position) && self.unfinished.is_empty()
     }
 
     /// Adds what the drain has read to the measures, and returns the records.
@@ -132,7 +145,7 @@ impl Drain {
 
     /// Requests the position in the first unfinished partition.
     fn check_position(&mut self) -> Command {
-        let Some((partition, _)) = self.missing.first_key_value() else { return self.poll() };
+        let Some((partition, _)) = self.unfinished.first_key_value() else { return self.poll() };
         self.phase = Phase::Position;
         Command::Position { partition: partition.clone() }
     }
@@ -140,13 +153,14 @@ impl Drain {
     fn add_polled(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch], cx: &mut Context<'_>) {
         for record in records {
             // Records at or after the end offset were written after the drain started.
-            let end = self.missing.get(&record.partition);
+            let end = self.unfinished.get(&record.partition);
             if end.is_none_or(|end| record.offset >= *end) {
                 continue;
             }
 
             match cx.recorder.id_of(record, cx.suffix) {
                 Some(id) => self.read.ids.push(id),
+                // The programs of this run have not sent the record.
                 None => self.read.strangers += 1,
             }
             cx.recorder.add_bytes_of(record);
@@ -154,7 +168,7 @@ impl Drain {
         }
 
         for batch in batches {
-            if !self.missing.contains_key(&batch.partition) {
+            if !self.unfinished.contains_key(&batch.partition) {
                 continue;
             }
             let partition = TopicPartition { topic: self.name.clone(), ..batch.partition };
@@ -168,25 +182,27 @@ impl Drain {
         }
     }
 
-    /// Removes the finished partitions from `missing`. The records of one batch may span several polls, and the last
+    /// Removes the finished partitions from `unfinished`. The records of one batch may span several polls, and the last
     /// offsets of a batch may have no records.
     fn remove_finished(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch]) {
         for fetched in batches {
             if let Ok(batch) = Batch::new(&fetched.bytes)
-                && let Some(end) = self.missing.get(&fetched.partition)
+                && let Some(end) = self.unfinished.get(&fetched.partition)
                 && batch.next_offset() >= *end
             {
-                self.last_batches
+                self.last_batch_ends
                     .insert(fetched.partition.clone(), batch.next_offset());
             }
         }
 
-        // A partition whose last batch is fetched stays only if this poll has stopped before the end of that batch.
-        let Drain { missing, last_batches, .. } = self;
-        missing.retain(|partition, _| {
-            let Some(next) = last_batches.get(partition) else { return true };
-            let last = records.iter().rfind(|record| record.partition == *partition);
-            last.is_some_and(|last| last.offset + 1 < *next)
+        let Drain { unfinished, last_batch_ends, .. } = self;
+        unfinished.retain(|partition, _| {
+            // The partition's last batch has not been fetched yet.
+            let Some(batch_end) = last_batch_ends.get(partition) else { return true };
+
+            // It has been fetched. More records can follow only if this poll has stopped inside that batch.
+            let last_record = records.iter().rfind(|record| record.partition == *partition);
+            last_record.is_some_and(|record| record.offset + 1 < *batch_end)
         });
     }
 }

@@ -30,6 +30,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         Interpreter { source: script.source(cx.experiment), script, cx }
     }
 
+    /// Starts the next statement. After the last one, the script waits for its worker threads, and then exits.
     pub fn run_line(&mut self) -> State {
         if let Some(step) = self.script.scope.cursor.advance(self.source) {
             self.cx.enter_line(step.line);
@@ -62,6 +63,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
             StatementKind::End { head } => sleep(scope.end_block(source, *head as usize, cx), cx),
             StatementKind::Use { .. } => State::Ready,
             StatementKind::Crash => {
+                // The script continues at its next `restart`, or ends if it has none.
                 let restart = source.restart_after(scope.cursor.location().step);
                 scope.cursor.jump(source, restart.unwrap_or(source.steps.len()));
                 self.kill();
@@ -77,7 +79,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
             StatementKind::Workers(call) => self.workers_call(call),
             StatementKind::Database(call) => match tables::run(call, source, scope, cx) {
                 Ok(()) => State::Ready,
-                Err(error) => self.throw_own("SQLException", &error),
+                Err(error) => self.throw_message("SQLException", &error),
             },
             StatementKind::Row(row) => {
                 tables::insert(row, source, scope, cx);
@@ -216,6 +218,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
 
     // --- statements of several calls ---
 
+    /// Starts a consumer statement, and registers its `on` lines if they are a rebalance listener or a commit callback.
     fn start_consumer_call(&mut self, statement: &ConsumerCall) -> State {
         let state = self.run_calls(Vec::new());
         let has_commit_callback = self.cx.client().kind == ClientKind::Consumer;
@@ -261,6 +264,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         self.complete_call(error.as_ref())
     }
 
+    /// Runs the current statement from its start, with the replies that it has received so far.
     fn evaluate(&self, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
         let scope = &self.script.scope;
         match self.statement() {
@@ -292,12 +296,13 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     /// Continues a query of the cluster. `result` is that of the current question, if it has one yet.
     fn continue_query(&mut self, mut query: ClusterQuery, result: Option<Result<QueryResult, Exception>>) -> State {
         let Some(result) = result else { return State::Querying(query) };
+        // A query such as `x = describe(t-0)` stores its result, and is complete.
         if self.result_name().is_some() {
             let error = self.store_if_ok(result);
             return self.complete_call(error.as_ref());
         }
 
-        // `wait until` retries after any error.
+        // This is a `wait until`. It starts again after a backoff if a query fails, or if its condition does not hold.
         let has_succeeded = result.is_ok();
         self.cx.recorder.set_asked(query.question(), result.ok());
         if has_succeeded && query.start_next_question(self.cx) {
@@ -311,6 +316,8 @@ impl<'s, 'a> Interpreter<'s, 'a> {
 
     // --- processing records ---
 
+    /// Executes `handle`: counts the current record, or `all` polled records, as processed. The script then sleeps if
+    /// the reader has set a processing time.
     fn handle(&mut self, all: bool) -> State {
         let Some(list) = self.result_name() else { return State::Ready };
         let scope = &self.script.scope;
@@ -322,7 +329,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
             Vec::from_iter(scope.current_delivery())
         };
 
-        // The program of a consumer that the reader has added was not there at the start.
+        // If the reader has added this consumer during the run, its list does not exist yet.
         self.cx.recorder.declare_list(list, self.cx.experiment);
         for &(record, delivery_count) in &deliveries {
             self.cx.add_processed(list, record.clone(), delivery_count);
@@ -424,16 +431,17 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         State::Ready
     }
 
+    /// Completes a `construct` statement, given the error of its config.
     fn complete_construct(&mut self, error: Option<ConfigError>) -> State {
-        /// The class of an error that Kafka does not have.
+        /// The exception class for a config that Kafka accepts and steplog does not support.
         const REFUSED: &str = "Refused";
         match error {
             None => self.complete_call(None),
             Some(ConfigError::Thrown(thrown)) => self.complete_call(Some(&thrown)),
-            Some(ours) if handles(self.source, self.script.scope.cursor.location(), On::Error) => {
-                self.complete_call(Some(&Exception::new(REFUSED, ours.to_string())))
+            Some(unsupported) if handles(self.source, self.script.scope.cursor.location(), On::Error) => {
+                self.complete_call(Some(&Exception::new(REFUSED, unsupported.to_string())))
             }
-            Some(ours) => self.throw_own(REFUSED, &ours.to_message()),
+            Some(unsupported) => self.throw_message(REFUSED, &unsupported.to_message()),
         }
     }
 
@@ -442,8 +450,8 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         self.catch_or_fail(words, exception_message(exception, self.cx.suffix, self.cx.experiment))
     }
 
-    /// Throws an exception whose text is ours. A program that catches it gets the English text.
-    fn throw_own(&mut self, class: &'static str, message: &Message) -> State {
+    /// Throws an exception with a translatable message of steplog's. A script that catches it gets the English text.
+    fn throw_message(&mut self, class: &'static str, message: &Message) -> State {
         let words = exception_words(&Exception::new(class, message.to_string()), self.cx);
         self.catch_or_fail(words, Message::verbatim(class).with_detail(message))
     }

@@ -45,6 +45,7 @@ enum State {
     Waiting {
         until: Instant,
     },
+    /// A `wait for`, until the program of this client has ended.
     WaitingFor {
         client: usize,
     },
@@ -105,6 +106,7 @@ impl Script {
             return None;
         };
 
+        // The number of distinct keys: the modulus of a key template that has one, 1 for any other key, 0 without a key.
         let keys = match &send.key {
             Some(key) => key
                 .text

@@ -1,4 +1,6 @@
-//! The client calls of each query, and the fields of its result.
+//! Executes the script queries that describe a group, a transaction or a partition's markers, or read a consumer's state.
+//!
+//! Each function makes its client calls through [`Calls`], and returns the fields of the result that the script stores.
 
 use bytes::Bytes;
 
@@ -53,6 +55,7 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
     })
 }
 
+/// Describes a group: its state, its members sorted by client id, and its offsets and lags sorted by partition.
 fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
     let offsets = description.offsets::<Interrupt>(&group, |list| Ok(call!(calls, Admin(list) => Offsets).clone()))?;
@@ -63,6 +66,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
         .collect();
     committed.shared_sort_by_key(|&(partition, ..)| (suffix.strip(&partition.topic), partition.partition));
 
+    // Where the coordinator reports no lag, it is the distance from the committed offset to the latest one.
     let mut lag = Vec::new();
     for &(partition, offset, reported) in &committed {
         lag.push(match reported {
@@ -92,6 +96,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
     ])
 }
 
+/// Describes the commit and abort markers in a partition's log.
 fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let (batches, high_watermark) = read_log(&partition, calls)?;
     let last_stable_offset = *call!(calls, Admin(AdminCommand::LastStableOffset { partition }) => Offset);
@@ -115,7 +120,7 @@ fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResu
     ])
 }
 
-/// The state in each of an id's records in the transaction log.
+/// The states that a transactional id has had, oldest first, as read from its records in the transaction log.
 fn transaction_states(id: &str, calls: &mut Calls<'_>) -> Result<Vec<String>, Interrupt> {
     let topic = TRANSACTION_STATE_TOPIC.to_string();
     let partitions = *call!(calls, Admin(AdminCommand::CountPartitions { topic: topic.clone() }) => Partitions);
@@ -170,6 +175,7 @@ fn read_log(partition: &TopicPartition, calls: &mut Calls<'_>) -> Result<(Vec<Ba
         let fetch = AdminCommand::FetchReplica { partition: partition.clone(), offset, of: leader };
         let read = call!(calls, Admin(fetch) => Replica);
         batches.extend(Batches::new(read.records.clone()).map_while(Result::ok));
+        // Fetch again as long as the last fetch has made progress and the high watermark is not reached.
         match batches.last().map(Batch::next_offset) {
             Some(next) if offset < next && next < read.high_watermark => offset = next,
             _ => return Ok((batches, read.high_watermark)),

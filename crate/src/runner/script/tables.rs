@@ -1,4 +1,4 @@
-//! The database statements.
+//! Executes a script's database statements, such as `db.insert` and `db.save_offset`.
 
 use super::Source;
 use super::scope::Scope;

@@ -1,4 +1,6 @@
-//! The commands that the Java classes order, by name.
+//! Builds a client [`Command`] from the name and the arguments that the library's Java classes pass to `order`.
+//!
+//! Each `args.take()` consumes the next argument, so the fields are listed in the order in which Java passes them.
 
 use crate::node::{
     AdminCommand, Command, ExtendedAdminCommand, ExtendedCommand, FetchedBatch, SeekTo, SubscribeTo, TransactionCommand,

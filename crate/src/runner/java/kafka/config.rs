@@ -1,4 +1,5 @@
-//! The clients' config keys as Kafka's ConfigDef has them. A Java program passes objects, so their types matter.
+//! The names, types and defaults of the clients' config keys, as in Kafka's ConfigDef. A Java program can pass an
+//! `Integer` or a `Class` as a value, so the Java side needs each key's type.
 
 use crate::client::ConfigError;
 use crate::client::config::KnownKey;
@@ -8,7 +9,8 @@ use crate::message::{Argument, Message};
 use crate::node::Exception;
 use crate::runner::java::data::{ToData, list};
 
-/// The keys whose type does not follow from their default, as prefixes or suffixes.
+/// The types of the keys whose type cannot be inferred from their default value. Each type is listed with prefixes or
+/// suffixes of its keys: `.backoff.ms` makes `retry.backoff.ms` a `LONG`. The first match applies.
 #[rustfmt::skip]
 const TYPES: &[(&str, &[&str])] = &[
     ("STRING", &["acks"]),
@@ -51,7 +53,8 @@ pub(super) fn known_keys(kind: ClientKind) -> Data {
     )
 }
 
-/// What the client's constructor throws. Fails for a value that Kafka accepts and our clients do not support.
+/// Validates a config, and returns the exception that Kafka's constructor would throw, if any. It returns an error for a
+/// value that Kafka accepts and our clients do not support.
 pub(super) fn validate(kind: ClientKind, pairs: Vec<(String, String)>) -> Result<Option<Exception>, Message> {
     match kind.config_error(&pairs.into_iter().collect()) {
         None => Ok(None),

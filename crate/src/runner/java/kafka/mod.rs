@@ -1,7 +1,7 @@
 //! The native methods of the library's Kafka classes (`steplog.Channel` in `crate/java/steplog`).
 //!
-//! A Java thread orders a command, and then takes replies until there are none and parks. The next reply of that client
-//! wakes it. Which call a reply belongs to is left to the Java side.
+//! A Java thread gives a client a command with `order`. It then calls `take` until the client's mailbox has no reply
+//! left, and parks. The next reply of that client wakes the thread. The Java side matches the replies with the calls.
 
 mod commands;
 mod config;

@@ -48,7 +48,7 @@ pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
     Some(("result", result))
 }
 
-/// Converts the records of a poll. A record's timestamp type is only in its batch.
+/// Converts the records of a poll. A [`ConsumerRecord`] has no timestamp type, so that is looked up in its batch.
 fn polled(records: &[ConsumerRecord], batches: &[FetchedBatch], delivery_counts: &[i16]) -> Data {
     let append_time_ranges: Vec<_> = batches
         .iter()
