@@ -1,4 +1,4 @@
-// Unit and documentation tests are native, so `wasm-pack test` finds none. This must precede the example below.
+// The tests run only natively, so for `wasm-pack test` the crate is empty. This attribute must precede the doc example.
 #![cfg(not(all(target_arch = "wasm32", any(test, doctest))))]
 //! A Kafka you can step through.
 //!

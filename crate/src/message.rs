@@ -11,7 +11,8 @@ use serde::ser::{Serialize, SerializeStruct, Serializer};
 include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 
 /// Creates a message from the catalogs: `message!("unknown-key", key, table = name)`. The arguments are in the order of
-/// their first use in the English text, and are borrowed, as by `format!`.
+/// their first use in the English text, and are borrowed, as by `format!`. `key` alone is short for `key = key`; the
+/// two `@value` rules implement that.
 macro_rules! message {
     (@value $name:ident) => { $name };
     (@value $name:ident $value:expr) => { $value };
@@ -43,7 +44,8 @@ pub(crate) enum Language {
 pub(crate) struct Id(u16);
 
 impl Id {
-    /// The message with exactly this signature, which is the id and the names of the arguments, separated by spaces.
+    /// The message with exactly this signature. A signature is the id and the names of the arguments, separated by
+    /// spaces, such as `with-detail subject detail`.
     pub(crate) const fn of(signature: &str) -> Option<Id> {
         match Id::named(signature) {
             Some(id) if SIGNATURES[id.0 as usize].len() == signature.len() => Some(id),
@@ -53,13 +55,15 @@ impl Id {
 
     /// The message whose signature begins with these words.
     pub(crate) const fn named(words: &str) -> Option<Id> {
-        // `SIGNATURES` is sorted. The standard searches and comparisons cannot run in a constant.
+        // A binary search of the sorted `SIGNATURES`. It is written out because the standard one cannot run in a
+        // constant.
         let wanted = words.as_bytes();
         let mut low = 0;
         let mut high = SIGNATURES.len();
         while low < high {
             let middle = (low + high) / 2;
             let known = SIGNATURES[middle].as_bytes();
+            // The length of the common prefix.
             let mut common = 0;
             while common < known.len() && common < wanted.len() && known[common] == wanted[common] {
                 common += 1;
@@ -151,7 +155,8 @@ impl Message {
     }
 }
 
-/// A message's template. English has a second one for a count of 1.
+/// The text of a message with placeholders for its arguments. An English message can have a singular form, which is
+/// used if its count is 1.
 fn template(Id(id): Id, arguments: &[Message], language: Language) -> &'static str {
     if language == Language::English {
         for &(singular_id, count_argument, singular) in ENGLISH_SINGULARS {
@@ -165,7 +170,8 @@ fn template(Id(id): Id, arguments: &[Message], language: Language) -> &'static s
 
 /// Replaces U+0001 to U+0008 in a template with the first to eighth argument.
 ///
-/// In Chinese a space stands only beside Latin text, so one beside an argument is dropped between Chinese characters.
+/// Chinese text has a space only next to Latin text. A template has spaces around its arguments, so such a space is
+/// dropped if it would stand between two Chinese characters.
 fn fill(mut template: &str, arguments: &[Message], language: Language) -> String {
     let is_chinese = |c: char| language == Language::Chinese && matches!(c, '\u{3001}'..='\u{9fff}' | '！'..='？');
     let mut text = String::new();
@@ -243,7 +249,7 @@ impl Argument for std::io::Error {
     }
 }
 
-/// A released error type, whose fields hold only English, with its text in every language.
+/// An error of a released type, whose fields hold only English text, together with a message that has every language.
 pub(crate) struct Localized<E> {
     pub error: E,
     pub message: Message,

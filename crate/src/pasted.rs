@@ -1,7 +1,7 @@
 //! Characters that get into text when it is copied from a web page or from Markdown, or typed with an input method.
 //!
-//! Such characters are valid in many places, so they are never an error by themselves. But when a text that contains one
-//! is rejected, the error message points the character out as the likely cause.
+//! Such characters are valid in many places, so they are never an error by themselves. But when a text that contains
+//! one is rejected, the error message points the character out as the likely cause.
 
 use std::fmt;
 
@@ -25,7 +25,8 @@ pub(crate) fn with_line_feeds(text: &str) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
-/// A suspect character or sequence. Its message completes a sentence such as "the value has …", and includes the remedy.
+/// A suspect character or sequence. Its message completes a sentence such as "the value has …", and includes the
+/// remedy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Pasted {
     Invisible(char),

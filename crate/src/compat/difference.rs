@@ -1,5 +1,5 @@
-//! Finds where the timelines of two branches first differ: at the first mark that one has and the other lacks, or has at
-//! another time.
+//! Finds where the timelines of two branches first differ: at the first mark that one has and the other lacks, or has
+//! at another time.
 
 use crate::history::kinds::MarkKind;
 use crate::history::story::{Mark, Story};

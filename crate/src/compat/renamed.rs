@@ -14,7 +14,10 @@ use crate::record::{Batch, RecordError};
 use crate::runner::Programs;
 use crate::sim::{InvariantViolation, Invariants, Machine, ProcessId, ProcessRun, World, WriteId};
 
-/// Defines hidden methods that call their replacements. The brackets hold how `self` is borrowed.
+/// Defines hidden methods that call their replacements.
+///
+/// Each row is `old_name => new_name[borrow](parameters) -> result;`. The borrow is `&` for `&self`, `&mut` for
+/// `&mut self`, and empty for `self`.
 macro_rules! renamed {
     ($($old:ident => $new:ident[$($borrow:tt)*]($($name:ident: $type:ty),*) $(-> $result:ty)?;)*) => {$(
         #[doc(hidden)]

@@ -1,4 +1,6 @@
-//! A partition's replicas at the position, for the released methods that return them.
+//! Looks up a partition's replicas and leader at a run's current position, for the released methods that return them.
+//!
+//! A `partition` is an index into the partitions that the story shows.
 
 use crate::broker::PartitionEnds;
 use crate::controller::PartitionRegistration;
@@ -14,7 +16,7 @@ impl Run {
         let shown = self.story().partitions.get(partition)?;
         let (ends, process) = self.leader(partition)?;
 
-        // Reading mutates the disk, so it uses a clone. The clone shares the file contents.
+        // Opening a file needs a mutable disk, so this reads from a clone, which shares the file contents.
         let mut disk = self.lab().world().machine(process)?.as_server()?.disk().clone();
         let base_offset = ends.active_segment?;
         let directory = log_directory_name(&shown.topic, shown.partition);

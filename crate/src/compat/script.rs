@@ -1,4 +1,5 @@
-//! The parsers of scripts, with their errors as English text.
+//! The released parsers of scripts and expressions. Each calls the current parser, and converts its error to English
+//! text.
 
 use crate::message::Message;
 use crate::node::{ConsumerRecord, TopicPartition};
@@ -97,6 +98,7 @@ impl<'a> Cursor<'a> {
 impl Template {
     /// Fills the template like [`Template::fill`], with a record's fields. A null key, value or header is empty.
     pub fn fill_for(&self, iteration: u64, record: &ConsumerRecord) -> String {
-        self.fill_with(iteration, &[], Some((record, 0)))
+        let delivery_count = 0;
+        self.fill_with(iteration, &[], Some((record, delivery_count)))
     }
 }

@@ -1,4 +1,5 @@
-//! The sequence view with each mark as a kind, two numbers and a text.
+//! The sequence diagram in its released form, in which each mark (an event on a lane) is a kind, two numbers (`a` and
+//! `b`) and a text. This file converts the current typed view (`typed`) to that form.
 
 use serde::Serialize;
 
@@ -56,6 +57,8 @@ pub struct MarkView {
 impl Story {
     /// The text that a mark refers to, if it has one.
     pub(super) fn text_of(&self, mark: &Mark) -> Option<&str> {
+        // A mark stores the id of its text in one of its numbers. `Failed`, and all kinds from `GroupState` on, use
+        // `b`.
         match mark.kind {
             MarkKind::Configured => self.string(mark.a),
             kind if kind == MarkKind::Failed || kind as u8 >= MarkKind::GroupState as u8 => self.string(mark.b),

@@ -1,4 +1,4 @@
-//! Maps and sets backed by sorted vectors. Use [`crate::ordered`] instead.
+//! The released maps and sets that are backed by sorted vectors. New code uses [`crate::ordered`] instead.
 
 use std::borrow::Borrow;
 use std::fmt;
@@ -41,7 +41,10 @@ fn indices<T, K: Borrow<Q>, Q: Ord + ?Sized>(
     start.min(end)..end
 }
 
-/// What the map and the set have in common. `$parts` destructures an entry into the arguments of `insert`.
+/// Implements what the map and the set have in common.
+///
+/// The arguments are the type, its type parameters, the type of an entry, the `Formatter` method that prints it, and a
+/// pattern for an entry followed by the arguments that are passed to `insert`.
 macro_rules! collection {
     (
         $name:ty, [$key:ident $(, $value:ident)?], $entry:ty, $debug:ident,
@@ -95,7 +98,8 @@ macro_rules! collection {
 collection!(BTreeMap<K, V>, [K, V], (K, V), debug_map, (key, value) => key, value);
 collection!(BTreeSet<T>, [T], T, debug_set, item => item);
 
-/// An iterator over a map's entries in ascending order, and the reference to a map that turns into it.
+/// Defines the iterator `$name` over a map's entries, and implements `IntoIterator` for a reference to the map by
+/// calling `$method`. With `mut`, the reference and the values are mutable.
 macro_rules! map_iterator {
     ($name:ident, $method:ident $(, $mutable:tt)?) => {
         pub struct $name<'a, K, V>(std::slice::$name<'a, (K, V)>);

@@ -1,4 +1,4 @@
-//! The state of groups, transactions and applications at a viewer's position.
+//! The released `Viewer::state`: the state of groups, transactions and applications at a viewer's current position.
 
 use bytes::Bytes;
 use serde::Serialize;

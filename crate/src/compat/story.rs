@@ -1,4 +1,5 @@
-//! Stories of whole runs, and summaries of their rows.
+//! Released methods of [`Story`] (the frames, marks and records of a run) and of [`RecordStory`] (one record's
+//! history).
 
 use crate::history::story::{RecordStory, Story, StoryBuilder};
 use crate::lab::Lab;
@@ -64,10 +65,15 @@ impl Story {
 /// A record's state at a position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecordState {
+    /// It was sent, and has no result and is in no log yet.
     Pending = 0,
+    /// It was reported as sent, but is in no log yet.
     OkOnTheWay = 1,
+    /// It is in a log, but the producer has no result yet.
     InLog = 2,
+    /// It was reported as sent, and is in a log.
     OkInLog = 3,
+    /// It was reported as sent, but was lost on its way or removed from the log.
     Lost = 4,
     Failed = 5,
     FailedButInLog = 6,
@@ -85,6 +91,7 @@ impl RecordStory {
         let in_log = self.landing(ordinal).is_some();
         let ok = self.ok.is_some_and(|(event, _)| happened(event));
         let failed = self.failed.is_some_and(|(event, _)| happened(event));
+        // A landing is an append of the record to a log. Without one, the record can only have been lost on its way.
         let lost = if self.landings.is_empty() {
             self.lost.is_some_and(happened)
         } else {

@@ -1,4 +1,7 @@
-//! Seeking and branching in a replayable simulation. Every user action starts a new branch.
+//! The released [`Timeline`]: seeking and branching in a replayable simulation. Every user action starts a new branch.
+//!
+//! An event's *ordinal* is the number of events before it. A *keyframe* is a clone of the state. A branch's *frontier*
+//! is its state after the last event that has been computed.
 //!
 //! A seek restores the nearest keyframe at or before the target and replays from there. The replay is checked against
 //! the state hashes of the first execution.
@@ -168,7 +171,7 @@ impl<T: Replayable> Timeline<T> {
     pub fn seek(&mut self, instant: Instant) -> Result<Position, ReplayDiverged> {
         self.compute_until(instant);
 
-        // An instant before a fork lies on the parent, and no later than that fork.
+        // If the branch forked after `instant`, the target lies on an ancestor, and no later than the fork from it.
         let oldest_later_fork = self
             .forks(self.position.branch)
             .take_while(|(_, taken)| taken.at > instant)
@@ -213,9 +216,11 @@ impl<T: Replayable> Timeline<T> {
         Ok(None)
     }
 
-    /// Moves to just after the previous event that matches `wanted`, if any. It skips the latest event.
+    /// Moves to just after the previous event that matches `wanted`, if any. It skips the event right before the
+    /// position, since it would not move for that one.
     pub fn previous(&mut self, wanted: impl Fn(&Event) -> bool) -> Result<Option<Position>, ReplayDiverged> {
-        let earlier = self.branches[0].keyframes[0].next_ordinal()..self.position.ordinal.saturating_sub(1);
+        let first_ordinal = self.branches[0].keyframes[0].next_ordinal();
+        let earlier = first_ordinal..self.position.ordinal.saturating_sub(1);
         let found = earlier
             .rev()
             .find(|ordinal| self.event_at(self.position.branch, *ordinal).is_some_and(&wanted));
@@ -251,7 +256,7 @@ impl<T: Replayable> Timeline<T> {
             .map_or(branch, |(parent, _)| *parent)
     }
 
-    /// Computes one more event of the current branch.
+    /// Computes one more event of the current branch. Returns false if the branch has ended.
     fn extend(&mut self) -> bool {
         let branch = &mut self.branches[self.position.branch as usize];
         if branch.ended || !branch.frontier.step(&mut branch.store) {
@@ -275,6 +280,7 @@ impl<T: Replayable> Timeline<T> {
     fn go_to(&mut self, ordinal: u64) -> Result<Position, ReplayDiverged> {
         let owner = self.owner(self.position.branch, ordinal);
         let Branch { keyframes, checks, .. } = &self.branches[owner as usize];
+        // Start from the last keyframe at or before the target.
         let reached = keyframes.partition_point(|state| state.next_ordinal() <= ordinal);
         let keyframe = &keyframes[reached.saturating_sub(1)];
 

@@ -1,4 +1,4 @@
-//! Queries on events and their store.
+//! Released queries on a simulation's events and their store.
 
 use crate::node::{EventId, Input, Instant};
 use crate::sim::{Event, EventKind, Events, InvariantViolation, Invariants, Store, causes};
@@ -23,6 +23,7 @@ pub fn why(events: &impl Events, event: EventId, limit: usize) -> Vec<Link> {
         // relevant.
         let is_first = chain.is_empty();
         let mut also = causes(events, event, |_| is_first);
+        // The direct cause comes first in the list, and is the next link.
         next = if event.cause.is_some() && !also.is_empty() { Some(also.remove(0)) } else { None };
         chain.push(Link { event: id, also });
     }

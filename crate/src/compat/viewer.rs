@@ -1,6 +1,7 @@
-//! Whole runs of an experiment, one for each branch, and one position in them.
+//! The released [`Viewer`]: it holds a complete run of an experiment for each branch, and one position in them.
 //!
-//! Every method that starts a run or acts on one computes it to its end. A `Session` does the same in slices.
+//! A user's action, such as a fault or a changed setting, starts a new branch. Every method that starts a run or a
+//! branch computes it to its end at once. A `Session`, which replaces the viewer, computes it in slices.
 
 use super::difference::Difference;
 use super::story::RecordState;
@@ -31,9 +32,10 @@ pub struct BranchShown {
     pub fates: Vec<Option<RecordState>>,
 }
 
-/// A reader's action.
+/// A user's action, and when it was taken.
 #[derive(Clone)]
 pub struct Acted {
+    /// Microseconds since t = 0.
     pub at: i64,
     /// How many events had happened: 0 for a setting that applies from the start.
     pub ordinal: u64,
@@ -63,7 +65,7 @@ struct Branch {
 
 impl Branch {
     /// How many events it shares with its parent.
-    fn shared(&self) -> u64 {
+    fn shared_events(&self) -> u64 {
         self.acted.as_ref().map_or(0, |acted| acted.ordinal)
     }
 }
@@ -77,7 +79,7 @@ fn compute(experiment: Experiment, seed: Option<u64>) -> Result<Run, Unplayable>
 /// Computes a run to its end, and sorts its frames.
 fn complete(run: &mut Run) {
     while run.advance() {}
-    // Names count the frames in their original order.
+    // The names of frames are numbered in their original order, so they are assigned before the frames are sorted.
     run.update_names();
     run.builder.story.sort_frames();
 }
@@ -152,8 +154,9 @@ impl Viewer {
         self.run_mut().step(kind, forward, fold)
     }
 
-    /// Applies a fault to a frame, on a new branch: here if it is in flight, otherwise just after it was sent. Returns
-    /// the frame's index on the new branch, or `None`, without acting, if no node sent it.
+    /// Applies a fault to a frame, on a new branch. The branch starts at the current position if the frame is in
+    /// flight, and otherwise just after it was sent. Returns the frame's index on the new branch. If no node has sent
+    /// the frame, it does nothing and returns `None`.
     pub fn act(&mut self, frame: usize, action: FrameAction) -> Result<Option<usize>, ReplayDiverged> {
         let row = self.story().frames.get(frame);
         let Some(write) = row.and_then(|row| row.write()).and_then(WriteId::of) else { return Ok(None) };
@@ -229,11 +232,13 @@ impl Viewer {
         Ok(())
     }
 
-    /// Makes a run that shares `shared` events with the current one the current branch.
+    /// Adds a run as a new branch, and switches to it. `shared` is the number of events that it has in common with the
+    /// current branch.
     fn add_branch(&mut self, run: Run, shared: u64, acted: Option<Acted>) {
+        // The parent is the nearest branch, starting with the current one, that began no later than the new one.
         let parent = self
             .ancestors()
-            .find(|branch| self.branches[*branch as usize].shared() <= shared);
+            .find(|branch| self.branches[*branch as usize].shared_events() <= shared);
         let event = run.action_event().unwrap_or(shared);
         let differs = parent.and_then(|parent| {
             let parent_story = self.branches[parent as usize].run.story();

@@ -1,5 +1,5 @@
-//! The released form of "why did this happen to my record": a chain of causes, in which each link is a kind, two numbers
-//! (`a` and `b`) and a text. This file converts the current typed events (`typed`) to that form.
+//! The released form of "why did this happen to my record": a chain of causes, in which each link is a kind, two
+//! numbers (`a` and `b`) and a text. This file converts the current typed events (`typed`) to that form.
 
 use serde::Serialize;
 

@@ -1,8 +1,8 @@
 //! Tables of configuration keys, as `org.apache.kafka.common.config.ConfigDef` declares them.
 //!
 //! A table is plain text, to keep the wasm binary small. Each line defines one key: name, type, default, validator and
-//! flags, as in `leader.replication.throttled.rate long 9223372036854775807 >=0 d`. A default of `-` means none or null,
-//! and `""` is the empty string.
+//! flags, as in `leader.replication.throttled.rate long 9223372036854775807 >=0 d`. A default of `-` means none or
+//! null, and `""` is the empty string.
 //!
 //! | Validator | Accepts |
 //! |---|---|

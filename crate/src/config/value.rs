@@ -58,7 +58,8 @@ pub(crate) fn invalid(key: &str, value: impl Into<String>, why: impl Into<String
     ConfigError::Invalid { key: key.to_string(), value: value.into(), why: why.into() }
 }
 
-/// The error for an invalid value, like [`invalid`]. Use it if the reason is steplog's own text, which has translations.
+/// The error for an invalid value, like [`invalid`]. Use it if the reason is steplog's own text, which has
+/// translations.
 pub(super) fn malformed(key: &str, value: &str, why: Message) -> Localized<ConfigError> {
     Localized { error: invalid(key, value, why.to_string()), message: invalid_value(key, value, why) }
 }

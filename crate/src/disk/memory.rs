@@ -3,8 +3,8 @@
 //! Cloning is cheap, because file contents are copy-on-write. The disk tracks written and flushed data separately:
 //! [`MemoryDisk::process_kill`] keeps all written data, [`MemoryDisk::power_cut`] only flushed data.
 //!
-//! The structure is that of a Unix file system. A path names an inode, and an open file refers to one, so a removed file
-//! stays readable while it is open. Directories are not stored: they are the prefixes of the paths.
+//! The structure is that of a Unix file system. A path names an inode, and an open file refers to one, so a removed
+//! file stays readable while it is open. Directories are not stored: they are the prefixes of the paths.
 
 use std::ops::Bound;
 use std::sync::{Arc, LazyLock};
@@ -167,8 +167,8 @@ impl MemoryDisk {
         })
     }
 
-    /// The length of each file below `directory` whose name ends with `suffix`, by path. Like [`MemoryDisk::peek`], this
-    /// works even if the directory has failed.
+    /// The length of each file below `directory` whose name ends with `suffix`, by path. Like [`MemoryDisk::peek`],
+    /// this works even if the directory has failed.
     pub(crate) fn lengths_in(&self, directory: &str, suffix: &str) -> Vec<(&str, u64)> {
         let prefix = format!("{directory}/");
         let below = self

@@ -79,8 +79,8 @@ pub enum Command {
     /// `Failed`.
     PartitionsFor { topic: String },
     /// Gives a producer a record to send. Replies: `Returned` when `send()` returns, and `Acked` or `Failed` when the
-    /// callback fires. An ApiException inside `send()` itself fires the callback first, as in KafkaProducer; any other
-    /// is thrown, and `Threw` is the only reply.
+    /// callback fires. As in KafkaProducer, an ApiException inside `send()` fires the callback before `send()` returns.
+    /// Any other exception is thrown to the caller, and then `Threw` is the only reply.
     Send(ProducerRecord),
     /// Flushes a producer. Reply: `Done` once every record sent before has had its callback.
     Flush,

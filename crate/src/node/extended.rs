@@ -43,7 +43,8 @@ pub enum ExtendedCommand {
         partition: TopicPartition,
         to: OffsetAndMetadata,
     },
-    /// Takes back the end of the last poll, after a deserializer has failed: `batches` are read again from `positions`.
+    /// Undoes the end of the last poll after a deserializer has failed: the consumer returns to `positions`, and reads
+    /// `batches` again from there.
     Unread {
         positions: Vec<(TopicPartition, OffsetAndMetadata)>,
         batches: Vec<FetchedBatch>,
@@ -64,13 +65,14 @@ pub enum ExtendedCommand {
     OffsetsForTimes {
         timestamps: Vec<(TopicPartition, i64)>,
     },
-    /// `partitionsFor()`, also to a producer, or with `None` a consumer's `listTopics()`. Reply: `Metadata`.
+    /// The `partitionsFor()` of a consumer or producer. With `None`, a consumer's `listTopics()`. Reply: `Metadata`.
     TopicMetadata {
         topic: Option<String>,
     },
-    /// Runs the part of a producer's `send()` before the serializers, which waits for metadata. The next `Send` to the
-    /// topic then has the rest of `max.block.ms`, and its partition need not exist. From now on, a `Send` may reply
-    /// `InBatch`. Reply: `Metadata`, or `Done` if that still has `known_version`.
+    /// Runs the first part of a producer's `send()`, which waits for metadata before the serializers run. The next
+    /// `Send` to the topic may then block only for the rest of `max.block.ms`, and its partition need not exist. From
+    /// now on, a `Send` may reply `InBatch`. Reply: `Metadata`, or `Done` if the metadata's version is still
+    /// `known_version`.
     PrepareSend {
         topic: String,
         partition: Option<i32>,
@@ -83,8 +85,9 @@ pub enum ExtendedCommand {
     },
     /// Makes any client report what it logs. Replies from now on: `Log`.
     WatchLog,
-    /// Sets whether the client lacks a thread for its network I/O. A producer does while its sender runs callbacks. A
-    /// classic consumer does between its calls, until its first poll. No reply.
+    /// Suspends or resumes the client's network I/O, for the times at which Kafka's client has no thread to do it. That
+    /// is while a producer's sender thread runs callbacks, and between the calls of a classic consumer before its first
+    /// poll. No reply.
     SuspendNetwork(bool),
     /// Reply: `Offset`, or `Done` if the lag is not known yet.
     CurrentLag {
@@ -98,7 +101,8 @@ pub enum ExtendedCommand {
 }
 
 impl Command {
-    /// Whether it only connects a client to the Java classes, and is no call of the application.
+    /// Whether the command is one that steplog uses to drive a Java program's client, and not a call of the
+    /// application.
     pub(crate) fn is_internal(&self) -> bool {
         use ExtendedCommand::{ExpireAutoCommit, SuspendNetwork, WatchLog};
         matches!(self, Command::Extended(WatchLog | SuspendNetwork(_) | ExpireAutoCommit))
@@ -246,7 +250,7 @@ pub struct LogEvent {
     pub(crate) logger: &'static str,
     /// Whether the application's thread logs it, and not the client's own.
     pub(crate) is_in_application_thread: bool,
-    /// Whether the line names the client. That of a static logger does not.
+    /// Whether the line names the client, as in `[Producer clientId=producer-1]`. The lines of a static logger do not.
     pub(crate) has_context: bool,
     pub(crate) text: String,
 }

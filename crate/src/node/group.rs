@@ -70,7 +70,8 @@ pub struct GroupDescription {
 }
 
 impl GroupDescription {
-    /// Each partition with its offset, and its lag if the broker reports that. Only a consumer group needs `call`.
+    /// The group's offset in each partition, with its lag if the broker reports that. A share group's description
+    /// already has both. For any other group, `call` is used to list the committed offsets.
     pub(crate) fn offsets<E>(
         &self,
         group: &str,
@@ -103,7 +104,7 @@ pub struct MemberDescription {
     pub(crate) details: MemberDetails,
 }
 
-/// What only Java programs read of a member. One of a classic group has only a host.
+/// The details of a member that only Java programs read. A member of a classic group has only a host.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct MemberDetails {
     pub host: String,

@@ -144,7 +144,9 @@ pub enum Input {
         token: FlushToken,
         result: Result<(), DiskError>,
     },
+    /// Continues the work that the node has put off with [`super::EffectKind::Slice`].
     Slice(SliceToken),
+    /// The time of [`super::Node::next_timeout`] may have come.
     Tick,
     Command(CallId, Command),
 }

@@ -99,7 +99,8 @@ rules! {
     PartitionEpochs = "partition-epochs", "KIP-497", breaks AcknowledgedIsKept;
     /// A transactional producer with an old epoch cannot write or end transactions.
     ProducerFencing = "producer-fencing", "KIP-98", breaks ExactlyOnce;
-    /// A leader checks with the coordinator that a partition belongs to a transaction before it appends the first batch.
+    /// A leader checks with the coordinator that a partition belongs to a transaction before it appends the first
+    /// batch.
     TransactionVerification = "transaction-verification", "KIP-890", breaks NoAbortedReads;
     /// A read_committed consumer stops at the first record of the oldest open transaction.
     LastStableOffset = "last-stable-offset", "KIP-98", breaks NoAbortedReads;

@@ -244,8 +244,8 @@ impl<T: AsRef<[u8]>> Batch<T> {
         header
     }
 
-    /// Appends to `out` this batch with only some of its records, as compaction writes it. Offsets, sequence numbers and
-    /// the codec stay the same. A delete horizon takes the place of the base timestamp (KIP-534).
+    /// Appends to `out` this batch with only some of its records, as compaction writes it. Offsets, sequence numbers
+    /// and the codec stay the same. A delete horizon takes the place of the base timestamp (KIP-534).
     pub(crate) fn write_retained(&self, records: &[Record<'_>], delete_horizon_ms: Option<i64>, out: &mut Vec<u8>) {
         let compression = match self.compression_type() {
             CompressionType::Packed(codec) if !records.is_empty() => Compression::of(codec),

@@ -1,5 +1,5 @@
-//! The faults that kill a Java program, and may restart it. The runner applies them itself, right after the program step
-//! that makes one due, so that they affect the same line in every run mode.
+//! The faults that kill a Java program, and may restart it. The runner applies them itself, right after the program
+//! step that makes one due, so that they affect the same line in every run mode.
 
 use super::recorder::Recorder;
 use super::{Order, Programs};

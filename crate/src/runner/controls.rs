@@ -175,8 +175,8 @@ impl Programs {
         }
     }
 
-    /// Closes, crashes or restarts a client. A producer that a consumer's script names with `use` is in the same process
-    /// as that consumer, so a command affects both.
+    /// Closes, crashes or restarts a client. A producer that a consumer's script names with `use` is in the same
+    /// process as that consumer, so a command affects both.
     pub(crate) fn command_client(
         &mut self,
         now: Instant,

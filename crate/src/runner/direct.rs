@@ -206,7 +206,8 @@ impl DirectControl {
         self.stream = streaming.map(|streaming| (action, streaming));
     }
 
-    /// When the stream's next record is due. The stream of a transactional producer pauses while no transaction is open.
+    /// When the stream's next record is due. The stream of a transactional producer pauses while no transaction is
+    /// open.
     pub fn stream_timeout(&self) -> Option<Instant> {
         let (_, streaming) = self.stream.as_ref()?;
         if self.is_transactional && !self.is_in_transaction() {

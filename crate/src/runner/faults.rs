@@ -161,7 +161,8 @@ impl FaultSchedule {
         steps
     }
 
-    /// Finds the fault of the experiment that has not begun yet and whose first step injects `fault`. Returns its index.
+    /// Finds the fault of the experiment that has not begun yet and whose first step injects `fault`. Returns its
+    /// index.
     pub fn pending(&self, fault: sim::Fault, run: RunState<'_>) -> Option<usize> {
         (0..run.experiment.faults.len()).find(|index| {
             if run.recorder.measures().fault_at.contains_key(index) {

@@ -50,8 +50,8 @@ impl Limits {
         self.may_be_endless |= is_endless;
     }
 
-    /// The usage to subtract before the limits are checked. In a run that may be endless it is all usage so far, so that
-    /// only what the programs do in one tick is limited. In any other run it is zero.
+    /// The usage to subtract before the limits are checked. In a run that may be endless it is all usage so far, so
+    /// that only what the programs do in one tick is limited. In any other run it is zero.
     pub fn baseline(&self, recorder: &Recorder) -> Usage {
         if self.may_be_endless {
             Usage { bytes: recorder.bytes(), statements: self.statements }

@@ -249,8 +249,8 @@ impl Programs {
         self.tick(now, out);
     }
 
-    /// Runs everything that is due at `now`: finished worker tasks, faults of clients, each program until it blocks, and
-    /// then the calls that the reader has requested.
+    /// Runs everything that is due at `now`: finished worker tasks, faults of clients, each program until it blocks,
+    /// and then the calls that the reader has requested.
     pub fn tick(&mut self, now: Instant, out: &mut Vec<Order>) {
         let baseline = self.limits.baseline(&self.recorder);
         for client in 0..self.programs.len() {
@@ -416,7 +416,8 @@ impl Programs {
         (0..self.programs.len()).filter(move |client| self.owner_of(*client) == owner)
     }
 
-    /// Whether the client's program processes records, either as the experiment declares it or as the reader has edited it.
+    /// Whether the client's program processes records, either as the experiment declares it or as the reader has edited
+    /// it.
     pub(crate) fn handles_records(&self, client: usize) -> bool {
         let declared = self.experiment.program_of(client_name(&self.experiment, client));
         declared.is_some_and(|program| program.handles_records()) || self.calls_handle(client)

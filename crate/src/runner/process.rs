@@ -44,8 +44,8 @@ pub(super) struct Process {
     calls: u64,
 }
 
-/// The slot of a client that a Java program starts by itself. After a restart, the program's new clients reuse the slots
-/// of its old ones.
+/// The slot of a client that a Java program starts by itself. After a restart, the program's new clients reuse the
+/// slots of its old ones.
 #[derive(Debug, Clone)]
 struct Created {
     /// The client whose program creates this one. It is this client itself, if the experiment declares it for the
@@ -360,7 +360,8 @@ impl Processes {
             if created.owner == owner && created.is_taken {
                 created.is_taken = false;
                 created.booting = None;
-                // A closed client is crashed only when its slot is reused, so that the page does not show it as crashed.
+                // A closed client is crashed only when its slot is reused, so that the page does not show it as
+                // crashed.
                 if !direct.has_finished_closing() {
                     self.order(client, Command::Crash, out);
                 }

@@ -1,4 +1,5 @@
-//! The [`Program`] trait, through which the runner drives both scripts and Java programs, and the types that it returns.
+//! The [`Program`] trait, through which the runner drives both scripts and Java programs, and the types that it
+//! returns.
 
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};

@@ -13,7 +13,8 @@ impl Stream {
         Duration(US_PER_SECOND / u64::from(self.per_second.max(1)))
     }
 
-    /// The prefix of the values of a run's n-th stream, from 0. They go like spreadsheet columns: `a` to `z`, then `aa`.
+    /// The prefix of the values of a run's n-th stream, from 0. They go like spreadsheet columns: `a` to `z`, then
+    /// `aa`.
     pub(crate) fn value_prefix(n: usize) -> String {
         let letter = char::from(b'a' + (n % 26) as u8);
         if n < 26 { letter.into() } else { format!("{}{letter}", Stream::value_prefix(n / 26 - 1)) }

@@ -1,4 +1,5 @@
-//! The warm-up before t = 0: creates the experiment's topics, then makes the producers fetch the metadata of those topics.
+//! The warm-up before t = 0: creates the experiment's topics, then makes the producers fetch the metadata of those
+//! topics.
 
 use super::Order;
 use super::process::Processes;
@@ -46,8 +47,8 @@ impl WarmUp {
     ) -> Result<(), &'a Exception> {
         if self.pending.remove(&(client, call)) {
             match reply {
-                // `TopicExistsException` is no failure. Topic names are unique to this run, so an earlier attempt of the
-                // same request has created the topics.
+                // `TopicExistsException` is no failure. Topic names are unique to this run, so an earlier attempt of
+                // the same request has created the topics.
                 Reply::Failed(exception) if exception.class != "TopicExistsException" => return Err(exception),
                 _ => self.fetch_metadata(processes, out),
             }

@@ -344,6 +344,7 @@ const fn api(
     Api { key: ApiKey(key), name, first_version, last_version, flexible_from, listeners }
 }
 
+// Key, name, first version, last version, first flexible version, listeners.
 static APIS: &[Api] = &[
     api(0, "Produce", 3, 13, 9, BROKER),
     api(1, "Fetch", 4, 18, 12, BOTH),

@@ -1,4 +1,5 @@
-//! Table-driven decoding of messages.
+//! Decodes a message by walking its schema table: for each field that the version has, it reads a value from the frame
+//! into the struct's [`Slot`] for that field.
 
 use bytes::Bytes;
 
@@ -108,6 +109,7 @@ fn read_value(reader: &mut Reader<'_>, field: &'static Field, ty: &Type, slot: S
     Ok(())
 }
 
+/// Reads a string, bytes, records or an array, whose length or count has already been read.
 fn read_sized(reader: &mut Reader<'_>, ty: &Type, slot: Slot<'_>, length: usize) -> Result<(), WireError> {
     match (slot, ty) {
         (Slot::String(target_value), _) => *target_value = reader.text(length)?,
@@ -127,7 +129,8 @@ fn read_sized(reader: &mut Reader<'_>, ty: &Type, slot: Slot<'_>, length: usize)
     Ok(())
 }
 
-/// The field definition for array elements, which have no attributes: no Kafka schema has nullable elements.
+/// A placeholder [`Field`] for the elements of an array, which have no definition of their own. It only says that a
+/// value has no attributes and is never null, as in all of Kafka's schemas. Its name and type are not used.
 pub(super) static ITEM: Field = Field::new("", Type::Bool, false, super::schema::Preset::Zero);
 
 fn read_tags(reader: &mut Reader<'_>, target: &mut dyn Struct) -> Result<(), WireError> {

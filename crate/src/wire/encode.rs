@@ -1,4 +1,5 @@
-//! Table-driven encoding of messages.
+//! Encodes a message by walking its schema table: it writes the regular fields that the version has, in order, and then
+//! the tagged fields that differ from their defaults.
 
 use bytes::Bytes;
 
@@ -56,6 +57,7 @@ fn response_frame(
 /// A struct, its schema, and the version in which it is to be written.
 type Versioned<'a> = (&'a dyn Struct, &'a Schema, i16);
 
+/// Encodes a size prefix, a header and a body.
 fn frame(header: Versioned<'_>, body: Versioned<'_>) -> Result<Vec<Slice>, WireError> {
     let (_, schema, version) = header;
     let mut writer = Writer::new(version, schema.is_flexible(version));
@@ -76,7 +78,7 @@ pub(super) fn encode_into<M: Message>(writer: &mut Writer, message: &M) -> Resul
 
 fn write_struct(writer: &mut Writer, source: &dyn Struct) -> Result<(), WireError> {
     let table = source.table();
-    let mut tagged = 0;
+    let mut tagged_count = 0;
     for (index, field) in table.fields.iter().enumerate() {
         let Some(value) = source.value(index) else { continue };
         if !field.is_in(writer.version) {
@@ -88,13 +90,13 @@ fn write_struct(writer: &mut Writer, source: &dyn Struct) -> Result<(), WireErro
         } else if field.tag.is_none() {
             write_value(writer, field, &field.ty, &value).map_err(|error| error.in_field(field.name))?;
         } else if !is_default(field.preset, &value) {
-            tagged += 1;
+            tagged_count += 1;
         }
     }
 
     let unknown = source.unknown_tags().as_slice();
     if writer.flexible {
-        write_tags(writer, source, tagged, unknown)
+        write_tags(writer, source, tagged_count, unknown)
     } else if unknown.is_empty() {
         Ok(())
     } else {
@@ -107,13 +109,13 @@ fn write_struct(writer: &mut Writer, source: &dyn Struct) -> Result<(), WireErro
 fn write_tags(
     writer: &mut Writer,
     source: &dyn Struct,
-    tagged: u32,
+    tagged_count: u32,
     mut unknown: &[UnknownTag],
 ) -> Result<(), WireError> {
-    writer.unsigned_varint(tagged + length_u32(unknown.len() as u64)?);
+    writer.unsigned_varint(tagged_count + length_u32(unknown.len() as u64)?);
     let mut last: Option<u32> = None;
     // Tables list tagged fields in any order, so each step looks for the lowest tag above the last one written.
-    for _ in 0..tagged {
+    for _ in 0..tagged_count {
         let next = lowest_tag_above(writer.version, source, last);
         let Some((index, field, tag)) = next else { break };
         unknown = write_unknown(writer, unknown, Some(tag), &mut last)?;
@@ -143,7 +145,8 @@ fn lowest_tag_above(version: i16, source: &dyn Struct, last: Option<u32>) -> Opt
         .min_by_key(|(_, _, tag)| *tag)
 }
 
-/// Writes the unknown tags below `limit` and returns the rest.
+/// Writes the unknown tagged fields whose tags are below `limit` (all, if it is `None`), and returns the rest. `last`
+/// is the last tag that was written. It is an error if an unknown tag is out of order, or equals a known one.
 fn write_unknown<'a>(
     writer: &mut Writer,
     mut unknown: &'a [UnknownTag],
@@ -201,6 +204,7 @@ fn write_value(writer: &mut Writer, field: &Field, ty: &Type, value: &Value<'_>)
         }
         (Value::Array(_), _) => {}
         (Value::Struct(source), _) => {
+            // A nullable struct starts with a byte that says that it is present.
             if field.may_be_null(writer.version) {
                 writer.put(&[1]);
             }
@@ -213,6 +217,7 @@ fn write_value(writer: &mut Writer, field: &Field, ty: &Type, value: &Value<'_>)
 fn write_length(writer: &mut Writer, field: &Field, ty: &Type, length: u64) -> Result<(), WireError> {
     let length = length_u32(length)?;
     if writer.flexible && !field.old_encoding {
+        // A compact length is stored plus one, because 0 means null.
         writer.unsigned_varint(length + 1);
     } else if matches!(ty, Type::String) {
         // At most 32767, which the caller has checked.

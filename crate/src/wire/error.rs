@@ -69,6 +69,7 @@ impl fmt::Display for WireError {
             WireErrorKind::VarintTooLong => f.write_str("a varint has more than 5 bytes")?,
             WireErrorKind::Null => f.write_str("null is not allowed in this version")?,
             WireErrorKind::StringTooLong { length } => write!(f, "a string has {length} bytes; at most 32767 fit")?,
+            // If there are enough bytes left, it is the limit on a request's elements that was exceeded.
             WireErrorKind::CountTooLarge { count, left } if count <= left => {
                 write!(f, "a request may have at most {} array elements", super::REQUEST_ELEMENTS_MAX)?
             }

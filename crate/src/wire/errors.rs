@@ -17,6 +17,7 @@ pub enum Retry {
     RefreshMetadata,
 }
 
+// Shorter names for the table below.
 use Retry::{Again as RETRIABLE, FindCoordinator as COORDINATOR, Never as FINAL, RefreshMetadata as METADATA};
 
 macro_rules! error_codes {
@@ -172,22 +173,22 @@ impl ErrorCode {
     pub(crate) fn errors() -> impl Iterator<Item = ErrorCode> {
         CODES
             .iter()
-            .map(|row| ErrorCode(row.0))
+            .map(|&(code, ..)| ErrorCode(code))
             .filter(|code| code.is_error())
     }
 
     fn row(self) -> Option<&'static (i16, &'static str, Retry)> {
-        let first = CODES.first()?.0;
+        let &(first, ..) = CODES.first()?;
         CODES.get(usize::try_from(i32::from(self.0) - i32::from(first)).ok()?)
     }
 
     /// Kafka's name for the code. As in Kafka's clients, a code unknown to 4.3.0 is UNKNOWN_SERVER_ERROR.
     pub fn name(self) -> &'static str {
-        self.row().map_or("UNKNOWN_SERVER_ERROR", |row| row.1)
+        self.row().map_or("UNKNOWN_SERVER_ERROR", |&(_, name, _)| name)
     }
 
     pub fn retry(self) -> Retry {
-        self.row().map_or(Retry::Never, |row| row.2)
+        self.row().map_or(Retry::Never, |&(.., retry)| retry)
     }
 
     /// Whether a client may send the same request again (Kafka's `RetriableException`).

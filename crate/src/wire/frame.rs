@@ -43,6 +43,7 @@ impl FrameSplitter {
         } else if self.chunk.is_empty() {
             self.chunk = chunk;
         } else {
+            // Bytes of an earlier chunk are left, so both are joined in `partial`, with room for the announced size.
             let announced = self
                 .chunk
                 .first_chunk()
@@ -93,6 +94,7 @@ impl FrameSplitter {
         let whole = if self.partial.is_empty() {
             self.chunk.split_to(end)
         } else {
+            // Whatever follows the frame in `partial` becomes the new `chunk`.
             let whole = self.partial.split_to(end).freeze();
             self.chunk = self.partial.split().freeze();
             if end > KEPT_BYTES_MAX {

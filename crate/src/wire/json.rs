@@ -1,7 +1,8 @@
 //! Formats messages as single-line JSON, like Kafka's `*JsonConverter` classes: camel case names, absent fields
 //! omitted, bytes in base64, and records as their size. Used by tests, tools and the request log.
 //!
-//! The input is either a message or a frame with its field tree, which avoids building a message.
+//! There are two inputs, which give the same JSON. [`to_json`] formats a message struct. [`frame_to_json`] formats a
+//! frame with its field tree, so that no message has to be built.
 
 use std::fmt::Write;
 
@@ -56,6 +57,7 @@ pub(crate) fn body_to_json(frame: &Bytes, (tree, error): &Reading, kind: Kind) -
 struct Walk<'a> {
     frame: &'a Bytes,
     nodes: &'a [Node],
+    /// The index of the next node.
     at: usize,
     out: String,
 }
@@ -136,11 +138,13 @@ impl<'a> Walk<'a> {
             }
             Leaf::Bool(truth) => {
                 write_display(out, truth);
-                return field.preset == if *truth { Preset::Int(1) } else { Preset::Zero };
+                let preset_of_value = if *truth { Preset::Int(1) } else { Preset::Zero };
+                return field.preset == preset_of_value;
             }
             Leaf::Int(number) => {
                 write_display(out, number);
-                return matches!((field.preset, number), (Preset::Zero, 0)) || field.preset == Preset::Int(*number);
+                let is_zero_default = field.preset == Preset::Zero && *number == 0;
+                return is_zero_default || field.preset == Preset::Int(*number);
             }
             Leaf::Float64(number) => write_float(out, *number),
             Leaf::Uuid(id) => {

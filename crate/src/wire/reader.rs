@@ -28,7 +28,7 @@ impl<'a> Reader<'a> {
     /// Counts `count` elements against the limit for the message. Fails if that exceeds it.
     pub fn take_elements(&mut self, count: usize) -> Result<(), WireError> {
         let Some(left) = self.elements_left.checked_sub(count) else {
-            // An error whose `left` is at least its `count` is displayed as the limit of a request.
+            // `Display` reports the limit on elements, and not a lack of bytes, if `left` is at least `count`.
             return self.fail(self.position, WireErrorKind::CountTooLarge { count, left: self.left().max(count) });
         };
         self.elements_left = left;
@@ -87,6 +87,7 @@ impl<'a> Reader<'a> {
     pub fn length(&mut self, field: &Field, ty: &Type) -> Result<Option<usize>, WireError> {
         let at = self.position;
         let length = if self.flexible && !field.old_encoding {
+            // A compact length is stored plus one, so that 0 means null.
             (self.unsigned_varint()? as i32).wrapping_sub(1)
         } else if matches!(ty, Type::String) {
             i32::from(i16::from_be_bytes(self.array()?))

@@ -17,10 +17,16 @@
 //! ```
 //!
 //! The kind of a message is `request KEY`, `response KEY`, `record TYPE` (a metadata record), `header` or `data` (a
-//! control record). In brackets: the versions that have the field (`5..`, `..=12`, `7..=12`), `null 5..` (versions
-//! in which an `Option` may be null, if not all), `tag 0` (a tagged field), `ignorable` (a value that the version
-//! cannot carry is dropped silently), `old_encoding` (never compact: the client id). After `=` the default: a number
-//! or `true`, or `[]` for an `Option` that is present and empty rather than null.
+//! control record). A field can have these attributes in brackets:
+//!
+//! - `5..`, `..=12` or `7..=12`: the versions that have the field.
+//! - `null 5..`: the versions in which an `Option` may be null, if not all.
+//! - `tag 0`: it is a tagged field.
+//! - `ignorable`: a value is dropped silently in a version that does not have the field.
+//! - `old_encoding`: its length is never compact. This is for the client id.
+//!
+//! A default follows an `=`. It is a number, `true`, or `[]` for an `Option` that is present and empty rather than
+//! null.
 
 use bytes::Bytes;
 
@@ -263,6 +269,7 @@ pub trait FieldType {
     fn empty() -> Self;
 }
 
+/// Implements [`FieldType`] for each row: `Rust type => variant of Type and Slot, empty value, conversion to a Value;`.
 macro_rules! field_types {
     ($($ty:ty => $variant:ident, $empty:expr, |$v:ident| $value:expr;)*) => {$(
         impl FieldType for $ty {
@@ -367,6 +374,10 @@ impl UnknownTags {
     }
 }
 
+/// Declares messages in the notation that the top of this file describes.
+///
+/// For each struct it generates the Rust struct, its `Default`, its [`Table`], and the [`Struct`] and [`FieldType`]
+/// impls through which the interpreter reaches its fields. A struct with a kind and versions also gets [`Message`].
 macro_rules! message {
     ($(
         $(#[$struct_attribute:meta])*
@@ -462,6 +473,7 @@ macro_rules! message {
     )* };
 }
 
+/// The Rust value for what follows a field's `=`.
 macro_rules! default_value {
     () => {
         Default::default()
@@ -474,6 +486,7 @@ macro_rules! default_value {
     };
 }
 
+/// The [`Preset`] for what follows a field's `=`.
 macro_rules! preset {
     () => {
         $crate::wire::schema::Preset::Zero
@@ -504,6 +517,7 @@ macro_rules! kind {
     };
 }
 
+/// The first flexible version, from `flexible 9..` or `flexible none`.
 macro_rules! flexible {
     (none) => {
         i16::MAX

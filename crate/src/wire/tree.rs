@@ -208,7 +208,8 @@ impl<'a> Walk<'a> {
         })
     }
 
-    /// Reads one value. Returns `None` if the node's value has already been set.
+    /// Reads the value of node `index`, and returns it. For a struct or an array it returns `None`, and sets the node's
+    /// value itself before it reads the children, so that the node is right even if reading a child fails.
     fn leaf(&mut self, index: usize, field: &'static Field, ty: &'static Type) -> Result<Option<Leaf>, WireError> {
         let reader = &mut self.reader;
         Ok(Some(match ty {

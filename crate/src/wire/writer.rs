@@ -62,6 +62,8 @@ impl Writer {
     /// Inserts the tag and size before the content written since `start`, now that the size is known.
     pub fn close_tag(&mut self, start: TagStart, tag: u32) -> Result<(), WireError> {
         let size = length_u32(self.len() - start.len)?;
+
+        // Append the tag and the size, and then rotate them to the front of the field's content.
         let before = self.buffer.len();
         self.unsigned_varint(tag);
         self.unsigned_varint(size);
@@ -126,8 +128,11 @@ impl Writer {
 
 /// A position in the frame, see [`Writer::open_tag`].
 pub(super) struct TagStart {
+    /// The length of the buffer at that point.
     buffer: usize,
+    /// The number of external slices at that point.
     external: usize,
+    /// [`Writer::len`] at that point.
     len: u64,
 }
 

@@ -1,8 +1,8 @@
 //! Regular expressions in the syntax of RE2/J, which Kafka's brokers use.
 //!
 //! The crate regex-lite does the matching, but it reads hyphens, braces, escapes and repetitions differently. So a
-//! [`Translator`] reads the pattern once from left to right, checks it by RE2/J's rules, and writes an equivalent one in
-//! which every literal and class is an explicit set of characters. For example, `a+` becomes `[\x{61}-\x{61}]{1,}`.
+//! [`Translator`] reads the pattern once from left to right, checks it by RE2/J's rules, and writes an equivalent one
+//! in which every literal and class is an explicit set of characters. For example, `a+` becomes `[\x{61}-\x{61}]{1,}`.
 //!
 //! Case folding and Unicode classes cover only ASCII, which is all that a topic's name can contain.
 

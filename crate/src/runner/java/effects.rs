@@ -116,8 +116,8 @@ impl Effects<'_, '_> {
         !throws
     }
 
-    /// Writes or deletes a row. With `replaces`, an existing row with the key is overwritten. With `is_conditional`, the
-    /// write happens only if the row's current value is `expected`.
+    /// Writes or deletes a row. With `replaces`, an existing row with the key is overwritten. With `is_conditional`,
+    /// the write happens only if the row's current value is `expected`.
     fn write_row(&mut self, arguments: &mut Arguments) -> Option<WriteResult> {
         let table: String = arguments.take()?;
         let key: String = arguments.take()?;

@@ -1,8 +1,8 @@
 //! Notices a program that relies on getting its partitions sooner than Kafka gives them by default.
 //!
-//! Kafka delays an empty classic group's first rebalance by 3 s, and our clusters by less. A program that polls until it
-//! has what it needs is only slower on Kafka. But a program that polls a fixed number of times, or stops at the first
-//! empty poll, would get no records there.
+//! Kafka delays an empty classic group's first rebalance by 3 s, and our clusters by less. A program that polls until
+//! it has what it needs is only slower on Kafka. But a program that polls a fixed number of times, or stops at the
+//! first empty poll, would get no records there.
 //!
 //! The runner therefore follows each consumer's calls, estimates when they would happen on Kafka, and sets
 //! [`FirstRebalance::is_relied_on`] if the program needs its partitions before Kafka would have assigned them.

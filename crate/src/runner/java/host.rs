@@ -1,5 +1,5 @@
-//! Implements the Java interpreter's [`Host`]. It receives what a program prints, and passes each call of a native method
-//! to [`Effects`] (`handle` and `db`) or to [`KafkaCalls`] (the Kafka clients).
+//! Implements the Java interpreter's [`Host`]. It receives what a program prints, and passes each call of a native
+//! method to [`Effects`] (`handle` and `db`) or to [`KafkaCalls`] (the Kafka clients).
 
 use super::activity::{Activity, Pending};
 use super::data::Arguments;

@@ -135,7 +135,8 @@ impl Java {
         if let State::Running(jvm) = &self.state { Some(jvm) } else { None }
     }
 
-    /// When the program can run next. After its end, this is asked only if it was restarted, and then it starts at once.
+    /// When the program can run next. After its end, this is asked only if it was restarted, and then it starts at
+    /// once.
     fn next_run(&self) -> Option<Instant> {
         match &self.state {
             State::New | State::Ended(_) => Some(Instant::ZERO),

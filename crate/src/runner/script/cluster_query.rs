@@ -1,8 +1,8 @@
 //! Runs an admin client's queries of the cluster, such as `x = describe(t-0)`, or those that the condition of
 //! `wait until leader(t-0) == 1` needs. The latter are repeated until the condition holds.
 //!
-//! Each query is a [`Question`], and may take several requests. `offsets` lists the earliest offset and then the latest.
-//! `logs` describes the partition, and then, for each replica, lists both offsets and fetches the records.
+//! Each query is a [`Question`], and may take several requests. `offsets` lists the earliest offset and then the
+//! latest. `logs` describes the partition, and then, for each replica, lists both offsets and fetches the records.
 
 use crate::checksum::crc32c_append;
 use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};

@@ -1,7 +1,7 @@
 //! A script's control flow: the next statement, and the loops that contain it.
 //!
-//! A script is a flat list of steps. A block begins with a *head* step, such as `repeat` or `if`, and ends with an `End`
-//! step that has the index of its head.
+//! A script is a flat list of steps. A block begins with a *head* step, such as `repeat` or `if`, and ends with an
+//! `End` step that has the index of its head.
 
 use super::Source;
 use crate::node::Duration;

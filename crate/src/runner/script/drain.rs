@@ -20,7 +20,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_ms(20_000);
 pub(super) struct Drain {
     /// The topic's name in the experiment.
     name: String,
-    /// Its name on the cluster.
+    /// The topic's name on the cluster.
     topic: String,
     call: CallId,
     phase: Phase,
@@ -32,7 +32,7 @@ pub(super) struct Drain {
     last_batch_ends: BTreeMap<TopicPartition, i64>,
     /// When a poll last returned a batch.
     last_batch_at: Instant,
-    /// What goes into the measures at the end.
+    /// The ids and batches that are added to the measures at the end.
     read: Drained,
     records: Vec<ConsumerRecord>,
 }

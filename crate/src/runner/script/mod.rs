@@ -106,7 +106,8 @@ impl Script {
             return None;
         };
 
-        // The number of distinct keys: the modulus of a key template that has one, 1 for any other key, 0 without a key.
+        // The number of distinct keys: the modulus of a key template that has one, 1 for any other key, 0 without a
+        // key.
         let keys = match &send.key {
             Some(key) => key
                 .text

@@ -1,4 +1,5 @@
-//! Executes the script queries that describe a group, a transaction or a partition's markers, or read a consumer's state.
+//! Executes the script queries that describe a group, a transaction or a partition's markers, or read a consumer's
+//! state.
 //!
 //! Each function makes its client calls through [`Calls`], and returns the fields of the result that the script stores.
 

@@ -99,8 +99,8 @@ impl Scope {
         for record in &mut records {
             let topic = &mut record.partition.topic;
             topic.truncate(cx.suffix.strip(topic).len());
-            // The records of a single poll are replaced by the next poll's, so they do not count towards the memory limit.
-            // Records that `poll until` appends to earlier ones do count.
+            // The records of a single poll are replaced by the next poll's, so they do not count towards the memory
+            // limit. Records that `poll until` appends to earlier ones do count.
             if !self.records.is_empty() {
                 cx.recorder.add_bytes_of(record);
             }

@@ -53,8 +53,8 @@ pub(super) fn known_keys(kind: ClientKind) -> Data {
     )
 }
 
-/// Validates a config, and returns the exception that Kafka's constructor would throw, if any. It returns an error for a
-/// value that Kafka accepts and our clients do not support.
+/// Validates a config, and returns the exception that Kafka's constructor would throw, if any. It returns an error for
+/// a value that Kafka accepts and our clients do not support.
 pub(super) fn validate(kind: ClientKind, pairs: Vec<(String, String)>) -> Result<Option<Exception>, Message> {
     match kind.config_error(&pairs.into_iter().collect()) {
         None => Ok(None),
