@@ -27,7 +27,7 @@ pub(super) struct Drain {
     partitions: Vec<TopicPartition>,
     /// The end offset of each unfinished partition.
     unfinished: BTreeMap<TopicPartition, i64>,
-    /// For each partition whose last batch has been fetched, the offset after that batch. The last batch is the one
+    /// The offset after the last batch of each partition, once that batch has been fetched. The last batch is the one
     /// that reaches the end offset.
     last_batch_ends: BTreeMap<TopicPartition, i64>,
     /// When a poll last returned a batch.
