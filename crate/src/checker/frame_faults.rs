@@ -40,7 +40,10 @@ impl Refusal {
     fn applies_to(&self, request: &Step, starts: usize) -> bool {
         let StepKind::Produce { is_first, .. } = &request.kind else { return false };
         let is_used_up = self.failures == FAILURES_MAX || starts > self.starts_max;
-        let is_over = self.until.is_some_and(|until| request.at > until || is_used_up);
+        let is_over = match self.until {
+            Some(until) => request.at > until || is_used_up,
+            None => false,
+        };
         // A broker accepts any sequence number from a new producer. So a retriable error in a producer's first batch
         // can break even an idempotent producer, and no program could pass.
         let is_exempt = *is_first && self.error == ErrorCode::NOT_ENOUGH_REPLICAS;
@@ -136,13 +139,14 @@ impl FrameFaults {
         // Delay the responses to the requests in `slow`. A response starts with its request's correlation ID.
         for (effect, sent) in (0..).zip(event.effects()) {
             let EffectKind::Send { conn, chunks } = &sent.kind else { continue };
-            let is_response = |request: &mut Request| {
+            let is_answered = |request: &Request| {
                 *conn == request.conn
                     && without_size(chunks.clone())
                         .is_some_and(|frame| frame.starts_with(&request.correlation_id.to_be_bytes()))
             };
 
-            if self.slow.extract_if(.., is_response).count() > 0 {
+            if self.slow.iter().any(is_answered) {
+                self.slow.retain(|request| !is_answered(request));
                 let write = WriteId { ordinal: event.id.ordinal, effect };
                 affected.push(Affected { write, action: FrameAction::Hold(RESPONSE_DELAY), is_repeat: false });
             }

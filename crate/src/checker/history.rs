@@ -15,7 +15,7 @@ const ENTRIES_MAX: usize = 2_000;
 /// How many sentences describe an item. The middle of a longer history is left out, except for its faults.
 const SENTENCES_MAX: usize = 14;
 /// How many values one sentence lists.
-const NAMED_MAX: usize = 4;
+const LISTED_MAX: usize = 4;
 
 #[derive(Debug, Clone)]
 pub(super) struct Record {
@@ -195,7 +195,7 @@ impl History {
     /// Tells the subject's history in sentences. `name_of` gives the name of a process, if the run has several.
     pub fn describe(&self, subject: &Subject<'_>, name_of: &dyn Fn(usize) -> Option<String>) -> Vec<Message> {
         let mut sentences = Vec::<Sentence>::new();
-        // The processes whose last poll had the subject.
+        // The processes whose last poll has fetched the subject.
         let mut holders = Vec::new();
 
         for (index, Entry { owner, line, incident }) in self.entries.iter().map(|entry| &**entry).enumerate() {
@@ -300,11 +300,12 @@ pub(super) struct Subject<'a> {
 impl Subject<'_> {
     /// Whether the last transaction that has ended among these entries had the subject, and was aborted.
     fn is_aborted(&self, entries: &[Arc<Entry>]) -> bool {
-        let end = entries.iter().rev().find_map(|entry| match &entry.incident {
-            Incident::Step(Step { kind: StepKind::EndTransaction { commits }, items, .. }) => Some((commits, items)),
-            _ => None,
-        });
-        end.is_some_and(|(commits, items)| !commits && self.among(items).is_some())
+        for entry in entries.iter().rev() {
+            if let Incident::Step(Step { kind: StepKind::EndTransaction { commits }, items, .. }) = &entry.incident {
+                return !commits && self.list_items_in(items).is_some();
+            }
+        }
+        false
     }
 
     /// Describes a step that narrowly misses the subject, right after the process has dealt with it: a commit that
@@ -319,12 +320,12 @@ impl Subject<'_> {
         match incident {
             // For example, the program has handled offset 7 and commits 7 instead of 8.
             Incident::Committed { partition, to, is_in_transaction: false, .. } => {
-                let what = self.sources_in(partition, *to..to.saturating_add(1))?;
+                let what = self.list_sources_in(partition, *to..to.saturating_add(1))?;
                 let is_work =
                     |incident: &&Incident| matches!(incident, Incident::Step(step) if !step.kind.commits_offsets());
                 let last_work = latest_first.find(is_work)?;
                 let was_on_subject = self.sentence(last_work, None).is_some();
-                was_on_subject.then(|| message!("history-commit-short", place = place(partition, *to), what))
+                was_on_subject.then(|| message!("history-commit-short", place = name_offset(partition, *to), what))
             }
             // For example, `poll` could not deserialize the subject, and the program sends something else in its place.
             Incident::Step(Step { kind: StepKind::Send, .. }) => {
@@ -337,23 +338,24 @@ impl Subject<'_> {
         }
     }
 
-    /// Lists those of `values` that belong to the subject.
-    fn among(&self, values: &[String]) -> Option<Message> {
+    /// Lists those of `values` that belong to the subject. Returns `None` if none does.
+    fn list_items_in(&self, values: &[String]) -> Option<Message> {
         let is_subject =
             |value: &&String| self.items.contains(value) || self.sources.iter().any(|source| source.value == **value);
-        named(&mut values.iter().filter(is_subject))
+        list_values(&mut values.iter().filter(is_subject))
     }
 
-    /// Lists the subject's records that lie in this range of offsets.
-    fn sources_in(&self, partition: &TopicPartition, offsets: std::ops::Range<i64>) -> Option<Message> {
+    /// Lists the subject's records that lie in this range of offsets. Returns `None` if none does.
+    fn list_sources_in(&self, partition: &TopicPartition, offsets: std::ops::Range<i64>) -> Option<Message> {
         let within = self
             .sources
             .iter()
             .filter(|source| source.partition == *partition && offsets.contains(&source.offset));
-        named(&mut within.map(|record| &record.value))
+        list_values(&mut within.map(|record| &record.value))
     }
 
-    /// Describes an incident, unless it is about something else than the subject.
+    /// Describes an incident. Returns `None` if it is about something other than the subject: each `?` below leaves
+    /// when the list of the subject's values in the incident is empty.
     fn sentence(&self, incident: &Incident, line: Option<u32>) -> Option<Message> {
         Some(match incident {
             // The poll has fetched records but returned none, so it has thrown at the first of them.
@@ -365,31 +367,22 @@ impl Subject<'_> {
                 message!(
                     "history-poll-threw",
                     what = excerpt(&first.value),
-                    place = place(&first.partition, first.offset)
+                    place = name_offset(&first.partition, first.offset)
                 )
             }
             Incident::Polled { records, returned } => {
                 let sources = records[..*returned]
                     .iter()
                     .filter(|record| self.sources.contains(record));
-                message!("history-polled", what = named(&mut sources.map(|record| &record.value))?)
+                message!("history-polled", what = list_values(&mut sources.map(|record| &record.value))?)
             }
             Incident::Positioned(partition, offset) => {
-                let place = place(partition, *offset);
-                let place = match self.sources_in(partition, 0..*offset) {
-                    Some(what) => message!("history-past", place, what),
-                    None => message!("history-not-past", place, what = self.sources_in(partition, 0..i64::MAX)?),
-                };
-                if line.is_some() { message!("history-seek", place) } else { message!("history-position", place) }
+                let place = self.position_relative_to_sources(partition, *offset)?;
+                let is_seek = line.is_some();
+                if is_seek { message!("history-seek", place) } else { message!("history-position", place) }
             }
             Incident::Committed { partition, from, to, is_in_transaction } => {
-                let place = place(partition, *to);
-                let what = self.sources_in(partition, *from.min(to)..*from.max(to))?;
-                let place = if from < to {
-                    message!("history-past", place, what)
-                } else {
-                    message!("history-back", place, what)
-                };
+                let place = self.commit_relative_to_sources(partition, *from, *to)?;
                 if *is_in_transaction {
                     message!("history-send-offsets", place)
                 } else if line.is_some() {
@@ -401,10 +394,10 @@ impl Subject<'_> {
             Incident::Step(step) => self.step_sentence(step)?,
             Incident::Threw(step) => {
                 let call = if matches!(step.kind, StepKind::Handle { .. }) { "handle" } else { "db" };
-                message!("history-threw", call, what = named(&mut step.items.iter())?)
+                message!("history-threw", call, what = list_values(&mut step.items.iter())?)
             }
             Incident::Failed(Step { kind, items, .. }, class) => {
-                let what = self.among(items)?;
+                let what = self.list_items_in(items)?;
                 let class = class.rsplit('.').next()?;
                 match kind {
                     StepKind::Send => message!("history-send-failed", what, class),
@@ -413,12 +406,16 @@ impl Subject<'_> {
                 }
             }
             // A negative offset: the producer has reported success without knowing an offset.
-            Incident::Acknowledged(items, _, ..0) => message!("history-reported", what = self.among(items)?),
+            Incident::Acknowledged(items, _, ..0) => message!("history-reported", what = self.list_items_in(items)?),
             Incident::Acknowledged(items, partition, offset) => {
-                message!("history-acknowledged", what = self.among(items)?, place = place(partition, *offset))
+                message!(
+                    "history-acknowledged",
+                    what = self.list_items_in(items)?,
+                    place = name_offset(partition, *offset)
+                )
             }
             Incident::FoundRow { table, key } => message!("history-found", key = excerpt(key), table = excerpt(table)),
-            Incident::RolledBack(items) if self.among(items).is_none() => return None,
+            Incident::RolledBack(items) if self.list_items_in(items).is_none() => return None,
             Incident::RolledBack(_) => message!("history-rolled-back"),
             Incident::Uncaught { thread, class } => message!("history-uncaught", thread = excerpt(thread), class),
             Incident::Started => message!("history-started"),
@@ -431,8 +428,27 @@ impl Subject<'_> {
         })
     }
 
+    /// Names a position, and says whether it is past the subject's records. Returns `None` if the partition has none.
+    fn position_relative_to_sources(&self, partition: &TopicPartition, offset: i64) -> Option<Message> {
+        let place = name_offset(partition, offset);
+        if let Some(what) = self.list_sources_in(partition, 0..offset) {
+            return Some(message!("history-past", place, what));
+        }
+
+        let what = self.list_sources_in(partition, 0..i64::MAX)?;
+        Some(message!("history-not-past", place, what))
+    }
+
+    /// Names a committed offset, and the subject's records that the commit has moved across, forward or back. Returns
+    /// `None` if there are none.
+    fn commit_relative_to_sources(&self, partition: &TopicPartition, from: i64, to: i64) -> Option<Message> {
+        let place = name_offset(partition, to);
+        let what = self.list_sources_in(partition, from.min(to)..from.max(to))?;
+        Some(if from < to { message!("history-past", place, what) } else { message!("history-back", place, what) })
+    }
+
     fn step_sentence(&self, Step { kind, items, .. }: &Step) -> Option<Message> {
-        let what = self.among(items)?;
+        let what = self.list_items_in(items)?;
         Some(match kind {
             StepKind::Handle { .. } => message!("history-handled", what),
             StepKind::Write { table, value: None } => message!("history-deleted", what, table = excerpt(table)),
@@ -450,7 +466,7 @@ impl Subject<'_> {
 }
 
 /// Names an offset of a partition.
-fn place(of: &TopicPartition, offset: i64) -> Message {
+fn name_offset(of: &TopicPartition, offset: i64) -> Message {
     message!("history-offset", offset, topic = of.topic, partition = of.partition)
 }
 
@@ -473,13 +489,13 @@ fn most_similar(records: &[Record], item: &str) -> Vec<Record> {
 }
 
 /// Lists the first few distinct values. Returns `None` if there is no value.
-fn named(values: &mut dyn Iterator<Item = &String>) -> Option<Message> {
+fn list_values(values: &mut dyn Iterator<Item = &String>) -> Option<Message> {
     let mut names = Vec::new();
     for name in values.map(|value| Message::verbatim(excerpt(value))) {
         if names.contains(&name) {
             continue;
         }
-        if names.len() == NAMED_MAX {
+        if names.len() == LISTED_MAX {
             names.push(Message::verbatim("…"));
             break;
         }

@@ -146,9 +146,15 @@ impl Checker {
                 self.plan_later_rounds();
             }
 
-            if !self.round.start_next_run(&self.first_faults) && !self.start_next_round()? {
-                return Ok(Some(Verdict::passed(&self.runs, &self.data_sets, self.uncaught.take())));
+            if self.round.start_next_run(&self.first_faults) {
+                continue;
             }
+
+            let Some(next) = self.next_round()? else {
+                return Ok(Some(Verdict::passed(&self.runs, &self.data_sets, self.uncaught.take())));
+            };
+            self.round = next;
+            self.rounds += 1;
         }
         Ok(None)
     }
@@ -162,7 +168,8 @@ impl Checker {
         if self.uncaught.is_none() {
             self.uncaught = failure::uncaught(&round.trial);
         }
-        if self.rounds == self.data_sets.len() {
+        let is_last_data_set = self.rounds == self.data_sets.len();
+        if is_last_data_set {
             self.backlog = round.with_backlog();
         }
     }
@@ -182,13 +189,5 @@ impl Checker {
         };
         let Some(last) = self.data_sets.last() else { return Ok(self.backlog.take()) };
         Round::new(last.clone(), kind).map(Some)
-    }
-
-    /// Returns false if the round that has passed was the last.
-    fn start_next_round(&mut self) -> Result<bool, RunError> {
-        let Some(next) = self.next_round()? else { return Ok(false) };
-        self.round = next;
-        self.rounds += 1;
-        Ok(true)
     }
 }

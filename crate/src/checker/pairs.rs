@@ -81,6 +81,13 @@ struct Following {
     situation: Option<Situation>,
 }
 
+/// A fault, and the crash that is tried after it.
+struct FollowingCrash {
+    first: Point,
+    crash: Point,
+}
+
+/// A candidate pair of faults.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Pair {
     /// An index into [`Pairs::singles`].
@@ -96,7 +103,7 @@ struct Pair {
 pub(super) struct Pairs {
     singles: Vec<Single>,
     /// The pairs of a fault and a crash after a commit that are still to be tried, the next one last.
-    following_crashes: Vec<Vec<Point>>,
+    following_crashes: Vec<FollowingCrash>,
     /// The sampled pairs that have been tried so far.
     chosen: Vec<Pair>,
     rng: Rng,
@@ -145,19 +152,16 @@ impl Pairs {
     /// processed. The crash is placed at a step that works on such a record. If there is none, no pair is added, except
     /// for the first rebalance: it gets a crash after the next commit, or else at the end of the run.
     pub fn add_following_crash(&mut self, first: &Point, steps: &Arc<[Step]>) {
-        let chosen = self
-            .following_crashes
-            .iter()
-            .filter(|pair| pair[0].fault == first.fault)
-            .count();
-        if chosen == FOLLOWING_CRASHES_MAX {
+        let is_same_kind = |pair: &&FollowingCrash| pair.first.fault == first.fault;
+        let pairs_of_kind = self.following_crashes.iter().filter(is_same_kind).count();
+        if pairs_of_kind == FOLLOWING_CRASHES_MAX {
             return;
         }
 
         let mut crashes = points(ExerciseFault::Crash, steps, POINTS_MAX);
         crashes.retain(|crash| crash.begins() > first.at);
         let mut crash = crashes.iter().find(|crash| crash.is_after_its_commit());
-        let is_first_rebalance = first.fault == ExerciseFault::Rebalance && chosen == 0;
+        let is_first_rebalance = first.fault == ExerciseFault::Rebalance && pairs_of_kind == 0;
         if crash.is_none() && is_first_rebalance {
             crash = crashes.iter().find(|crash| crash.follows_commit()).or(crashes.last());
         }
@@ -165,14 +169,17 @@ impl Pairs {
 
         let index = self
             .following_crashes
-            .partition_point(|pair| pair[0].fault <= first.fault);
+            .partition_point(|pair| pair.first.fault <= first.fault);
         self.following_crashes
-            .insert(index, vec![first.clone(), crash.clone()]);
+            .insert(index, FollowingCrash { first: first.clone(), crash: crash.clone() });
     }
 
     /// The two points of the next run, or `None` after the last pair.
     pub fn take_next(&mut self) -> Option<Vec<Point>> {
-        let Some(pair) = self.choose() else { return self.following_crashes.pop() };
+        let Some(pair) = self.choose() else {
+            let FollowingCrash { first, crash } = self.following_crashes.pop()?;
+            return Some(vec![first, crash]);
+        };
 
         self.chosen.push(pair);
         let (first, second) = self.points_of(pair);

@@ -244,11 +244,11 @@ fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
     let mut seen = BTreeSet::new();
     let mut firsts = Vec::new();
     for point in points {
-        if let Some(step) = &point.step
-            && step.kind.topics().any(|topic| seen.insert(topic))
-        {
-            firsts.push(point.clone());
-        }
+        let Some(step) = &point.step else { continue };
+        let Some(new_topic) = step.kind.topics().find(|topic| !seen.contains(topic)) else { continue };
+
+        seen.insert(new_topic);
+        firsts.push(point.clone());
     }
     firsts
 }
@@ -264,8 +264,10 @@ fn at_start(points: &[Point]) -> Option<Point> {
 fn late_in_call(points: &[Point]) -> Option<Point> {
     let failure = points.iter().position(Point::is_in_failing_call).unwrap_or(0);
     points[failure..].iter().find_map(|point| {
-        let Step { kind: StepKind::Handle { called_at }, at, .. } = point.step.as_ref()? else { return None };
-        let at = *called_at + Duration(at.since(*called_at).0 / 3 * 2);
+        let Step { kind: StepKind::Handle { called_at }, at: returned_at, .. } = point.step.as_ref()? else {
+            return None;
+        };
+        let at = *called_at + Duration(returned_at.since(*called_at).0 / 3 * 2);
         (at > *called_at).then(|| Point { at, ..point.clone() })
     })
 }

@@ -10,7 +10,7 @@ use crate::experiment::exercise::{Condition, Items, Requirement};
 use crate::history::observer::logs::ReplicaLog;
 use crate::history::state::{groups, latest_leader};
 use crate::lab::Lab;
-use crate::node::TopicPartition;
+use crate::node::{Duration, TopicPartition};
 use crate::sim::ProcessState;
 
 pub(super) enum Unmet {
@@ -57,7 +57,7 @@ fn peak(trace: &ProgramTrace, condition: &Condition) -> Peak {
 }
 
 /// The call to point to if the condition is violated.
-fn call(trace: &ProgramTrace, condition: &Condition) -> Option<Call> {
+fn blamed_call(trace: &ProgramTrace, condition: &Condition) -> Option<Call> {
     let commits = trace.steps.iter().filter(|step| step.kind.commits_offsets());
     match condition {
         Condition::Committed { .. } => commits.rev().find_map(Step::call),
@@ -75,7 +75,7 @@ impl State<'_> {
         let Some(item) = self.violation(condition)? else { return Ok(None) };
 
         let subjects = self.subjects(condition, &item)?;
-        let call = call(self.trace, condition);
+        let call = blamed_call(self.trace, condition);
         Ok(Some(Unmet::Requirement { text: text.clone(), item, subjects, call }))
     }
 
@@ -83,20 +83,20 @@ impl State<'_> {
     fn violation(&self, condition: &Condition) -> Read<Option<String>> {
         let peak = peak(self.trace, condition).value;
         Ok(match condition {
-            Condition::AllIn { items, within } | Condition::NoneIn { items, within } => {
-                // `AllIn` is violated by an item that is missing from `within`, and `NoneIn` by one that is present.
+            Condition::AllIn { items, within } => {
                 let within = self.items(within)?;
-                let is_forbidden = matches!(condition, Condition::NoneIn { .. });
-                self.items(items)?
-                    .into_iter()
-                    .find(|item| within.contains(item) == is_forbidden)
+                self.items(items)?.into_iter().find(|item| !within.contains(item))
+            }
+            Condition::NoneIn { items, within } => {
+                let within = self.items(within)?;
+                self.items(items)?.into_iter().find(|item| within.contains(item))
             }
             Condition::NoDuplicates(items) => first_duplicate(&self.items(items)?),
             Condition::InOrder { items, topic } => first_out_of_order(self.items(items)?, &self.records(topic)?),
             Condition::Committed { group, topic } => self.first_uncommitted(group, topic)?,
             Condition::Row { table, key, value } => self.wrong_row(table, key, value),
             Condition::Copies { topic, from } => self.first_without_original(topic, from)?,
-            Condition::PollsWithin(most) => (peak > most.0).then(|| (peak / 1000).to_string()),
+            Condition::PollsWithin(most) => (peak > most.0).then(|| Duration::from_us(peak).as_ms().to_string()),
             Condition::UnhandledAtMost(most) => (peak > *most as u64).then(|| peak.to_string()),
             Condition::ParallelAtLeast(least) => (peak < *least as u64).then(|| peak.to_string()),
         })

@@ -154,15 +154,14 @@ impl Round {
     /// An estimate of the runs that remain, including the current one and `later_rounds` further rounds.
     #[cfg(target_arch = "wasm32")]
     pub fn runs_left(&self, later_rounds: usize) -> usize {
-        let sampled: usize = self
-            .exercise
-            .faults
-            .iter()
-            .map(|fault| RoundKind::OtherData.points_max(*fault))
-            .sum();
-        let singles = if self.trial.points.is_empty() { sampled } else { self.untried.len() };
+        let faults = self.exercise.faults.iter();
+        let singles_of_later_round: usize = faults.map(|fault| RoundKind::OtherData.points_max(*fault)).sum();
+        // A round also has its run without faults.
+        let runs_of_later_round = 1 + singles_of_later_round;
+
+        // This round's single faults are not listed until its run without faults has passed.
+        let singles = if self.trial.points.is_empty() { singles_of_later_round } else { self.untried.len() };
         let pairs = self.pairs.left(self.kind == RoundKind::First);
-        let runs_of_later_round = 1 + sampled;
         1 + singles + pairs + later_rounds * runs_of_later_round
     }
 
@@ -289,14 +288,16 @@ fn in_order(points: Vec<Point>, first_faults: &[ExerciseFault]) -> Vec<Point> {
     let kinds = points.chunk_by(|one, other| one.fault == other.fault);
     let mut numbered = Vec::from_iter(kinds.flat_map(|kind| kind.iter().enumerate()));
 
-    numbered.shared_sort_by_key(|(number, point)| {
+    // Points with `false` sort before those with `true`.
+    numbered.shared_sort_by_key(|(index_in_kind, point)| {
         let rank = first_faults
             .iter()
             .position(|fault| *fault == point.fault)
-            .unwrap_or(usize::MAX);
-        let is_late = *number >= EARLY_POINTS && point.fault != ExerciseFault::Crash;
+            .unwrap_or(first_faults.len());
         // The long failover comes last, so that the plain expiry is reported for a program that fails at any expiry.
-        (rank, point.is(Variation::LongFailover), is_late)
+        let is_last = point.is(Variation::LongFailover);
+        let is_late = *index_in_kind >= EARLY_POINTS && point.fault != ExerciseFault::Crash;
+        (rank, is_last, is_late)
     });
 
     numbered.into_iter().map(|(_, point)| point.clone()).collect()

@@ -47,8 +47,8 @@ struct Process {
     in_transaction: Vec<String>,
     /// The keys that it has written in its open database transaction.
     in_database_transaction: Vec<String>,
-    /// It has committed offsets, and done nothing since.
-    has_committed: bool,
+    /// The last thing that it has done is to commit offsets.
+    is_idle_since_commit: bool,
 }
 
 /// The highest value so far, and the call that first reached it.
@@ -92,7 +92,7 @@ pub(super) struct ProgramTrace {
     pub active_at: Instant,
     /// Each instance of the program.
     processes: Vec<Process>,
-    /// The commits of offsets that no broker has received yet.
+    /// The requests that commit offsets, and that no broker has received yet.
     commits: Vec<Step>,
 }
 
@@ -135,7 +135,12 @@ impl Process {
             .calls
             .iter()
             .any(|(call, step)| *call == id && step.kind != StepKind::Send);
-        if is_pending && let Some(Step { kind: StepKind::EndTransaction { .. }, .. }) = self.take_call(id) {
+        if !is_pending {
+            return;
+        }
+
+        let Some(step) = self.take_call(id) else { return };
+        if let StepKind::EndTransaction { .. } = step.kind {
             self.in_transaction.clear();
         }
     }
@@ -255,6 +260,7 @@ impl ProgramTrace {
                 let has_polled = operations
                     .clone()
                     .any(|(operation, _)| matches!(operation, Operation::Polled(_)));
+                // A poll moves the positions too, and is recorded as an operation below.
                 if !has_polled {
                     self.add_positions(process, event);
                 }
@@ -298,7 +304,7 @@ impl ProgramTrace {
 
     fn note_activity(&mut self, process: &mut Process, now: Instant) {
         self.active_at = self.active_at.max(now);
-        process.has_committed = false;
+        process.is_idle_since_commit = false;
     }
 
     fn finish_handling(&mut self, process: &mut Process, now: Instant) {
@@ -306,7 +312,7 @@ impl ProgramTrace {
             let (record, step) = process.handling.remove(index);
             self.handled.extend_from_slice(&step.items);
             self.note_activity(process, now);
-            self.push(step);
+            self.record_step(step);
             if !process.handled.contains(&record) {
                 process.handled.push(record);
             }
@@ -317,8 +323,8 @@ impl ProgramTrace {
         let owner = process.owner;
         match operation {
             Operation::Called(id, call) => self.add_call(process, *id, call, now, line),
-            Operation::Completed(id, None) => process.complete(*id),
-            Operation::Completed(id, Some(class)) => {
+            Operation::Completed(id, exception_class) => {
+                let Some(class) = exception_class else { return process.complete(*id) };
                 let Some(step) = process.take_call(*id) else { return };
                 process.has_failed = true;
                 self.history.add(step.owner, step.line, Incident::Failed(step, class));
@@ -337,7 +343,7 @@ impl ProgramTrace {
                 } else {
                     process.in_database_transaction.extend_from_slice(&step.items);
                     self.note_activity(process, now);
-                    self.push(step);
+                    self.record_step(step);
                 }
             }
             Operation::TaskFailed(exception) => self.task_failure = Some(exception.clone()),
@@ -346,9 +352,8 @@ impl ProgramTrace {
                 process.started_at = now;
                 self.history.add(owner, line, Incident::Started);
             }
-            Operation::Exited(code) => self
-                .history
-                .add(owner, line, code.map_or(Incident::Crashed, Incident::Exited)),
+            Operation::Exited(Some(code)) => self.history.add(owner, line, Incident::Exited(*code)),
+            Operation::Exited(None) => self.history.add(owner, line, Incident::Crashed),
             Operation::FoundRow { table, key } => {
                 self.history
                     .add(owner, line, Incident::FoundRow { table: table.clone(), key: key.clone() });
@@ -378,7 +383,7 @@ impl ProgramTrace {
         let step = process.effect_step(effect, now, line);
         if !process.has_failed {
             process.has_failed = true;
-            self.push(Step { at: now + WITHIN_CALL, kind: StepKind::Fail, ..step.clone() });
+            self.record_step(Step { at: now + WITHIN_CALL, kind: StepKind::Fail, ..step.clone() });
         }
         self.history.add(process.owner, line, Incident::Threw(step));
     }
@@ -413,7 +418,7 @@ impl ProgramTrace {
         if step.kind == StepKind::Send {
             process.in_transaction.extend_from_slice(&step.items);
             self.note_activity(process, now);
-            self.push(step.clone());
+            self.record_step(step.clone());
         }
         if process.calls.len() < STEPS_MAX {
             process.calls.push((id, step));
@@ -473,31 +478,33 @@ impl ProgramTrace {
             if step.kind.commits_offsets() {
                 self.commits.push(step.clone());
                 // An idle consumer repeats its commit for ever.
-                let is_repeat = process.has_committed && step.items.is_empty();
-                process.has_committed = true;
+                let is_repeat = process.is_idle_since_commit && step.items.is_empty();
+                process.is_idle_since_commit = true;
                 if is_repeat {
                     continue;
                 }
             }
 
             requests.push(step.clone());
-            self.push(step);
+            self.record_step(step);
         }
         requests
     }
 
     /// Records the offsets that the coordinator has stored, which may differ from what the program meant to commit.
     fn add_stored_offsets(&mut self, event: &Event) {
+        // The offsets in a note belong to the request that the broker has received last in this event.
         let mut commit = None;
         for note in event.notes() {
             match note {
                 Note::RequestReceived { conn, correlation_id, .. } => {
                     let is_received =
                         |request: Request| request.conn == *conn && request.correlation_id == *correlation_id;
-                    commit = self
+                    let index = self
                         .commits
-                        .extract_if(.., |step| step.request.is_some_and(is_received))
-                        .next();
+                        .iter()
+                        .position(|step| step.request.is_some_and(is_received));
+                    commit = index.map(|index| self.commits.remove(index));
                 }
                 Note::OffsetCommitted { partition, offset, .. } if let Some(step) = &commit => {
                     self.history.add_commit(step, partition, *offset);
@@ -507,7 +514,7 @@ impl ProgramTrace {
         }
     }
 
-    fn push(&mut self, step: Step) {
+    fn record_step(&mut self, step: Step) {
         if self.steps.len() < STEPS_MAX {
             self.history.add(step.owner, step.line, Incident::Step(step.clone()));
             self.steps.push(step);

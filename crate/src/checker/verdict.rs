@@ -70,10 +70,8 @@ impl RunCounts {
 impl Verdict {
     pub(super) fn failed(runs: &RunCounts, round: &Round, failure: Failure) -> Verdict {
         let number = runs.total();
-        let survived: Vec<_> = runs
-            .survived(round)
-            .filter(|fault| failure.faults != [*fault])
-            .collect();
+        let is_only_cause = |fault: &ExerciseFault| failure.faults == [*fault];
+        let survived: Vec<_> = runs.survived(round).filter(|fault| !is_only_cause(fault)).collect();
 
         let summary = match (round.kind, &round.choice) {
             (RoundKind::OtherSchedule, _) => message!("check-failed-schedule", number),

@@ -214,6 +214,7 @@ impl Corrector<'_> {
     /// arguments instead.
     fn provide_topic(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) -> Option<String> {
         let mut needed = self.named_partitions(arguments);
+        // No command is offered for an invalid name, or for an internal topic such as `__consumer_offsets`.
         needed.retain(|named| check_topic_name(&named.topic).is_ok() && !named.topic.starts_with("__"));
         let first_topic = &needed.first()?.topic;
 
@@ -235,20 +236,21 @@ impl Corrector<'_> {
             count.is_none_or(|count| i64::from(count) <= named.index)
         };
         let topic = &needed.iter().find(is_missing)?.topic;
-        let last = needed
+        let indices = needed
             .iter()
             .filter(|named| named.topic == *topic)
-            .map(|named| named.index)
-            .max()?;
+            .map(|named| named.index);
+        let highest_index = indices.max()?;
 
         let (action, hint) = match self.cluster.partition_count(topic) {
             // The topic may exist by the time the offer runs, if the offer for an earlier pasted line creates it.
             None => ("create --if-not-exists", message!("correction-missing-topic", topic)),
-            Some(_) => ("alter", message!("correction-missing-partition", topic, last)),
+            Some(_) => ("alter", message!("correction-missing-partition", topic, last = highest_index)),
         };
         outcome.hints.push(hint);
 
-        let partitions = if last > 0 { format!(" --partitions {}", last.saturating_add(1)) } else { String::new() };
+        let count = highest_index.saturating_add(1);
+        let partitions = if count > 1 { format!(" --partitions {count}") } else { String::new() };
         Some(format!("kafka-topics.sh {} --{action} --topic {topic}{partitions}", BOOTSTRAP.join(" ")))
     }
 

@@ -220,15 +220,16 @@ impl Shell<'_> {
         let refusal = Tool::new(kind, call.args, environment).refusal();
         let words = if refusal.is_some() { &updated.words() } else { call.args };
 
-        let (environment, Outcome { limit: missing_file, .. }) = self.environment(kind, words, call.input)?;
+        let (environment, file_remarks) = self.environment(kind, words, call.input)?;
+        let missing_file_limit = file_remarks.limit;
         let properties = Vec::from_iter(environment.property_files.into_values().flatten());
         let mut settings = properties.iter().map(|(key, _)| key).chain(call.args);
-        let is_secured = refusal.is_some() && settings.any(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));
+        let has_security_setting = settings.any(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));
 
-        let lacks_file = missing_file.is_some();
+        let lacks_file = missing_file_limit.is_some();
         let limit = if lacks_file {
-            missing_file
-        } else if is_secured {
+            missing_file_limit
+        } else if refusal.is_some() && has_security_setting {
             Some(message!("console-no-security"))
         } else {
             refusal.iter().flatten().find_map(as_limit)

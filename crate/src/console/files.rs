@@ -300,11 +300,11 @@ impl Files {
         }
 
         // For a directory, list all its entries. Otherwise the last component is a name or a pattern in its parent.
-        let (directory, pattern) =
-            if self.is_directory(&absolute) { (absolute.as_str(), "*") } else { absolute.rsplit_once('/')? };
+        let is_directory = self.is_directory(&absolute);
+        let (directory, pattern) = if is_directory { (absolute.as_str(), "*") } else { absolute.rsplit_once('/')? };
         let mut names = self.list_directory(&format!("{directory}/"));
         names.retain(|name| name == pattern || (pattern.contains('*') && matches(pattern, name.trim_end_matches('/'))));
-        if names.is_empty() && directory != absolute {
+        if names.is_empty() && !is_directory {
             return None;
         }
 
@@ -382,9 +382,10 @@ impl Files {
 
         for path in call.operands() {
             let absolute = self.absolute(path);
-            let before = self.texts.len();
+            let count_before = self.texts.len();
             Arc::make_mut(&mut self.texts).retain(|known, _| !is_removed(known, &absolute, is_recursive));
-            if self.texts.len() < before {
+            let has_removed_file = self.texts.len() < count_before;
+            if has_removed_file {
                 continue;
             }
 

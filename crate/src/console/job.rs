@@ -70,10 +70,19 @@ impl Job {
         self.next < self.script.len()
     }
 
-    /// Counts commands and bytes against the limits of one line.
-    pub fn spend(&mut self, commands: usize, bytes: usize) -> Check {
+    /// Counts commands against the limit of one line.
+    pub fn count_commands(&mut self, commands: usize) -> Check {
         self.commands += commands;
+        self.check_line_limits()
+    }
+
+    /// Counts bytes against the limit of one line.
+    pub fn count_bytes(&mut self, bytes: usize) -> Check {
         self.bytes += bytes;
+        self.check_line_limits()
+    }
+
+    fn check_line_limits(&self) -> Check {
         if self.commands > COMMANDS_MAX || self.bytes > BYTES_MAX {
             let mebibytes = BYTES_MAX >> 20;
             return Err(message!("console-line-limit", max = COMMANDS_MAX, mebibytes));
@@ -102,7 +111,7 @@ impl Shell<'_> {
             self.job.abandon();
             self.job.pipeline = Pipeline::default();
             self.job.status = 1;
-            self.note_status("");
+            self.note_status(None);
             if self.job.has_process {
                 self.stop_process();
             }
@@ -110,7 +119,7 @@ impl Shell<'_> {
 
         // When the line has ended, report its failure. An empty line only inherits the previous status, and has none.
         if !self.job.has_process && !self.job.script.is_empty() {
-            self.note_status("");
+            self.note_status(None);
             self.report_failure();
         }
 
@@ -123,12 +132,12 @@ impl Shell<'_> {
         &mut self.console.terminals[self.terminal].outcome
     }
 
-    /// Records a failure of `command` if the exit status is an error, and the pipeline has not failed before. An empty
-    /// `command` stands for the whole statement.
-    pub fn note_status(&mut self, command: &str) {
+    /// Records a failure of `command` if the exit status is an error, and the pipeline has not failed before. Without
+    /// a command's text, the failure names the whole statement.
+    pub fn note_status(&mut self, command: Option<&str>) {
         let job = &mut self.job;
         if !matches!(job.status, 0 | INTERRUPTED) && job.failure.is_none() {
-            let command = if command.is_empty() { &job.statement.text } else { command };
+            let command = command.filter(|text| !text.is_empty()).unwrap_or(&job.statement.text);
             job.failure = Some(CommandFailure::exit(command, job.status));
         }
     }
@@ -154,13 +163,15 @@ impl Shell<'_> {
 
     pub fn hint(&mut self, hint: &Message) {
         self.note_limit(as_limit(hint));
-        if self.job.printed.insert(hint.to_string()) {
+        let is_new = self.job.printed.insert(hint.to_string());
+        if is_new {
             self.console.terminals[self.terminal].hint(hint);
         }
     }
 
     pub fn offer(&mut self, line: String) {
-        if self.job.printed.insert(line.clone()) {
+        let is_new = self.job.printed.insert(line.clone());
+        if is_new {
             self.console.terminals[self.terminal].push(TerminalLineKind::Offer, line);
         }
     }
@@ -191,11 +202,16 @@ impl Shell<'_> {
                 self.report_failure();
                 self.begin_pipeline(commands)?;
             }
-            // `||` after a failure: the next command runs, so the failure is handled and is not reported.
-            Operation::SkipIf { has_failed: false, .. } if job.status != 0 => job.failure = None,
-            // `&&` after a success: the next command runs.
-            Operation::SkipIf { has_failed: true, .. } if job.status == 0 => {}
-            Operation::SkipIf { to, .. } | Operation::Jump(to) => job.next = *to,
+            Operation::SkipIf { has_failed: skips_after_failure, to } => {
+                let has_failed = job.status != 0;
+                if has_failed == *skips_after_failure {
+                    job.next = *to;
+                } else if has_failed {
+                    // The command after `||` handles the failure, so it is not reported.
+                    job.failure = None;
+                }
+            }
+            Operation::Jump(to) => job.next = *to,
             Operation::Capture => job.captures.push(String::new()),
             Operation::EndCapture(capture) => {
                 job.outputs.insert(*capture, job.captures.pop().unwrap_or_default());
@@ -210,7 +226,7 @@ impl Shell<'_> {
             Operation::NextValue { variable, end } => match job.loops.last_mut().and_then(VecDeque::pop_front) {
                 Some(value) => {
                     // The extra byte makes an empty value count towards the limit too.
-                    job.spend(0, value.len() + 1)?;
+                    job.count_bytes(value.len() + 1)?;
                     self.console.variables.set(variable, &value)?;
                 }
                 None => {
@@ -231,7 +247,7 @@ impl Shell<'_> {
 
             let more = word.fields(self)?;
             self.job
-                .spend(0, more.iter().map(|field| field.value.len() + 1).sum())?;
+                .count_bytes(more.iter().map(|field| field.value.len() + 1).sum())?;
             fields.extend(more);
         }
         Ok(fields)

@@ -108,7 +108,7 @@ impl<'a> Container<'a> {
     }
 
     /// A hint that says on which node the path was read. There is none if the command has named a node.
-    fn describe(self, named_node: Option<i32>, path: &str) -> Option<Message> {
+    fn location_hint(self, named_node: Option<i32>, path: &str) -> Option<Message> {
         if named_node.is_some() {
             return None;
         }
@@ -120,7 +120,7 @@ impl<'a> Container<'a> {
     fn dump(self, args: &[String]) -> Outcome {
         let mut outcome = Outcome::default();
         let is_too_long = |outcome: &Outcome| outcome.stdout.len() + outcome.stderr.len() > DUMP_BYTES_MAX;
-        let status = dump_log::try_run(args, &mut self.copy(), &mut |stream, text| {
+        let status = dump_log::try_run(args, &mut self.copy_disk(), &mut |stream, text| {
             match stream {
                 Stream::Stdout => outcome.stdout += text,
                 Stream::Stderr => outcome.stderr += text,
@@ -140,7 +140,7 @@ impl<'a> Container<'a> {
         Outcome { status: 1, ..outcome.hint(hint) }
     }
 
-    fn copy(self) -> DiskCopy<'a> {
+    fn copy_disk(self) -> DiskCopy<'a> {
         DiskCopy { container: self, disk: self.server.disk().clone() }
     }
 }
@@ -234,13 +234,13 @@ impl NodeFiles<'_> {
     /// Reads a checkpoint or another small file of a log directory.
     pub fn read_from_node(&self, node: Option<i32>, path: &str, outcome: &mut Outcome) -> Option<String> {
         let container = self.files_of(node, &[path]).ok()?;
-        let mut copy = container.copy();
+        let mut copy = container.copy_disk();
         // One byte more than the limit is enough for the caller to see that the file is too long.
         let length = copy.size(path)?.min(TEXT_BYTES_MAX as u64 + 1);
         let file = copy.disk.open(&container.resolve(path), false).ok()?;
         let bytes = copy.disk.read(file, 0, length).ok()?;
 
-        outcome.hints.extend(container.describe(node, path));
+        outcome.hints.extend(container.location_hint(node, path));
         Some(String::from_utf8_lossy(&bytes).into_owned())
     }
 
@@ -273,12 +273,12 @@ impl NodeFiles<'_> {
                     .offer(format!("ls {}", LOG_DIRS[0]))
                     .limited(self.files.never_written(pattern)));
             }
-            outcome.hints.extend(container.describe(call.node, pattern));
+            outcome.hints.extend(container.location_hint(call.node, pattern));
             paths.extend(found);
         }
 
         // Only a long listing needs the sizes, and so a copy of the disk.
-        let mut copy = is_long.then(|| container.copy());
+        let mut copy = is_long.then(|| container.copy_disk());
         let mut size = |path: &str| copy.as_mut()?.size(path);
         let mut sections = Vec::new();
         for path in paths.iter().take(LINES_MAX) {
@@ -333,7 +333,8 @@ impl NodeFiles<'_> {
 
         // For an unknown type of file, Kafka's tool only warns and exits with 0. If it has dumped no file at all, the
         // console records that warning as an error.
-        if outcome.status == 0 && !args.iter().flat_map(|arg| arg.split(',')).any(dump_log::is_dumped) {
+        let has_known_file_type = args.iter().flat_map(|arg| arg.split(',')).any(dump_log::is_dumped);
+        if outcome.status == 0 && !has_known_file_type {
             outcome.error = outcome.stderr.lines().next().map(str::to_owned);
         }
         if call.prints_to_terminal {
@@ -341,9 +342,11 @@ impl NodeFiles<'_> {
         }
 
         let Some(missing) = first_missing else {
-            outcome
-                .hints
-                .extend(paths.iter().filter_map(|path| container.describe(call.node, path)));
+            outcome.hints.extend(
+                paths
+                    .iter()
+                    .filter_map(|path| container.location_hint(call.node, path)),
+            );
             return Ok(outcome);
         };
         outcome

@@ -76,11 +76,8 @@ impl NodeCommands<'_> {
         };
         let Some(delay) = self.starts.pending.remove(&node) else { return };
 
-        if self
-            .cluster
-            .command_node(node, NodeCommand::Start, delay, event)
-            .is_ok()
-        {
+        let started = self.cluster.command_node(node, NodeCommand::Start, delay, event);
+        if started.is_ok() {
             // The terminal that asked for the start is not remembered, so the history attributes it to the first.
             self.record(0, ConsoleEventKind::Node { node, command: NodeCommand::Start, delay });
         }
@@ -91,14 +88,13 @@ impl NodeCommands<'_> {
         let operands = call.operands();
         let names = operands.get(1..).unwrap_or_default(); // The first operand is the verb.
 
-        let are_all_running = || {
-            !self
-                .cluster
+        let has_stopped_node = || {
+            self.cluster
                 .node_ids()
                 .iter()
                 .any(|node| self.cluster.is_stopped(*node))
         };
-        if SETUP_VERBS.contains(&verb) || (verb == "up" && are_all_running()) {
+        if SETUP_VERBS.contains(&verb) || (verb == "up" && !has_stopped_node()) {
             return Ok(Outcome::ignored().hint(message!("console-installed")));
         }
 

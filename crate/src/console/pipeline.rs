@@ -42,7 +42,7 @@ pub(super) fn reads_pipe(name: &str) -> bool {
 
 impl Shell<'_> {
     pub fn begin_pipeline(&mut self, commands: &[Command]) -> Check {
-        self.job.spend(commands.len(), 0)?;
+        self.job.count_commands(commands.len())?;
 
         let mut stages = VecDeque::new();
         for (index, command) in commands.iter().enumerate() {
@@ -109,7 +109,7 @@ impl Shell<'_> {
             filters.push(filter);
             filtered_files = Some(files);
         }
-        let own_filter_count = filters.len();
+        let is_filter = filtered_files.is_some();
         let stdout = self.take_following_filters(stage.stdout.clone(), &mut filters)?;
 
         let done = if let Some(refusal) = refusal {
@@ -127,13 +127,17 @@ impl Shell<'_> {
         self.line_outcome().has_run |= !outcome.is_ignored;
 
         if outcome.status != 0 && outcome.stdout.is_empty() {
-            // The stage has failed without output, so the later stages are not started. The following filters still
-            // run after an ordinary error, as in bash. After a refusal they do not, because they would replace its
-            // exit code.
+            // The stage has failed without output, so the later stages are not started.
             self.job.pipeline.stages.clear();
+
             let is_refusal = outcome.stderr.is_empty();
-            let dropped = if is_refusal { filters.len() } else { own_filter_count };
-            filters.drain(..dropped);
+            if is_refusal {
+                // The following filters do not run, because they would replace the refusal's exit code.
+                filters.clear();
+            } else if is_filter {
+                // As in bash, the following filters run after an ordinary error. Only the stage's own is dropped.
+                filters.remove(0);
+            }
         }
         if !filters.is_empty() {
             stage.stdout = Sink::Pipe;
@@ -248,12 +252,12 @@ impl Shell<'_> {
     /// Writes the stage's remaining output, records its status, finishes its filters, and prints its hints and offers.
     fn end_stage(&mut self, mut outcome: Outcome) -> Check {
         let Stage { stdout, stderr, source, .. } = self.job.pipeline.current.clone();
-        self.job.spend(0, outcome.stdout.len())?;
+        self.job.count_bytes(outcome.stdout.len())?;
         self.write(&stdout, &outcome.stdout)?;
         self.write_error(&stderr, &outcome.stderr, outcome.stderr_message.as_ref())?;
 
         self.job.status = outcome.status;
-        self.note_status(&source);
+        self.note_status(Some(&source));
         if outcome.error.is_some() && self.job.failure.is_none() {
             self.job.failure = Some(CommandFailure { error: outcome.error.take(), ..CommandFailure::exit(&source, 0) });
         }
@@ -267,7 +271,8 @@ impl Shell<'_> {
         if outcome.status == NOT_FOUND || is_explained_failure {
             outcome.hints.extend(pasted_characters(&source));
         }
-        if let Some(pause) = self.print_remarks(outcome).pause {
+        let printed = self.print_remarks(outcome);
+        if let Some(pause) = printed.pause {
             self.job.pipeline.current = Stage::default();
             self.start_process(Process::pause(pause));
         }
@@ -332,16 +337,23 @@ impl Shell<'_> {
     /// Writes text that has passed all filters.
     fn deliver(&mut self, sink: &Sink, text: &str) -> Check {
         let terminal = &mut self.console.terminals[self.terminal];
-        match (sink, self.job.captures.last_mut(), &mut self.job.pipeline.piped) {
-            // The text is buffered for a command substitution, or for the next stage.
-            (Sink::Stdout, Some(held), _) | (Sink::Pipe, _, Some(held)) => {
-                check_length(held.len() + text.len())?;
-                *held += text;
-            }
-            (Sink::Stdout, ..) => terminal.write(TerminalLineKind::Stdout, text),
-            (Sink::Stderr, ..) => terminal.write(TerminalLineKind::Stderr, text),
-            (Sink::File(path), ..) => self.console.files.append(path, text)?,
-            (Sink::Null | Sink::Pipe, ..) => {}
+        let buffer = match sink {
+            Sink::Stdout => self.job.captures.last_mut(),
+            Sink::Pipe => self.job.pipeline.piped.as_mut(),
+            _ => None,
+        };
+        // The text is buffered for a command substitution, or for the next stage.
+        if let Some(buffer) = buffer {
+            check_length(buffer.len() + text.len())?;
+            *buffer += text;
+            return Ok(());
+        }
+
+        match sink {
+            Sink::Stdout => terminal.write(TerminalLineKind::Stdout, text),
+            Sink::Stderr => terminal.write(TerminalLineKind::Stderr, text),
+            Sink::File(path) => self.console.files.append(path, text)?,
+            Sink::Null | Sink::Pipe => {}
         }
         Ok(())
     }

@@ -74,7 +74,7 @@ impl Shell<'_> {
         if command.words.is_empty() {
             for (name, word) in &command.assignments {
                 let value = word.value(self)?;
-                self.job.spend(0, value.len())?;
+                self.job.count_bytes(value.len())?;
                 self.console.variables.set(name, &value)?;
             }
         }
@@ -124,7 +124,7 @@ impl Shell<'_> {
             }
         }
 
-        self.job.spend(0, stage.input.as_ref().map_or(0, String::len))?;
+        self.job.count_bytes(stage.input.as_ref().map_or(0, String::len))?;
         Ok(Ok(stage))
     }
 

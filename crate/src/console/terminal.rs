@@ -133,11 +133,13 @@ impl Terminal {
         // A full terminal drops its oldest line. Only the output of commands is kept in the scrollback.
         let lines = Arc::make_mut(&mut self.lines);
         if lines.len() == LINES_MAX
-            && let Some(oldest) = lines.pop_front().filter(|oldest| !oldest.is_echo)
-            && matches!(oldest.kind, TerminalLineKind::Stdout | TerminalLineKind::Stderr)
+            && let Some(oldest) = lines.pop_front()
         {
-            self.scrollback
-                .push(&oldest.text, oldest.kind == TerminalLineKind::Stderr);
+            let is_stderr = oldest.kind == TerminalLineKind::Stderr;
+            let is_output = is_stderr || oldest.kind == TerminalLineKind::Stdout;
+            if is_output && !oldest.is_echo {
+                self.scrollback.push(&oldest.text, is_stderr);
+            }
         }
 
         lines.push_back(Arc::new(line));

@@ -42,7 +42,8 @@ impl Shell<'_> {
         }
         let Some(mut line) = self.corrected_line(offer) else { return };
 
-        while self.job.tried.len() < TRIALS_MAX && self.job.tried.insert(line.clone()) {
+        while self.job.tried.len() < TRIALS_MAX && !self.job.tried.contains(&line) {
+            self.job.tried.insert(line.clone());
             let Some(Trial::Failed { statement, hints, correction }) = self.try_line(&line) else {
                 // The line has passed its trial.
                 self.line_outcome().correction.get_or_insert_with(|| line.clone());
@@ -100,7 +101,10 @@ impl Shell<'_> {
         copy.enter_line(&mut *cluster, id, line.to_owned(), self.event);
         let end = cluster.now() + DURATION_MAX;
         for _ in 0..EVENTS_MAX {
-            let Terminal { job: Some(_), trial: Some(Trial::Running), .. } = copy.terminals[id] else { break };
+            let is_undecided = matches!(copy.terminals[id], Terminal { job: Some(_), trial: Some(Trial::Running), .. });
+            if !is_undecided {
+                break;
+            }
             let Some(stepped) = cluster.step_until(end) else { break };
             copy.follow(&mut *cluster, &stepped);
         }

@@ -19,6 +19,14 @@ pub(super) struct Spelling {
     pub syntax: String,
 }
 
+/// The positions of the syntax of a list such as `{a,b}`, or of a range such as `{1..3}`.
+struct Group {
+    open: usize,
+    /// The commas that are not within a nested group.
+    commas: Vec<usize>,
+    close: usize,
+}
+
 impl Spelling {
     /// Appends one character, or a whole escape, quoted string or expansion.
     pub fn push(&mut self, piece: &str) {
@@ -60,18 +68,15 @@ impl Spelling {
     /// Expands the part of the text from `start` to `end`.
     fn words(&self, mut start: usize, end: usize) -> Result<Vec<String>, Message> {
         let mut words = vec![String::new()];
-        while let Some((open, separators)) = self.next_group(start, end) {
-            let close = separators.last().copied().unwrap_or(open);
-            words = product(&words, &self.text[start..open], &self.alternatives(open, &separators)?)?;
-            start = close + 1;
+        while let Some(group) = self.next_group(start, end) {
+            words = product(&words, &self.text[start..group.open], &self.alternatives(&group)?)?;
+            start = group.close + 1;
         }
         product(&words, &self.text[start..end], &[String::new()])
     }
 
     /// Finds the first list or range between `start` and `end`.
-    ///
-    /// Returns the position of its `{`, and the positions of its commas followed by that of its `}`.
-    fn next_group(&self, start: usize, end: usize) -> Option<(usize, Vec<usize>)> {
+    fn next_group(&self, start: usize, end: usize) -> Option<Group> {
         let syntax = &self.syntax.as_bytes()[..end];
         for open in start..end {
             // As in bash, `{}` at the start of a word opens no group. It is the placeholder of `find -exec`.
@@ -81,7 +86,7 @@ impl Spelling {
                 continue;
             }
 
-            let mut separators = Vec::new();
+            let mut commas = Vec::new();
             let mut has_dots = false;
             let mut depth = 0;
             for index in open + 1..end {
@@ -89,12 +94,9 @@ impl Spelling {
                     [b'{', ..] => depth += 1,
                     [b'}', ..] if depth > 0 => depth -= 1,
                     _ if depth > 0 => {}
-                    [b',', ..] => separators.push(index),
+                    [b',', ..] => commas.push(index),
                     [b'.', b'.', next, ..] if *next != b'}' => has_dots = true,
-                    [b'}', ..] if has_dots || !separators.is_empty() => {
-                        separators.push(index);
-                        return Some((open, separators));
-                    }
+                    [b'}', ..] if has_dots || !commas.is_empty() => return Some(Group { open, commas, close: index }),
                     _ => {}
                 }
             }
@@ -102,10 +104,12 @@ impl Spelling {
         None
     }
 
-    /// The words that one group stands for. The arguments are the result of [`Spelling::next_group`].
-    fn alternatives(&self, open: usize, separators: &[usize]) -> Result<Vec<String>, Message> {
+    /// The words that one group stands for.
+    fn alternatives(&self, group: &Group) -> Result<Vec<String>, Message> {
+        let Group { open, close, .. } = *group;
+
         // A group without commas of its own is a range such as `{1..3}`, or else plain text.
-        if let [close] = *separators {
+        if group.commas.is_empty() {
             let inner = &self.text[open + 1..close];
             return match Sequence::parse(inner) {
                 Some(sequence) if sequence.has_both_cases() => Err(self.refusal()),
@@ -119,7 +123,7 @@ impl Spelling {
         let mut words = Vec::new();
         let mut bytes = 0;
         let mut start = open + 1;
-        for &end in separators {
+        for end in group.commas.iter().copied().chain([close]) {
             for word in self.words(start, end)? {
                 push_word(&mut words, &mut bytes, word)?;
             }
@@ -182,7 +186,9 @@ impl Sequence {
     ///
     /// Such a range includes the backslash and the backtick, which would be read as syntax.
     fn has_both_cases(&self) -> bool {
-        self.width.is_none() && (self.first < 'a' as i64) != (self.last < 'a' as i64)
+        let is_of_letters = self.width.is_none();
+        let is_uppercase = |letter: i64| letter < i64::from(b'a');
+        is_of_letters && is_uppercase(self.first) != is_uppercase(self.last)
     }
 
     fn words(&self) -> Result<Vec<String>, Message> {

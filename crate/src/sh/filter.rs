@@ -31,9 +31,9 @@ enum Kind {
     Grep {
         pattern: Regex,
         matches: usize,
-        /// Set to the value of `-A` plus one at a match, and counted down at each other line. A line is printed while
-        /// this is above 0.
-        context: usize,
+        /// How many lines are to be printed, from the current one on: the value of `-A` plus one at a match, and one
+        /// less at each other line.
+        lines_to_print: usize,
     },
     /// `head`, with the number of lines to print.
     Head(usize),
@@ -186,21 +186,21 @@ impl Filter {
         let has_numbers = self.has('n');
         let is_quiet = self.has('c') || self.has('q');
         let lines_after = self.options.get(&'A').and_then(|count| count.parse::<usize>().ok());
-        let Kind::Grep { pattern, matches, context } = &mut self.kind else { return };
+        let Kind::Grep { pattern, matches, lines_to_print } = &mut self.kind else { return };
 
         let is_match = pattern.is_match(text) != inverts;
         if is_match {
             // With `-A`, a line of `--` separates two groups of lines that are not adjacent.
-            let follows_gap = *matches > 0 && *context == 0;
+            let follows_gap = *matches > 0 && *lines_to_print == 0;
             if follows_gap && lines_after.is_some() && !is_quiet {
                 *output += "--\n";
             }
             *matches += 1;
-            *context = lines_after.unwrap_or(0).saturating_add(1);
+            *lines_to_print = lines_after.unwrap_or(0).saturating_add(1);
         } else {
-            *context = context.saturating_sub(1);
+            *lines_to_print = lines_to_print.saturating_sub(1);
         }
-        if is_quiet || *context == 0 {
+        if is_quiet || *lines_to_print == 0 {
             return;
         }
 
@@ -236,6 +236,7 @@ impl Filter {
         for line in &self.held {
             let fields = self.sort_fields(line.trim_end_matches('\n'));
             let key = Vec::from_iter(fields.into_iter().take(last).skip(first - 1)).join(" ");
+            // One map serves both orders: the unused half of its key is the same for all lines.
             let key = if is_numeric { (leading_number(&key), String::new()) } else { (0, key) };
 
             // Lines with equal keys are ordered by their whole text. With `-u`, only the first of them is kept.
@@ -300,7 +301,7 @@ impl Kind {
         let case = if has('i') { "(?i)" } else { "" };
         let edge = if has('w') { r"\b" } else { "" };
         let pattern = Regex::new(&format!("{case}{edge}(?:{pattern}){edge}")).ok()?;
-        Some(Kind::Grep { pattern, matches: 0, context: 0 })
+        Some(Kind::Grep { pattern, matches: 0, lines_to_print: 0 })
     }
 
     /// Parses the value of `-k`, such as `2`, `2,3` or `2n`.

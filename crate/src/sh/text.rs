@@ -15,8 +15,8 @@ pub fn echo(args: &[String]) -> Result<String, Message> {
     let options = options.concat();
 
     let mut text = words.join(" ");
-    // The last of `-e` and `-E` counts.
-    if options.rfind('e') > options.rfind('E') {
+    let last_escape_option = options.chars().rfind(|option| matches!(option, 'e' | 'E'));
+    if last_escape_option == Some('e') {
         text = Escapes::Echo.text(&text)?;
     }
     if !options.contains('n') {

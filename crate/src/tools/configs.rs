@@ -52,6 +52,9 @@ pub const BROKER: i8 = 4;
 const CLIENT_METRICS: i8 = 16;
 const GROUP: i8 = 32;
 
+/// The entity name under which Kafka keeps the defaults for all brokers.
+const DEFAULT_ENTITY: &str = "";
+
 /// Kafka's name of each [`ConfigSource`], by its id.
 const SOURCES: [&str; 9] = [
     "UNKNOWN",
@@ -106,14 +109,14 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     options.exclude("describe", &["add-config", "add-config-file", "delete-config"])?;
     let (entity_type, name) = entity(options)?;
 
-    let result = match name {
-        _ if options.has("describe") => describe(entity_type, name, options.has("all"), admin),
-        Some(name) => alter(entity_type, name, invocation, admin),
-        None if entity_type.resource_type == BROKER => {
-            Err("An entity-name or default entity must be specified with --alter of users, clients, brokers or ips"
-                .into())
-        }
-        None => Err(format!("An entity name must be specified with --alter of {}", entity_type.name).into()),
+    let result = if options.has("describe") {
+        describe(entity_type, name, options.has("all"), admin)
+    } else if let Some(name) = name {
+        alter(entity_type, name, invocation, admin)
+    } else if entity_type.resource_type == BROKER {
+        Err("An entity-name or default entity must be specified with --alter of users, clients, brokers or ips".into())
+    } else {
+        Err(format!("An entity name must be specified with --alter of {}", entity_type.name).into())
     };
     rethrow(result, |exception| {
         let args = invocation.args.join(" ");
@@ -122,17 +125,27 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     })
 }
 
-/// The entity's type and name. An empty name stands for the default of all brokers.
-fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
+/// An entity as the command line gives it.
+#[derive(Clone, Copy)]
+struct GivenEntity<'a> {
+    type_name: &'a str,
+    name: Option<&'a str>,
+}
+
+/// All the entities on the command line.
+fn given_entities(options: &Options) -> Step<Vec<GivenEntity<'_>>> {
     // An entity is named either by a specific flag (`--topic t`) or by generic ones (`--entity-type topics
-    // --entity-name t`). Collect each as its type and its name.
-    let mut entities: Vec<_> = ENTITY_TYPES
-        .iter()
-        .filter_map(|entity| Some((entity.name, Some(options.value(entity.flag)?))))
-        .collect();
-    if options.has("broker-defaults") {
-        entities.push(("brokers", Some("")));
+    // --entity-name t`).
+    let mut entities = Vec::new();
+    for entity_type in &ENTITY_TYPES {
+        if let Some(name) = options.value(entity_type.flag) {
+            entities.push(GivenEntity { type_name: entity_type.name, name: Some(name) });
+        }
     }
+    if options.has("broker-defaults") {
+        entities.push(GivenEntity { type_name: "brokers", name: Some(DEFAULT_ENTITY) });
+    }
+
     let has_generic_flag = !options
         .among(&["entity-type", "entity-name", "entity-default"])
         .is_empty();
@@ -140,18 +153,31 @@ fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
         return Err("--entity-{type,name,default} should not be used in conjunction with specific entity flags".into());
     }
 
-    let names = options.values("entity-name");
-    let name = names.first().copied().or(options.has("entity-default").then_some(""));
-    for entity_type in options.values("entity-type") {
-        entities.push((entity_type, name));
+    let name = match options.values("entity-name").first() {
+        Some(name) => Some(*name),
+        None if options.has("entity-default") => Some(DEFAULT_ENTITY),
+        None => None,
+    };
+    for type_name in options.values("entity-type") {
+        entities.push(GivenEntity { type_name, name });
     }
+    Ok(entities)
+}
 
-    let (type_name, name) = match entities[..] {
+/// Whether two entities are a user and a client, which together name a quota in Kafka.
+fn is_quota(first: GivenEntity<'_>, second: GivenEntity<'_>) -> bool {
+    matches!((first.type_name, second.type_name), ("users", "clients") | ("clients", "users"))
+}
+
+/// The type and the name of the one entity that the command is about.
+fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
+    let GivenEntity { type_name, name } = match given_entities(options)?[..] {
         [] => return Err("At least one entity type must be specified".into()),
-        // Kafka allows `users` with `clients`, which names a quota. steplog has neither type, and refuses it below.
-        [entity] | [entity @ ("users", _), ("clients", _)] | [entity @ ("clients", _), ("users", _)] => entity,
-        [(first, _), (second, _)] if first == second => {
-            return Err(format!("Duplicate entity type(s) specified: {first}").into());
+        [only] => only,
+        // Kafka accepts this pair, so its error is that steplog does not support the first type.
+        [first, second] if is_quota(first, second) => first,
+        [first, second] if first.type_name == second.type_name => {
+            return Err(format!("Duplicate entity type(s) specified: {}", first.type_name).into());
         }
         _ => return Err("Only 'users' and 'clients' entity types may be specified together".into()),
     };
@@ -161,30 +187,47 @@ fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
     };
 
     options.exclude("entity-name", &["entity-default"])?;
-    if names.len() > 1 && options.has("alter") {
+    if options.values("entity-name").len() > 1 && options.has("alter") {
         return Err("An entity name must be specified for every entity type".into());
     }
 
     let is_broker = entity_type.resource_type == BROKER;
     match name {
-        Some("") if !is_broker => Err(format!("--entity-default must not be specified with {type_name}").into()),
-        Some(id) if is_broker && !id.is_empty() && entity_type.broker(id).is_none() => {
+        Some(DEFAULT_ENTITY) if is_broker => Ok((entity_type, name)),
+        Some(DEFAULT_ENTITY) => Err(format!("--entity-default must not be specified with {type_name}").into()),
+        Some(id) if is_broker && entity_type.broker(id).is_none() => {
             Err(format!("The entity name for brokers must be a valid integer broker id, but it is: {id}").into())
         }
         _ => Ok((entity_type, name)),
     }
 }
 
+/// Splits at the commas that are not inside brackets. The text may end with a comma.
+fn split_outside_brackets(text: &str) -> Vec<&str> {
+    let mut parts = Vec::new();
+    let mut start = 0;
+    let mut in_brackets = false;
+    for (index, c) in text.char_indices() {
+        match c {
+            '[' => in_brackets = true,
+            ']' => in_brackets = false,
+            ',' if !in_brackets => {
+                parts.push(&text[start..index]);
+                start = index + 1;
+            }
+            _ => {}
+        }
+    }
+
+    if start < text.len() {
+        parts.push(&text[start..]);
+    }
+    parts
+}
+
 /// Parses `k1=v1,k2=[a,b]`.
 fn parse_additions(text: &str) -> Result<Properties, String> {
-    // Split at the commas that are not inside brackets.
-    let mut in_brackets = false;
-    let pairs = text.split_terminator(|c| {
-        in_brackets = c == '[' || (in_brackets && c != ']');
-        c == ',' && !in_brackets
-    });
-
-    let pairs = pairs.map(|pair| {
+    let pairs = split_outside_brackets(text).into_iter().map(|pair| {
         // A value may contain `=` only if it has brackets.
         let (key, value) = pair
             .split_once('=')
@@ -228,18 +271,18 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
 
     admin.alter_configs(entity_type.broker(name), entity_type.resource_type, name, &changes)?;
     admin.console.println(match name {
-        "" => format!("Completed updating default config for {} in the cluster.", entity_type.name),
+        DEFAULT_ENTITY => format!("Completed updating default config for {} in the cluster.", entity_type.name),
         _ => format!("Completed updating config for {} {name}.", entity_type.singular()),
     });
     Ok(())
 }
 
-/// The names of all entities of a type. For brokers, the empty name of their default is among them.
+/// The names of all entities of a type. For brokers, [`DEFAULT_ENTITY`] is among them.
 fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
     let mut names: BTreeSet<String> = match resource_type {
         BROKER => {
             let ids = admin.brokers()?.into_keys().map(|id| id.to_string());
-            return Ok(ids.chain([String::new()]).collect());
+            return Ok(ids.chain([DEFAULT_ENTITY.to_owned()]).collect());
         }
         TOPIC => return Ok(hash_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name)),
         GROUP => admin.list_groups()?.into_iter().map(|group| group.group_id).collect(),
@@ -282,18 +325,20 @@ fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut
 
     // Each broker describes only itself.
     let names_per_request = if resource_type == BROKER { 1 } else { usize::MAX };
+    let include_synonyms = true;
     let mut configs = BTreeMap::new();
     for names in names.chunks(names_per_request) {
-        configs.extend(admin.describe_configs(entity_type.broker(&names[0]), resource_type, names, true)?);
+        let broker = entity_type.broker(&names[0]);
+        configs.extend(admin.describe_configs(broker, resource_type, names, include_synonyms)?);
     }
 
     for name in names {
         admin.console.println(match name.as_str() {
-            "" => format!("Default configs for {} in the cluster are:", entity_type.name),
+            DEFAULT_ENTITY => format!("Default configs for {} in the cluster are:", entity_type.name),
             _ => format!("{} configs for {singular} {name} are:", if all { "All" } else { "Dynamic" }),
         });
 
-        let source = if name.is_empty() { ConfigSource::ClusterDefault } else { entity_type.source };
+        let source = if name == DEFAULT_ENTITY { ConfigSource::ClusterDefault } else { entity_type.source };
         let entries = configs
             .get(&name)
             .into_iter()

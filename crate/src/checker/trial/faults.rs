@@ -177,7 +177,7 @@ impl Trial {
     pub(super) fn recover(&mut self) {
         for (recovery, point) in std::mem::take(&mut self.recoveries) {
             // The run does not count as idle while the group is still waiting for the paused process.
-            if recovery == Recovery::Resume && self.is_awaited(point.owner) {
+            if recovery == Recovery::Resume && self.is_awaited_by_group(point.owner) {
                 self.trace.active_at = self.reached;
             }
             // A recovery waits until all planned controls have been applied.
@@ -186,6 +186,7 @@ impl Trial {
                 continue;
             }
 
+            // A process that is running and has no shutdown signal has restarted by itself. Its recovery is dropped.
             let lifecycle = self.lab.programs().lifecycle(point.owner);
             let has_restarted_itself = lifecycle.ending.is_none() && !lifecycle.is_interrupted;
             if recovery == Recovery::Restart && has_restarted_itself {
@@ -222,7 +223,7 @@ impl Trial {
     }
 
     /// Whether a group has not given the partitions of a paused process to another member yet.
-    fn is_awaited(&self, owner: usize) -> bool {
+    fn is_awaited_by_group(&self, owner: usize) -> bool {
         let paused = self.member_ids(&mut self.lab.programs().clients_of(owner));
         groups(&self.lab).iter().any(|group| {
             let is_rebalancing = !matches!(group.state, GroupState::Stable | GroupState::Empty);

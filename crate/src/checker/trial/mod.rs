@@ -250,7 +250,7 @@ impl Trial {
         } else if control_at == Some(limit) {
             let (at, control) = self.planned.remove(0);
             if self.lab.check_control(&control).is_ok() {
-                self.take_control(at, control);
+                self.apply_control(at, control);
             }
         } else {
             self.next_review = limit + REVIEW_EVERY;
@@ -261,34 +261,39 @@ impl Trial {
     }
 
     /// Applies a planned control, and adds it to the history if it is an incident. A crash also plans the restart.
-    fn take_control(&mut self, at: Instant, control: Control) {
-        let (name, incident) = match &control {
-            Control::Client { name, command: ClientCommand::Crash } => (name, Some(Incident::Crashed)),
-            Control::Client { name, command: ClientCommand::Close } => (name, Some(Incident::Interrupted)),
-            Control::Java { name, fault: JavaFault::Pause } => (name, Some(Incident::Paused)),
-            Control::Java { name, fault: JavaFault::Resume } => (name, Some(Incident::Resumed)),
-            Control::Node { node, command: NodeCommand::Kill | NodeCommand::CutPower } => {
-                (&self.exercise.client, Some(Incident::BrokerCrashed(*node)))
-            }
-            _ => (&self.exercise.client, None),
-        };
-
-        if let Some(incident) = incident
-            && let Some(owner) = self.client_named(name)
+    fn apply_control(&mut self, at: Instant, control: Control) {
+        if let Some((name, incident)) = self.incident_of(&control)
+            && let Some(owner) = self.client_named(&name)
         {
             if let Incident::Crashed | Incident::BrokerCrashed(_) = incident {
                 self.before_fault = Some((self.lab.next_ordinal() - 1, at));
             }
             if let Incident::Crashed = incident {
-                self.plan(at + RESTART_AFTER, Control::Client { name: name.clone(), command: ClientCommand::Restart });
+                self.plan(at + RESTART_AFTER, Control::Client { name, command: ClientCommand::Restart });
             }
             self.trace.history.add(owner, None, incident);
         }
 
-        self.take(at, Intervention::Control(control.clone()), &Action::Control(control));
+        self.intervene(at, Intervention::Control(control.clone()), &Action::Control(control));
     }
 
-    fn take(&mut self, at: Instant, intervention: Intervention, action: &Action) {
+    /// The name of the program instance in whose history a control appears, and the incident that it appears as.
+    fn incident_of(&self, control: &Control) -> Option<(String, Incident)> {
+        let (name, incident) = match control {
+            Control::Client { name, command: ClientCommand::Crash } => (name, Incident::Crashed),
+            Control::Client { name, command: ClientCommand::Close } => (name, Incident::Interrupted),
+            Control::Java { name, fault: JavaFault::Pause } => (name, Incident::Paused),
+            Control::Java { name, fault: JavaFault::Resume } => (name, Incident::Resumed),
+            Control::Node { node, command: NodeCommand::Kill | NodeCommand::CutPower } => {
+                (&self.exercise.client, Incident::BrokerCrashed(*node))
+            }
+            _ => return None,
+        };
+        Some((name.clone(), incident))
+    }
+
+    /// Applies an action to the lab, and records it so that the run can be replayed.
+    fn intervene(&mut self, at: Instant, intervention: Intervention, action: &Action) {
         let ordinal = self.lab.next_ordinal();
         let trace_hash = self.lab.world().trace_hash().value();
         self.taken.push(Taken { at, ordinal, trace_hash, intervention });
@@ -323,7 +328,7 @@ impl Trial {
                 self.before_fault = Some((event.id.ordinal, event.at));
             }
             self.trace.active_at = self.trace.active_at.max(event.at + action.span());
-            self.take(
+            self.intervene(
                 event.at,
                 Intervention::FrameFault(write, action),
                 &Action::Fault(Fault::Frame { write, action }),
@@ -380,6 +385,7 @@ impl Trial {
         requirement.unless_error && self.instances().any(|instance| instance.last_error.is_some())
     }
 
+    /// Whether the program has done nothing for `IDLE`, is in no call of `handle`, and no control is planned.
     fn is_quiet(&self) -> bool {
         self.reached >= self.trace.active_at + IDLE && !self.trace.is_handling() && self.planned.is_empty()
     }
@@ -392,26 +398,35 @@ impl Trial {
 
     /// Decides whether the run is over. An unmet requirement may still be met, so a run fails only at its time limit.
     fn review(&self) -> Status {
-        let is_over = self.reached >= self.deadline();
-        let is_recovering = self
-            .recoveries
-            .iter()
-            .any(|(recovery, _)| matches!(recovery, Recovery::Restart | Recovery::Resume));
-        let may_continue = self.awaits_exit && !self.has_exited() && !is_over;
-        let is_idle = self.is_quiet() && !is_recovering && !may_continue && self.is_settled();
-
-        if !is_idle && !is_over {
+        let is_idle = self.is_idle();
+        let is_past_deadline = self.reached >= self.deadline();
+        if !is_idle && !is_past_deadline {
             return Status::Running;
         }
 
         let has_no_steps = self.trace.steps.iter().all(|step| step.items.is_empty());
+        let have_all_faults_begun = self.begun_points == self.points.len();
         let problem = match self.unmet() {
             Some(unmet) => Problem::Unmet(unmet),
             None if is_idle && has_no_steps => Problem::NoSteps,
-            None if is_idle && self.begun_points == self.points.len() => return Status::Passed,
+            None if is_idle && have_all_faults_begun => return Status::Passed,
             None => Problem::NeverIdle,
         };
-        if is_over { Status::Failed(problem) } else { Status::Running }
+        if is_past_deadline { Status::Failed(problem) } else { Status::Running }
+    }
+
+    /// Whether nothing more is expected to happen, in the program or around it.
+    fn is_idle(&self) -> bool {
+        let is_recovering = self
+            .recoveries
+            .iter()
+            .any(|(recovery, _)| matches!(recovery, Recovery::Restart | Recovery::Resume));
+        let may_be_sleeping = self.awaits_exit && !self.has_exited() && self.reached < self.deadline();
+        if is_recovering || may_be_sleeping {
+            return false;
+        }
+
+        self.is_quiet() && self.is_cluster_settled()
     }
 
     fn member_ids(&self, clients: &mut dyn Iterator<Item = usize>) -> Vec<String> {
@@ -421,15 +436,11 @@ impl Trial {
     }
 
     /// Whether the other programs have ended, no group is rebalancing, and none waits for a member that has crashed.
-    fn is_settled(&self) -> bool {
+    fn is_cluster_settled(&self) -> bool {
         let is_tested = |name: &str| self.trace.owners().any(|owner| self.name_of(owner) == name);
-        if !self
-            .lab
-            .programs()
-            .unfinished()
-            .iter()
-            .all(|program| is_tested(&program.client))
-        {
+        let unfinished = self.lab.programs().unfinished();
+        let is_other_program_running = unfinished.iter().any(|program| !is_tested(&program.client));
+        if is_other_program_running {
             return false;
         }
         if self.has_exited() {

@@ -51,6 +51,19 @@ struct InlineScript {
     inherited_variables: Vec<String>,
 }
 
+/// A reserved operation that will become the `Operation::Statement` of a top-level pipeline.
+struct PendingStatement {
+    operation: usize,
+    /// The pipeline's position in the text.
+    start: usize,
+}
+
+/// A reserved operation that will become the `Operation::SkipIf` of `&&` or `||`, once its target is known.
+struct PendingSkip {
+    operation: usize,
+    is_and: bool,
+}
+
 #[derive(Default)]
 struct Parser {
     source: Source,
@@ -230,17 +243,16 @@ impl Parser {
 
     /// Parses pipelines that `&&` and `||` join.
     fn statement(&mut self) -> Parsed {
-        // For each top-level pipeline: the placeholder for its `Operation::Statement`, and its position in the text.
-        let mut starts = Vec::new();
-        // After `&&` or `||`: the placeholder for the `Operation::SkipIf`, and whether that skips after a failure.
+        let mut statements = Vec::new();
         let mut skip = None;
         loop {
             if self.depth == 0 {
-                starts.push((self.reserve(), self.source.at));
+                statements.push(PendingStatement { operation: self.reserve(), start: self.source.at });
             }
             self.pipeline()?;
-            if let Some((index, has_failed)) = skip {
-                self.script[index] = Operation::SkipIf { has_failed, to: self.script.len() };
+            if let Some(PendingSkip { operation, is_and }) = skip {
+                // `&&` skips the pipeline after a failure, and `||` after a success.
+                self.script[operation] = Operation::SkipIf { has_failed: is_and, to: self.script.len() };
             }
 
             let is_and = self.eat("&&");
@@ -248,11 +260,11 @@ impl Parser {
                 break;
             }
             self.skip_separators(&['\n'])?;
-            skip = Some((self.reserve(), is_and));
+            skip = Some(PendingSkip { operation: self.reserve(), is_and });
         }
 
-        for (index, start) in starts {
-            self.script[index] = Operation::Statement(self.statement_since(start));
+        for PendingStatement { operation, start } in statements {
+            self.script[operation] = Operation::Statement(self.statement_since(start));
         }
         if self.eat("&")
             && let Some(Operation::Pipeline(commands)) = self.script.last_mut()
@@ -303,18 +315,24 @@ impl Parser {
     /// instead, and adds commands only if it is part of a pipeline or has redirections.
     fn stage(&mut self, commands: &mut Vec<Command>) -> Parsed {
         let start = self.reserve();
-        let mut command = Command::default();
-        if !self.compound()? {
-            command = self.simple_command()?;
-            if !self.inline_script(&mut command)? {
-                let has_input = !commands.is_empty() || command.redirections.iter().any(Redirection::is_input);
-                command.has_input_in_script = has_input && !self.inline_script.prefix.is_empty();
-                commands.push(command);
-                return Ok(());
-            }
+        if self.compound()? {
+            return self.end_compiled_stage(start, Command::default(), commands);
         }
 
-        // Only a loop, a group or an inline script gets here.
+        let mut command = self.simple_command()?;
+        if self.inline_script(&mut command)? {
+            return self.end_compiled_stage(start, command, commands);
+        }
+
+        let has_input = !commands.is_empty() || command.redirections.iter().any(Redirection::is_input);
+        command.has_input_in_script = has_input && !self.inline_script.prefix.is_empty();
+        commands.push(command);
+        Ok(())
+    }
+
+    /// Reads the redirections after a loop, a group or an inline script, and connects it to its pipeline. Its
+    /// operations follow the reserved one at `start`.
+    fn end_compiled_stage(&mut self, start: usize, mut command: Command, commands: &mut Vec<Command>) -> Parsed {
         while self.redirection(&mut command)? {}
         let has_input = !commands.is_empty() || command.redirections.iter().any(Redirection::is_input);
         if has_input {
@@ -338,9 +356,12 @@ impl Parser {
             .iter()
             .filter(|operation| !matches!(operation, Operation::Jump(_)))
             .count();
-        let (1, Some(Operation::Pipeline(mut commands))) = (operations, self.script.pop()) else {
-            self.note_limit(message!("sh-group-input"));
-            return Vec::new();
+        let mut commands = match self.script.pop() {
+            Some(Operation::Pipeline(commands)) if operations == 1 => commands,
+            _ => {
+                self.note_limit(message!("sh-group-input"));
+                return Vec::new();
+            }
         };
 
         for redirection in redirections {

@@ -41,9 +41,11 @@ impl Parser {
         } else {
             let operators =
                 [("&>", Stream::Both), ("2>", Stream::Stderr), ("1>", Stream::Stdout), (">", Stream::Stdout)];
-            let Some((_, stream)) = operators.into_iter().find(|(operator, _)| self.eat(operator)) else {
-                return Ok(false);
-            };
+            let next = operators
+                .into_iter()
+                .find(|(operator, _)| self.rest().starts_with(operator));
+            let Some((operator, stream)) = next else { return Ok(false) };
+            self.source.at += operator.len();
             let appends = self.eat(">");
             output(stream, self.path()?, appends)
         };

@@ -73,7 +73,7 @@ impl Parser {
 
         // `do` appears by itself if the loop's head, such as `select …` or `time for …`, was read as a simple command.
         let keywords = ["if", "case", "while", "until", "do"];
-        let Some(keyword) = keywords.into_iter().find(|keyword| self.keyword(keyword)) else { return Ok(false) };
+        let Some(keyword) = self.any_keyword(&keywords) else { return Ok(false) };
         self.refuse(keyword, advice());
         self.nested_plain(|parser| match keyword {
             "if" => parser.list("fi"),
@@ -84,6 +84,13 @@ impl Parser {
         Ok(true)
     }
 
+    /// Reads the keyword that comes next, if it is one of these.
+    fn any_keyword(&mut self, keywords: &[&'static str]) -> Option<&'static str> {
+        let keyword = *keywords.iter().find(|keyword| self.is_at_keyword(keyword))?;
+        self.source.at += keyword.len();
+        Some(keyword)
+    }
+
     /// Skips the rest of a loop's head, and its body.
     pub(super) fn skip_loop(&mut self) -> Parsed {
         self.list("do")?;
@@ -92,10 +99,7 @@ impl Parser {
 
     /// Skips a statement of a line that will be refused. Only the keywords that begin and end compound commands matter.
     pub(super) fn skip_statement(&mut self) -> Parsed {
-        if ["then", "elif", "else", "!"]
-            .iter()
-            .any(|keyword| self.keyword(keyword))
-        {
+        if self.any_keyword(&["then", "elif", "else", "!"]).is_some() {
             return Ok(());
         }
 

@@ -318,8 +318,9 @@ impl Parser {
 
     /// The word without brace expansion. If bash would expand it, that is noted as a repair.
     pub(super) fn keep_braces(&mut self, written: WrittenWord) -> Word {
-        let needs_no_repair = self.limit.is_some() || self.repairs.kinds.contains(&Repair::Braces);
-        if !needs_no_repair && !matches!(written.spelling.expand_braces(), Ok(None)) {
+        let is_repair_relevant = self.limit.is_none() && !self.repairs.kinds.contains(&Repair::Braces);
+        let bash_keeps_word = || matches!(written.spelling.expand_braces(), Ok(None));
+        if is_repair_relevant && !bash_keeps_word() {
             self.repairs.add(Repair::Braces);
         }
         written.word

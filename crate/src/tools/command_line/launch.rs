@@ -84,25 +84,52 @@ impl Launch<'_> {
 
         let (name, args) = loop {
             let [word, args @ ..] = words else { break (String::new(), words) };
-            words = match (base_name(word), args) {
-                ("sudo", [flag, _, rest @ ..]) if flag == "-u" => rest,
-                (name, [next, ..]) if WRAPPERS.contains(&name) && !next.starts_with('-') => args,
-                // An assignment before a command: `NAME=value command`.
-                (_, [_, ..]) if word.split_once('=').is_some_and(|(name, _)| is_name(name)) => args,
-                (name, _) if CONTAINER_PROGRAMS.contains(&name) => {
-                    let args = after_options(args);
-                    let Some((name, command)) = command_in_container(args) else { break ("docker".to_owned(), args) };
-                    container = name.or(container);
-                    container_input = ContainerInput::of(&words[..words.len() - command.len()]);
-                    command
-                }
-                ("kafka-run-class", [class, args @ ..]) if let Some(name) = script_of(class) => break (name, args),
-                (name, _) if is_kcat(name) => break ("kcat".to_owned(), args),
-                (name, _) => break (name.to_owned(), args),
-            };
+            let name = base_name(word);
+            if let Some(command) = after_prefix(word, args) {
+                words = command;
+            } else if CONTAINER_PROGRAMS.contains(&name) {
+                let args = after_options(args);
+                let Some((named_container, command)) = command_in_container(args) else {
+                    break ("docker".to_owned(), args);
+                };
+                container = named_container.or(container);
+                container_input = ContainerInput::of(&words[..words.len() - command.len()]);
+                words = command;
+            } else {
+                break standard_program(name, args);
+            }
         };
         Launch { container, container_input, name, first: all.len() - words.len(), args }
     }
+}
+
+/// The command that follows `word`, if that is a wrapper such as `sudo`, or an assignment as in `NAME=value command`.
+fn after_prefix<'a>(word: &str, args: &'a [String]) -> Option<&'a [String]> {
+    let name = base_name(word);
+    if name == "sudo"
+        && let [flag, _user, command @ ..] = args
+        && flag == "-u"
+    {
+        return Some(command);
+    }
+
+    let next = args.first()?;
+    let is_wrapper = WRAPPERS.contains(&name) && !next.starts_with('-');
+    let is_assignment = word.split_once('=').is_some_and(|(variable, _)| is_name(variable));
+    (is_wrapper || is_assignment).then_some(args)
+}
+
+/// The console's name for a program, and its arguments. `kafka-run-class CLASS` becomes the script of that class.
+fn standard_program<'a>(name: &str, args: &'a [String]) -> (String, &'a [String]) {
+    if name == "kafka-run-class"
+        && let [class, args @ ..] = args
+        && let Some(script) = script_of(class)
+    {
+        return (script, args);
+    }
+
+    let name = if is_kcat(name) { "kcat" } else { name };
+    (name.to_owned(), args)
 }
 
 /// The command that `exec` or `run` starts, and the container that `exec` names. `args` begin with the verb.

@@ -61,20 +61,24 @@ const DEPRECATED: [(&str, &str); 4] = [
 
 /// The calls that choose what to read.
 pub fn subscription(options: &Options) -> Step<Vec<Command>> {
-    let to = match (options.value("topic"), options.value("include"), options.number("partition")?) {
-        (Some(_), Some(_), _) | (None, None, _) => {
-            return Err("Exactly one of the following arguments is required: [topic], [include]".into());
-        }
-        (None, _, Some(_)) => return Err("The topic is required when partition is specified.".into()),
-        (Some(topic), _, Some(partition)) => {
-            let partition = TopicPartition { topic: topic.to_owned(), partition };
-            let assign = Command::Assign { partitions: vec![partition.clone()] };
-            return Ok(vec![assign, Command::Seek { partition, to: offset(options)? }]);
-        }
-        _ if options.has("offset") => return Err("The partition is required when offset is specified.".into()),
-        (Some(topic), ..) => SubscribeTo::Topics(vec![topic.to_owned()]),
-        (_, Some(pattern), _) => SubscribeTo::ClientPattern(pattern.to_owned()),
+    let partition = options.number("partition")?;
+    let topic = options.value("topic");
+    let to = match (topic, options.value("include")) {
+        (Some(topic), None) => SubscribeTo::Topics(vec![topic.to_owned()]),
+        (None, Some(pattern)) => SubscribeTo::ClientPattern(pattern.to_owned()),
+        _ => return Err("Exactly one of the following arguments is required: [topic], [include]".into()),
     };
+
+    if let Some(partition) = partition {
+        let Some(topic) = topic else { return Err("The topic is required when partition is specified.".into()) };
+        let partition = TopicPartition { topic: topic.to_owned(), partition };
+        let assign = Command::Assign { partitions: vec![partition.clone()] };
+        return Ok(vec![assign, Command::Seek { partition, to: offset(options)? }]);
+    }
+
+    if options.has("offset") {
+        return Err("The partition is required when offset is specified.".into());
+    }
     Ok(vec![Command::Subscribe { to, listener: false }])
 }
 
