@@ -104,16 +104,21 @@ enum Backslash {
 /// the line makes no sense with the escape, the quote after the backslash ends the string.
 pub(crate) fn split_string(text: &str) -> Option<(Quoted<'_>, &str)> {
     let (literal, after_literal) = split_at_closing_quote(text, Backslash::Literal)?;
+    let Some((escaped, after_escaped)) = split_at_closing_quote(text, Backslash::Escapes) else {
+        return Some((literal, after_literal));
+    };
 
-    if let Some((escaped, after)) = split_at_closing_quote(text, Backslash::Escapes) {
-        let ends_at_same_quote = after.len() == after_literal.len();
-        // The reading with escapes is plausible if no word directly follows the string, and no later string is
-        // unclosed.
-        if ends_at_same_quote || (!after.starts_with(is_identifier) && closes_its_strings(after)) {
-            return Some((escaped, after));
-        }
+    let ends_at_same_quote = after_escaped.len() == after_literal.len();
+    if ends_at_same_quote || can_follow_string(after_escaped) {
+        Some((escaped, after_escaped))
+    } else {
+        Some((literal, after_literal))
     }
-    Some((literal, after_literal))
+}
+
+/// Whether `rest` makes sense after a closing quote: no word follows directly, and no later string is unclosed.
+fn can_follow_string(rest: &str) -> bool {
+    !rest.starts_with(is_identifier) && closes_its_strings(rest)
 }
 
 /// Whether every string before a comment has a closing quote.
@@ -127,10 +132,13 @@ fn closes_its_strings(mut text: &str) -> bool {
     }
 }
 
+/// Splits `text` as [`split_string`] does, with a fixed reading of backslashes.
 fn split_at_closing_quote(text: &str, backslash: Backslash) -> Option<(Quoted<'_>, &str)> {
     let opening = text.chars().next().filter(|c| is_quote(*c))?;
     let inside = &text[opening.len_utf8()..];
-    let skips_escapes = backslash == Backslash::Escapes && half_width(opening) != '\'';
+    let is_single_quoted = half_width(opening) == '\'';
+    let is_backquoted = half_width(opening) == '`';
+    let skips_escapes = backslash == Backslash::Escapes && !is_single_quoted;
     // A string that opens with an ASCII quote ends only at the same quote, so it can contain full-width ones.
     let closes = |c: char| if opening.is_ascii() { c == opening } else { half_width(c) == half_width(opening) };
 
@@ -138,7 +146,9 @@ fn split_at_closing_quote(text: &str, backslash: Backslash) -> Option<(Quoted<'_
     while let Some((at, c)) = characters.next() {
         if closes(c) {
             let text = &inside[..at];
-            let has_escapes = skips_escapes && (half_width(opening) == '`' || text.contains(closes));
+            // A closing quote can be inside the text only if a backslash has escaped it.
+            let has_escaped_quote = text.contains(closes);
+            let has_escapes = skips_escapes && (is_backquoted || has_escaped_quote);
             return Some((Quoted { text, has_escapes }, &inside[at + c.len_utf8()..]));
         }
         if c == '\\' && skips_escapes {

@@ -1,4 +1,6 @@
 //! What each client has called, received and processed.
+//!
+//! A summarized history (see [`History`]) keeps only a client's newest records one by one, and counts the others.
 
 use std::ops::Range;
 
@@ -140,6 +142,14 @@ pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
         .unwrap_or("all")
 }
 
+/// Adds a record's offset to a set, and returns whether it is new there.
+fn insert_offset(offsets: &mut ProcessedOffsets, record: &ProcessedRecord) -> bool {
+    offsets
+        .entry(record.partition.clone())
+        .or_default()
+        .insert(record.offset)
+}
+
 impl Received {
     pub fn new(record: &ConsumerRecord) -> Received {
         Received {
@@ -160,6 +170,40 @@ impl ClientRecords {
             .values()
             .filter_map(|offsets| offsets.get(partition)?.last(among.clone()))
             .max()
+    }
+
+    /// Remembers a range of missed offsets, and forgets the oldest range beyond [`MISSED_MAX`].
+    fn add_missed(&mut self, missed: Missed) {
+        self.missed.drain(..self.missed.len().saturating_sub(MISSED_MAX - 1));
+        self.missed.push(missed);
+    }
+
+    /// Whether the client has processed a database row with the same table, key and value. The offset is not compared,
+    /// because it is the row's index in one select, which changes when another row is deleted.
+    fn has_processed_row(&self, row: &ProcessedRecord) -> bool {
+        self.processed.iter().any(|Processed { record, .. }| {
+            record.partition == row.partition && record.key == row.key && record.value == row.value
+        })
+    }
+
+    /// The leader epoch with which the client last received a record that it has now processed.
+    fn leader_epoch_of(&self, record: &ProcessedRecord) -> Option<i32> {
+        let received = self.unprocessed.iter().chain(&self.received).rfind(|received| {
+            received.offset == record.offset && received.partition == record.partition && received.value == record.value
+        })?;
+        Some(received.leader_epoch)
+    }
+
+    /// Replaces all but the newest processed records with counts.
+    fn count_older_processed(&mut self) {
+        let older_count = self.processed.len().saturating_sub(RECENT_RECORDS);
+        for Processed { record, is_repeated, .. } in self.processed.drain(..older_count) {
+            let older = self.older.entry(record.partition.topic).or_default();
+            older.processed += 1;
+            if is_repeated {
+                older.repeated += 1;
+            }
+        }
     }
 
     /// Replaces all but the newest received records with counts, and returns them.
@@ -213,11 +257,9 @@ impl ClientHistory {
         *position = offset.saturating_add(1).max(*position);
 
         let offsets = self.records.received_offsets.entry(*leader_epoch).or_default();
-        self.records.received.push(Received {
-            is_repeated: !offsets.entry(partition.clone()).or_default().insert(*offset),
-            restarts: self.restarts,
-            ..Received::new(record)
-        });
+        let is_new = offsets.entry(partition.clone()).or_default().insert(*offset);
+        let received = Received { is_repeated: !is_new, restarts: self.restarts, ..Received::new(record) };
+        self.records.received.push(received);
     }
 }
 
@@ -356,10 +398,12 @@ impl History {
                 let log_start = self.partitions.get(partition).and_then(PartitionHistory::log_start);
                 let log_start = log_start.unwrap_or(0);
                 let offsets = previous..log_start.min(*offset);
-                let missed = &mut client.records.missed;
                 if !offsets.is_empty() {
-                    missed.drain(..missed.len().saturating_sub(MISSED_MAX - 1));
-                    missed.push(Missed { partition: partition.clone(), offsets, event: next_effect.ordinal });
+                    client.records.add_missed(Missed {
+                        partition: partition.clone(),
+                        offsets,
+                        event: next_effect.ordinal,
+                    });
                 }
             }
             _ => {}
@@ -368,16 +412,17 @@ impl History {
 
     fn reply(&mut self, client: usize, call: CallId, reply: &Reply, at: Instant) {
         let Some(client) = self.clients.get_mut(client) else { return };
-        // The id of the send that this call made, as a slice. It is empty for any other call.
-        let send = client.sends.get(&call).map_or(&[][..], std::slice::from_ref);
+        // Only the reply to a `send()` has a send to complete.
+        let send_id = client.sends.get(&call).copied();
         match reply {
             Reply::Acked(_) => {
                 client.error = None;
-                self.sends.set_pending_state(send, SendState::Acknowledged);
+                self.sends
+                    .set_pending_state(send_id.as_slice(), SendState::Acknowledged);
             }
             Reply::Failed(exception) | Reply::Threw(exception) => {
                 client.error = Some(exception.class);
-                self.sends.set_pending_state(send, SendState::Failed);
+                self.sends.set_pending_state(send_id.as_slice(), SendState::Failed);
             }
             Reply::Produced(RawResponse::Answered { error_code, .. }) => {
                 let error = ErrorCode(*error_code);
@@ -399,10 +444,12 @@ impl History {
                 client.is_closed |= client.closing == Some(call);
                 let Some(id) = &client.transactional_id else { return };
                 match client.transaction_call {
-                    Some(TransactionCall::Begin(last)) if last == call => {
-                        _ = self.begun_transactions.insert(id.clone())
+                    Some(TransactionCall::Begin(begin_call)) if begin_call == call => {
+                        self.begun_transactions.insert(id.clone());
                     }
-                    Some(TransactionCall::End(last)) if last == call => _ = self.begun_transactions.remove(id),
+                    Some(TransactionCall::End(end_call)) if end_call == call => {
+                        self.begun_transactions.remove(id);
+                    }
                     _ => {}
                 }
             }
@@ -434,32 +481,25 @@ impl History {
 
         for record in new {
             let record = ProcessedRecord { key: kept(&record.key), value: kept(&record.value), ..record.clone() };
-            let insert = |offsets: &mut ProcessedOffsets| {
-                offsets
-                    .entry(record.partition.clone())
-                    .or_default()
-                    .insert(record.offset)
-            };
+
+            // A program processes records of a log, and rows of its database, whose table is no known partition.
             let is_from_log =
                 self.partitions.contains_key(&record.partition) || !is_user_topic(&record.partition.topic);
-            let is_new = if is_from_log {
-                let is_new_to_client = insert(&mut records.processed_offsets);
-                let is_new_to_group = group_offsets.as_deref_mut().is_none_or(insert);
-                is_new_to_client && is_new_to_group
+            let is_repeated = if is_from_log {
+                let is_new_to_client = insert_offset(&mut records.processed_offsets, &record);
+                let is_new_to_group = match &mut group_offsets {
+                    Some(offsets) => insert_offset(offsets, &record),
+                    None => true,
+                };
+                !is_new_to_client || !is_new_to_group
             } else {
-                // The offset of a database row is its index in one select, which changes when another row is deleted.
-                let row = (&record.partition, &record.key, &record.value);
-                let mut earlier = records.processed.iter().map(|processed| &processed.record);
-                !earlier.any(|earlier| (&earlier.partition, &earlier.key, &earlier.value) == row)
+                records.has_processed_row(&record)
             };
 
-            let source = records.unprocessed.iter().chain(&records.received).rfind(|source| {
-                source.offset == record.offset && source.partition == record.partition && source.value == record.value
-            });
-            let leader_epoch = source.map(|source| source.leader_epoch);
+            let leader_epoch = records.leader_epoch_of(&record);
             records
                 .processed
-                .push(Processed { record, leader_epoch, is_repeated: !is_new });
+                .push(Processed { record, leader_epoch, is_repeated });
         }
     }
 
@@ -470,19 +510,12 @@ impl History {
         }
 
         for (index, client) in lab.experiment().clients.iter().enumerate().take(self.clients.len()) {
-            let ClientRecords { processed, unprocessed, older, .. } = &mut self.clients[index].records;
-            let older_count = processed.len().saturating_sub(RECENT_RECORDS);
-            for Processed { record, is_repeated, .. } in processed.drain(..older_count) {
-                let older = older.entry(record.partition.topic).or_default();
-                older.processed += 1;
-                if is_repeated {
-                    older.repeated += 1;
-                }
-            }
+            let records = &mut self.clients[index].records;
+            records.count_older_processed();
 
             // An older record stays in `unprocessed` until it is processed, so that a skipped one can still be shown.
-            let mut candidates = std::mem::take(unprocessed);
-            candidates.extend(self.clients[index].records.take_older_received());
+            let mut candidates = std::mem::take(&mut records.unprocessed);
+            candidates.extend(records.take_older_received());
             if lab.programs().handles_records(index) {
                 let group = lab.config_of(client).remove("group.id");
                 candidates.retain(|record| !self.is_processed(index, group.as_deref(), record));

@@ -124,7 +124,7 @@ impl History {
         }
 
         match (&event.what, client) {
-            (EventKind::Fault(fault), _) => self.fault(event, *fault, lab, recording),
+            (EventKind::Fault(fault), _) => self.apply_fault(event, *fault, lab, recording),
             (EventKind::Lost { write, why, .. }, _) => {
                 if let Some(write) = WriteId::of(*write) {
                     let is_produce = self.sends.leave_network(write);
@@ -172,7 +172,7 @@ impl History {
         }
     }
 
-    fn fault(&mut self, event: &Event, fault: Fault, lab: &Lab, recording: &Recording) {
+    fn apply_fault(&mut self, event: &Event, fault: Fault, lab: &Lab, recording: &Recording) {
         let ordered = |(a, b): (ProcessId, ProcessId)| (a.min(b), a.max(b));
         match fault {
             Fault::Start { process, .. } => {
@@ -188,24 +188,45 @@ impl History {
             _ => {}
         }
 
-        let Some((process, status)) = fault.process().zip(Appearance::of(&fault).status) else { return };
-        self.went_down.insert(process, status);
+        if let Some(process) = fault.process()
+            && let Some(status) = Appearance::of(&fault).status
+        {
+            self.went_down.insert(process, status);
+            self.set_crash_line(process, event, lab, recording);
+            if fault.disk_loss().is_some() {
+                self.mark_data_lost(node_of(lab, process));
+            }
+        }
+    }
+
+    /// Stores the program line that has caused `event`, in which a process went down, if that process is a client.
+    fn set_crash_line(&mut self, process: ProcessId, event: &Event, lab: &Lab, recording: &Recording) {
         if let Some(client) = client_of(lab, process).and_then(|client| self.clients.get_mut(client)) {
             client.crash_line = match event.cause.and_then(|cause| recording.event(cause.event.ordinal)) {
                 Some(Event { what: EventKind::Line { line, .. }, .. }) => Some(*line),
                 _ => None,
             };
         }
+    }
 
-        if fault.disk_loss().is_some() {
-            let node = node_of(lab, process);
-            let last_leaders = self
-                .partitions
-                .values_mut()
-                .filter_map(|partition| partition.last_leader.as_mut());
-            for leader in last_leaders {
-                leader.lost_data |= Some(leader.node) == node;
+    /// Marks each partition whose last leader is on the node that has lost data.
+    fn mark_data_lost(&mut self, node: Option<i32>) {
+        for partition in self.partitions.values_mut() {
+            if let Some(leader) = &mut partition.last_leader
+                && Some(leader.node) == node
+            {
+                leader.lost_data = true;
             }
+        }
+    }
+
+    /// Applies what a node reports about the leader of the metadata quorum. Every node reports what it knows. Within one
+    /// epoch, only the leader's own report is used.
+    fn update_quorum(&mut self, reporter: i32, epoch: i32, leader: Option<i32>) {
+        let (known_epoch, known_leader) = self.quorum;
+        let is_from_leader = known_leader == Some(reporter) || leader == Some(reporter);
+        if epoch > known_epoch || (epoch == known_epoch && is_from_leader) {
+            self.quorum = (epoch, leader);
         }
     }
 
@@ -218,21 +239,13 @@ impl History {
             let EffectKind::Note(note) = &effect.kind else { continue };
             self.shares.server_note(node, note, event.at);
             match note {
-                Note::Appended { .. } => _ = self.append(node, event, effect, recording),
+                Note::Appended { .. } => self.append(node, event, effect, recording),
                 Note::DuplicateBatch { partition, .. } | Note::Refused { partition, .. } => {
                     if let Some(partition) = self.partitions.get_mut(partition) {
                         partition.rejection = Rejection::of(note, event, recording).or(partition.rejection);
                     }
                 }
-                Note::QuorumLeader { leader, epoch } => {
-                    // Every node reports what it knows. Within one epoch, only the leader's own report is used.
-                    let (known_epoch, known_leader) = self.quorum;
-                    let has_resigned = *epoch == known_epoch && known_leader == Some(node);
-                    let is_elected = *epoch == known_epoch && *leader == Some(node);
-                    if *epoch > known_epoch || has_resigned || is_elected {
-                        self.quorum = (*epoch, *leader);
-                    }
-                }
+                Note::QuorumLeader { leader, epoch } => self.update_quorum(node, *epoch, *leader),
                 // The coordinator now knows of the begun transaction. `CompleteCommit` or `CompleteAbort` would not
                 // show that, because the previous transaction may complete after the next one has begun.
                 Note::TransactionStateChanged { transactional_id, state, .. }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::append_times::AppendTimes;
 use super::meter::Meter;
 use super::offset_set::OffsetSet;
+use super::sends::Sends;
 use super::{Append, History, Rejection, Send, SendState, frame_read};
 use crate::history::recording::Recording;
 use crate::history::status::RecordMark;
@@ -92,9 +93,17 @@ pub(crate) struct ReplicaHistory {
     /// Whether it has truncated its log as a follower, until the next append.
     pub is_truncated: bool,
     end: i64,
-    /// The first offset of each leader epoch in the log, ascending. The epoch is `None` for offsets that the replica
-    /// skipped, because its leader had deleted or compacted them.
-    epochs: Vec<(i64, Option<i32>)>,
+    /// Where each leader epoch begins in the log, ascending.
+    epochs: Vec<EpochStart>,
+}
+
+/// The start of a part of a replica's log. The part ends where the next one starts.
+#[derive(Debug, Clone, Copy, PartialEq)]
+struct EpochStart {
+    offset: i64,
+    /// The epoch of the leader that wrote the part. It is `None` for offsets that the replica skipped, because its
+    /// leader had deleted or compacted them.
+    epoch: Option<i32>,
 }
 
 /// Some of the offsets that the leader of one epoch has written.
@@ -113,22 +122,22 @@ impl ReplicaHistory {
     /// deleted them. Ranges that the replica skipped count for every epoch.
     pub fn ranges_of(&self, leader_epoch: i32, end: i64) -> impl Iterator<Item = Range<i64>> {
         // Each epoch ends where the next one begins.
-        let epoch_ends = self.epochs.iter().skip(1).map(|(first, _)| *first).chain([end]);
+        let epoch_ends = self.epochs.iter().skip(1).map(|next| next.offset).chain([end]);
         self.epochs
             .iter()
             .zip(epoch_ends)
-            .filter(move |((_, epoch), _)| epoch.is_none_or(|epoch| epoch == leader_epoch))
-            .map(move |((first, _), epoch_end)| *first..epoch_end.min(end))
+            .filter(move |(start, _)| start.epoch.is_none_or(|epoch| epoch == leader_epoch))
+            .map(move |(start, epoch_end)| start.offset..epoch_end.min(end))
     }
 
     /// The leader epoch of an offset, unless the replica skipped that offset.
     pub fn epoch_at(&self, offset: i64) -> Option<i32> {
-        self.epochs.iter().rfind(|(first, _)| *first <= offset)?.1
+        self.epochs.iter().rfind(|start| start.offset <= offset)?.epoch
     }
 
     /// Whether both logs have the same leaders' records below `end`.
     pub fn agrees_with(&self, other: &ReplicaHistory, end: i64) -> bool {
-        let is_below = |(first, _): &&(i64, Option<i32>)| *first < end;
+        let is_below = |start: &&EpochStart| start.offset < end;
         self.epochs
             .iter()
             .filter(is_below)
@@ -143,7 +152,7 @@ impl ReplicaHistory {
 
     /// Truncates the log to `end`, or skips ahead to it.
     fn set_end(&mut self, end: i64) {
-        self.epochs.retain(|(first, _)| *first < end);
+        self.epochs.retain(|start| start.offset < end);
         if end > self.end {
             self.begin_epoch(None);
         }
@@ -151,8 +160,8 @@ impl ReplicaHistory {
     }
 
     fn begin_epoch(&mut self, epoch: Option<i32>) {
-        if self.epochs.last().is_none_or(|(_, last)| *last != epoch) {
-            self.epochs.push((self.end, epoch));
+        if self.epochs.last().is_none_or(|last| last.epoch != epoch) {
+            self.epochs.push(EpochStart { offset: self.end, epoch });
         }
     }
 
@@ -161,7 +170,7 @@ impl ReplicaHistory {
         let is_same_epoch = self
             .epochs
             .last()
-            .is_some_and(|(_, last)| *last == Some(leader_epoch));
+            .is_some_and(|last| last.epoch == Some(leader_epoch));
         let continues = is_same_epoch && offsets.start >= self.end;
         if !continues {
             self.set_end(offsets.start);
@@ -189,10 +198,18 @@ impl PartitionHistory {
         sends.get(usize::try_from(offset - base).ok()?).copied()
     }
 
-    /// The mark of a record whose send is only counted.
+    /// The mark of a record whose send is only counted, because a summarized history no longer keeps it.
     pub fn older_mark(&self, leader_epoch: i32, offset: i64) -> Option<RecordMark> {
         let is_duplicate = self.epochs.get(&leader_epoch)?.duplicates.contains(offset);
         is_duplicate.then_some(RecordMark::Duplicate)
+    }
+
+    /// Records that a leader has appended a batch with these sends. `first` is the append of its first record.
+    fn add_batch(&mut self, sends: &mut Sends, ids: Arc<[usize]>, first: Append) {
+        for (offset, id) in (first.offset..).zip(ids.iter()) {
+            sends.update(&[*id], |send| send.appends.push(Append { offset, ..first }));
+        }
+        self.appends.insert((first.leader_epoch, first.offset), ids);
     }
 
     /// Keeps the offsets of a send that is only counted from now on.
@@ -232,32 +249,19 @@ impl History {
     }
 
     /// Records an append by a leader or a follower. `effect` is its note.
-    pub(super) fn append(&mut self, node: i32, event: &Event, effect: &Effect, recording: &Recording) -> Option<()> {
+    pub(super) fn append(&mut self, node: i32, event: &Event, effect: &Effect, recording: &Recording) {
         let EffectKind::Note(Note::Appended { partition: name, base_offset, last_offset, leader_epoch, size }) =
             &effect.kind
         else {
-            return None;
+            return;
         };
         let offsets = *base_offset..last_offset + 1;
+        let count = offsets.end - offsets.start;
         let leader_epoch = *leader_epoch;
-        let partition = user_partition(&mut self.partitions, name)?;
+        let Some(partition) = user_partition(&mut self.partitions, name) else { return };
+
         let replica = partition.replicas.entry(node).or_default();
         replica.append(offsets.clone(), leader_epoch);
-
-        // Find the sends of the batch through its Produce request. The request was read in this event, or in an
-        // earlier one if the append had to wait.
-        let earlier = effect
-            .because
-            .earlier
-            .iter()
-            .filter_map(|id| recording.event(id.ordinal));
-        let reads = std::iter::once(event).chain(earlier);
-        let count = offsets.end - offsets.start;
-        let requests = reads.clone().filter_map(|event| frame_read(event, recording));
-        let mut batches = requests.flat_map(|request| self.sends.batches_in(request));
-        let batch = batches.find(|batch| batch.partition == *name && batch.sends.len() as i64 == count);
-        let sends: Option<Arc<[usize]>> = batch.map(|batch| batch.sends.as_slice().into());
-
         let is_leader = partition
             .last_leader
             .is_some_and(|last| (last.node, last.epoch) == (node, leader_epoch));
@@ -265,33 +269,35 @@ impl History {
             partition.end = offsets.end;
         }
 
-        let is_produce =
-            |note: &Note| matches!(note, Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::PRODUCE);
-        if let Some(sends) = sends {
-            let mut append = Append { event: event.id.ordinal, offset: offsets.start, leader_epoch };
-            for id in sends.iter() {
-                self.sends.update(&[*id], |send| send.appends.push(append));
-                append.offset += 1;
-            }
-            partition.appends.insert((leader_epoch, offsets.start), sends);
+        // The batch's sends are found through its Produce request.
+        let batch = causing_events(event, effect, recording)
+            .filter_map(|cause| frame_read(cause, recording))
+            .flat_map(|request| self.sends.batches_in(request))
+            .find(|batch| batch.partition == *name && batch.sends.len() as i64 == count);
+        let send_ids: Option<Arc<[usize]>> = batch.map(|batch| batch.sends.as_slice().into());
+
+        if let Some(send_ids) = send_ids {
+            let first = Append { event: event.id.ordinal, offset: offsets.start, leader_epoch };
+            partition.add_batch(&mut self.sends, send_ids, first);
         } else if !is_leader {
             // A follower has copied the batch.
-            return None;
-        } else if *size == MARKER_BYTES && !reads.flat_map(|event| event.notes()).any(is_produce) {
+            return;
+        } else if *size == MARKER_BYTES && !causing_events(event, effect, recording).any(receives_produce) {
             // An append of a marker's size that no Produce request caused is a transaction marker.
             let epoch = partition.epochs.entry(leader_epoch).or_default();
             epoch.markers.insert(offsets.start);
-            return None;
+            return;
         }
 
+        // Only new records count as produced, so copies and markers have returned above.
         self.produced += count.unsigned_abs();
         partition.meter.add(event.at, count.unsigned_abs());
         if is_leader {
             partition.append_times.push(offsets.start, event.at);
         }
-        Some(())
     }
 
+    /// Applies a broker's note about a topic or a replica. The `Option` only lets `?` skip a partition without a history.
     pub(super) fn partition_note(&mut self, node: i32, note: &Note) -> Option<()> {
         match note {
             Note::MetadataCommitted { offset } => _ = self.metadata_ends.insert(node, *offset),
@@ -312,30 +318,35 @@ impl History {
                     partition.end = end;
                 }
             }
-            Note::BecameFollower { partition, .. } => _ = self.replica(partition, node)?,
+            Note::BecameFollower { partition, .. } => {
+                // This adds the replica, so that it is listed before its first append.
+                self.replica_or_default(partition, node)?;
+            }
             Note::LogCreated { partition } => {
                 *self.partitions.get_mut(partition)?.replicas.get_mut(&node)? = ReplicaHistory::default();
             }
             Note::LogStart { partition, offset } => {
-                let replica = self.replica(partition, node)?;
+                let replica = self.replica_or_default(partition, node)?;
                 replica.start = *offset;
                 replica.set_end(replica.end.max(*offset));
                 let partition = self.partitions.get_mut(partition)?;
                 partition.append_times.discard_before(partition.log_start()?);
             }
             Note::LogLoaded { partition, log_start, log_end, truncated } => {
-                let replica = self.replica(partition, node)?;
+                let replica = self.replica_or_default(partition, node)?;
                 replica.start = *log_start;
                 replica.truncated_bytes = *truncated;
                 replica.set_end(*log_end);
             }
             Note::CleaningStarted { partition, .. } => self.partitions.get_mut(partition)?.is_compacted = true,
             Note::Truncated { partition, from, log_end } => {
-                let replica = self.replica(partition, node)?;
+                let replica = self.replica_or_default(partition, node)?;
                 replica.is_truncated |= log_end < from;
                 replica.set_end(*log_end);
             }
-            Note::HighWatermark { partition, offset } => self.replica(partition, node)?.high_watermark = *offset,
+            Note::HighWatermark { partition, offset } => {
+                self.replica_or_default(partition, node)?.high_watermark = *offset
+            }
             _ => {}
         }
 
@@ -362,10 +373,32 @@ impl History {
         reporters.push(node);
     }
 
-    fn replica(&mut self, partition: &TopicPartition, node: i32) -> Option<&mut ReplicaHistory> {
+    /// The history of a replica, which is created if it is missing. An internal topic has none.
+    fn replica_or_default(&mut self, partition: &TopicPartition, node: i32) -> Option<&mut ReplicaHistory> {
         let partition = user_partition(&mut self.partitions, partition)?;
         Some(partition.replicas.entry(node).or_default())
     }
+}
+
+/// The events in which the request of an append may have been read: the append's own event, and earlier ones if the
+/// append had to wait.
+fn causing_events<'a>(
+    event: &'a Event,
+    effect: &'a Effect,
+    recording: &'a Recording,
+) -> impl Iterator<Item = &'a Event> {
+    let earlier = effect
+        .because
+        .earlier
+        .iter()
+        .filter_map(|id| recording.event(id.ordinal));
+    std::iter::once(event).chain(earlier)
+}
+
+fn receives_produce(event: &Event) -> bool {
+    event
+        .notes()
+        .any(|note| matches!(note, Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::PRODUCE))
 }
 
 /// The history of a partition, which is created if it is missing. An internal topic has none.

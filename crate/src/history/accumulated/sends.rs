@@ -29,14 +29,20 @@ pub(crate) struct Sends {
     older_acknowledged: usize,
     /// How many of the sends that are only counted failed.
     older_failed: usize,
-    /// How many acknowledged sends that are only counted never reached a log, and how many of those had acks=all.
-    pub never_appended: (usize, usize),
+    pub never_appended: NeverAppended,
     /// Whether any send had acks=0. Such a send succeeds without a response from a broker.
     pub has_acks_zero: bool,
     /// The first send of each value, key and topic.
     originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
     /// The batches of each Produce request. Shared with checkpoints.
     requests: BTreeMap<WriteId, Arc<[ProducerBatch]>>,
+}
+
+/// Counts the acknowledged sends that never reached a log, among those that are only counted.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct NeverAppended {
+    pub total: usize,
+    pub with_acks_all: usize,
 }
 
 #[derive(Debug, Clone)]
@@ -119,6 +125,14 @@ pub(super) struct ProducerBatch {
 }
 
 impl Send {
+    /// The partition to which a leader has appended the record, unless its topic has since been created again.
+    fn appended_to(&self) -> Option<&TopicPartition> {
+        if self.is_obsolete || self.appends.is_empty() {
+            return None;
+        }
+        self.partition.as_ref()
+    }
+
     /// Whether its callback has yet to run.
     fn is_pending(&self) -> bool {
         matches!(self.state, SendState::Buffered | SendState::InFlight)
@@ -131,6 +145,7 @@ impl Sends {
         &self.recent
     }
 
+    /// The number of sent records. A real client's record counts once, however many attempts it took.
     pub fn count(&self) -> usize {
         self.count - self.extra_attempts
     }
@@ -319,51 +334,58 @@ impl History {
 
     /// Counts and removes the sends below the id `first_recent`, except those that are pending or at the end of a log.
     fn count_older_sends(&mut self, first_recent: usize) {
-        self.sends.recent.retain(|send| {
-            let is_in_log = !send.is_obsolete && !send.appends.is_empty();
-            let partition = match &send.partition {
-                Some(name) if is_in_log => self.partitions.get_mut(name),
-                _ => None,
-            };
-            let is_in_tail = match (&partition, send.appends.last()) {
-                (Some(partition), Some(append)) => {
-                    (partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS).contains(&append.offset)
-                }
-                _ => false,
-            };
+        for send in std::mem::take(&mut self.sends.recent) {
             let is_complete = !send.is_pending() && !send.in_network;
-            if send.id >= first_recent || !is_complete || is_in_tail {
-                return true;
+            if send.id < first_recent && is_complete && !self.is_at_end_of_log(&send) {
+                self.keep_offsets_of(&send);
+                self.count_result_of(&send);
+            } else {
+                self.sends.recent.push(send);
             }
+        }
+    }
 
-            if let Some(partition) = partition {
-                partition.add_older(send);
-            } else if send.state == SendState::Acknowledged && send.appends.is_empty() && is_user_topic(&send.topic) {
-                let (total, with_acks_all) = &mut self.sends.never_appended;
-                *total += 1;
-                if send.acks_all {
-                    *with_acks_all += 1;
-                }
-            }
+    /// Whether a send's last append is within [`TAIL_OFFSETS`] of the end of its partition's log.
+    fn is_at_end_of_log(&self, send: &Send) -> bool {
+        let Some(partition) = send.appended_to().and_then(|name| self.partitions.get(name)) else { return false };
+        let tail = partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS;
+        send.appends
+            .last()
+            .is_some_and(|append| tail.contains(&append.offset))
+    }
 
-            if send.is_extra_attempt {
-                return false;
+    /// Keeps what is needed to tell later whether the record of a removed send is lost or duplicated.
+    fn keep_offsets_of(&mut self, send: &Send) {
+        if let Some(partition) = send.appended_to().and_then(|name| self.partitions.get_mut(name)) {
+            partition.add_older(send);
+        } else if send.state == SendState::Acknowledged && send.appends.is_empty() && is_user_topic(&send.topic) {
+            self.sends.never_appended.total += 1;
+            if send.acks_all {
+                self.sends.never_appended.with_acks_all += 1;
             }
-            match send.state {
-                SendState::Acknowledged => self.sends.older_acknowledged += 1,
-                SendState::Failed => self.sends.older_failed += 1,
-                _ => {}
-            }
+        }
+    }
 
-            let client = send.sender.and_then(|sender| match sender {
-                Sender::Client(client) => self.clients.get_mut(client),
-                _ => Some(self.undeclared.entry(sender).or_default()),
-            });
-            if let Some(client) = client {
-                client.add_older_send(send);
-            }
-            false
-        });
+    /// Adds the result of a removed send to the totals of the run and of its client.
+    fn count_result_of(&mut self, send: &Send) {
+        if send.is_extra_attempt {
+            return;
+        }
+
+        match send.state {
+            SendState::Acknowledged => self.sends.older_acknowledged += 1,
+            SendState::Failed => self.sends.older_failed += 1,
+            _ => {}
+        }
+
+        let client = match send.sender {
+            Some(Sender::Client(client)) => self.clients.get_mut(client),
+            Some(sender) => Some(self.undeclared.entry(sender).or_default()),
+            None => None,
+        };
+        if let Some(client) = client {
+            client.add_older_send(send);
+        }
     }
 
     /// Forgets the requests, batches and appends whose sends are all complete.

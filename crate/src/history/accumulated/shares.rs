@@ -157,6 +157,7 @@ impl Shares {
         self.partitions.get_mut(index).filter(|known| known.leader == node)
     }
 
+    /// Applies a broker's note about a share partition. The `Option` only lets `?` skip a note that does not count.
     pub(super) fn server_note(&mut self, node: i32, note: &Note, now: Instant) -> Option<()> {
         match note {
             Note::SharePartitionLoaded { group, partition, start_offset: start_offset @ 0.., .. } => {
@@ -191,7 +192,6 @@ impl Shares {
         };
 
         let known = &mut self.partitions[index];
-
         known.leader = leader;
         known.set_start_offset(start_offset);
         known.ranges.retain(|(offsets, _)| offsets.start < start_offset);

@@ -31,22 +31,23 @@ pub(super) struct TerminalBatch {
 }
 
 impl TerminalHistory {
-    /// Adds a call's record to a batch. The record becomes a send unless it is one already.
+    /// Adds a call's record to a batch.
     fn add_to_batch(&mut self, sends: &mut Sends, process: ProcessId, call: CallId, batch: u64) {
         let Some(TerminalBatch { batch, calls }) = self.batches.get_mut(&batch).map(Arc::make_mut) else { return };
         calls.push(call);
 
-        let id = *self.sends.entry(call).or_insert_with(|| {
-            // A call that was seen before is a real producer's retry of a send that seemed complete.
-            if Some(call) <= self.last_call
-                && let Some(earlier) = sends.observed(process, call.0)
-            {
-                return earlier.id;
-            }
+        let was_batched_before = self.last_call.is_some_and(|last_call| call <= last_call);
+        let id = if let Some(pending) = self.sends.get(&call) {
+            *pending
+        } else if was_batched_before && let Some(earlier) = sends.observed(process, call.0) {
+            // A real producer retries a send that seemed complete.
+            earlier.id
+        } else {
             let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
             sends.add(None, &record, SendOptions::default())
-        });
+        };
 
+        self.sends.insert(call, id);
         self.last_call = self.last_call.max(Some(call));
         sends.add_to_batch(id, batch);
     }

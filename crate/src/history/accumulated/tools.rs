@@ -63,7 +63,7 @@ impl History {
 
     /// Applies a note of the tool in a terminal. `polled` is the number of records of its last poll.
     fn tool_note(&mut self, terminal: ProcessId, note: &ToolNote, at: Instant, polled: usize) {
-        let new = |kind| ToolClient {
+        let new_tool = |kind| ToolClient {
             terminal,
             kind,
             started: at,
@@ -72,24 +72,24 @@ impl History {
             group: None,
             is_read_committed: false,
         };
-        let sends = &mut self.terminals.entry(terminal).or_default().sends;
+        let sends_by_call = &mut self.terminals.entry(terminal).or_default().sends;
         match note.clone() {
             ToolNote::ProducerCreated { acks } => {
-                self.add_tool(ToolClient { acks: Some(acks), ..new(ClientKind::Producer) });
+                self.add_tool(ToolClient { acks: Some(acks), ..new_tool(ClientKind::Producer) });
             }
             ToolNote::ConsumerCreated { group, is_share, is_read_committed } => {
                 let kind = if is_share { ClientKind::ShareConsumer } else { ClientKind::Consumer };
-                self.add_tool(ToolClient { group, is_read_committed, ..new(kind) });
+                self.add_tool(ToolClient { group, is_read_committed, ..new_tool(kind) });
             }
             ToolNote::Sent { call, topic, key, value, partition } => {
                 let record = ProducerRecord { topic, key, value, partition, ..ProducerRecord::default() };
                 let id = self
                     .sends
                     .add(Some(Sender::ToolProducer(terminal)), &record, SendOptions::default());
-                sends.insert(call, id);
+                sends_by_call.insert(call, id);
             }
             ToolNote::SendFailed(call) => {
-                if let Some(id) = sends.get(&call) {
+                if let Some(id) = sends_by_call.get(&call) {
                     self.sends.set_pending_state(&[*id], SendState::Failed);
                 }
             }

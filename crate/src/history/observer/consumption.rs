@@ -93,26 +93,35 @@ impl<'a> Observer<'a> {
             return Vec::new();
         }
 
-        let group_of = |client| self.config(client).remove("group.id");
-        let group = group_of(client);
-        let clients = self.history.clients.iter().enumerate();
-        let readers: Vec<_> = clients
-            .filter(|(other, _)| *other == client || (group.is_some() && group_of(*other) == group))
-            .collect();
-
-        let unread = |missed: &Missed| {
+        let readers = self.histories_of_group(client);
+        let mut missed = Vec::new();
+        for range in passed {
             // Only the offsets after the last received one were missed. Gaps before it are markers and compacted
             // records.
-            let Missed { partition, offsets, .. } = missed;
-            let last = readers
+            let last_received = readers
                 .iter()
-                .filter_map(|(_, reader)| reader.records.last_received(partition, offsets))
+                .filter_map(|reader| reader.records.last_received(&range.partition, &range.offsets))
                 .max();
-            let offsets = last.map_or(offsets.start, |last| last + 1)..offsets.end;
-            (!offsets.is_empty()).then(|| Missed { offsets, ..missed.clone() })
-        };
+            let first_missed = last_received.map_or(range.offsets.start, |last| last + 1);
+            if first_missed < range.offsets.end {
+                missed.push(Missed { offsets: first_missed..range.offsets.end, ..range.clone() });
+            }
+        }
+        missed
+    }
 
-        passed.iter().filter_map(unread).collect()
+    /// The histories of a client and of the other clients with the same `group.id`.
+    fn histories_of_group(&self, client: usize) -> Vec<&'a ClientHistory> {
+        let group_id_of = |client| self.config(client).remove("group.id");
+        let group_id = group_id_of(client);
+
+        let mut histories = Vec::new();
+        for (other, history) in self.history.clients.iter().enumerate() {
+            if other == client || (group_id.is_some() && group_id_of(other) == group_id) {
+                histories.push(history);
+            }
+        }
+        histories
     }
 
     /// What any of these clients has missed, as disjoint ascending ranges.
@@ -179,7 +188,12 @@ impl<'a> Observer<'a> {
             let is_skipped = has_run_ended
                 && is_committed(record)
                 && !self.history.is_processed(client, group_id.as_deref(), record);
-            if is_skipped && seen.insert((&record.partition, record.offset)) {
+            if !is_skipped {
+                continue;
+            }
+
+            let is_first_receipt = seen.insert((&record.partition, record.offset));
+            if is_first_receipt {
                 skipped.push(record);
             }
         }

@@ -92,10 +92,10 @@ impl Observer<'_> {
         })
     }
 
-    /// Why a running consumer gets no records, unless records are available to it.
+    /// Why a running consumer gets no records. Returns `None` if records are available to it.
     ///
-    /// For a consumer that has already received records, the end of the log is no surprise. It is explained only if it
-    /// has no partition, or if an open transaction blocks it.
+    /// A consumer that has already received records is expected to reach the end of the log. For such a consumer, only
+    /// two reasons are returned: that it has no partition, and that an open transaction blocks it.
     pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
         let history = self.history_of(sender)?;
         let client = self.running(sender)?;
@@ -106,10 +106,14 @@ impl Observer<'_> {
             .is_some_and(|record| record.restarts == history.restarts);
 
         let idle = match client.consumer_state() {
-            Some(consumer) => self.why_consumer_idle(sender, consumer),
-            None => self.why_share_consumer_idle(&client.share_consumer_state()?.group?),
+            Some(consumer) => self.why_consumer_idle(sender, consumer)?,
+            None => self.why_share_consumer_idle(&client.share_consumer_state()?.group?)?,
         };
-        idle.filter(|idle| !has_received || idle.why.has_any(ids!["idle-no-partition", "idle-open-transaction"]))
+        let is_unexpected = idle.why.has_any(ids!["idle-no-partition", "idle-open-transaction"]);
+        if has_received && !is_unexpected {
+            return None;
+        }
+        Some(idle)
     }
 
     /// A topic that matches the consumer's pattern, and that it has not subscribed to yet.
@@ -126,7 +130,7 @@ impl Observer<'_> {
         let pattern = whole_name_regex(source).or_else(|_| re2::compile(source)).ok()?;
         let found = unknown
             .into_iter()
-            .find(|name| pattern.is_match(&name.topic) && self.ends(name).is_some())?;
+            .find(|name| pattern.is_match(&name.topic) && self.readable_offsets(name).is_some())?;
         Some(&found.topic)
     }
 
@@ -150,7 +154,10 @@ impl Observer<'_> {
             .partitions
             .keys()
             .filter(|partition| topics.contains(&partition.topic));
-        if !partitions.any(|partition| self.ends(partition).is_some_and(|ends| ends.has_records())) {
+        if !partitions.any(|partition| {
+            self.readable_offsets(partition)
+                .is_some_and(|ends| ends.has_records())
+        }) {
             let is_subscribed = !topics.is_empty() || member_id.is_some();
             return is_subscribed.then(|| Idle { why: no_records(topics.iter()), reads });
         }
@@ -161,25 +168,24 @@ impl Observer<'_> {
             return Some(message!("idle-paused").into());
         }
 
-        // The consumer is idle only if it is at the end of every partition. It may have records behind it, or have an
-        // open transaction ahead of it.
-        let mut is_past_records = false;
-        let mut is_held_back = false;
+        // The consumer is idle only if it has reached the readable end of every partition.
+        let mut has_passed_records = false;
+        let mut is_blocked_by_transaction = false;
         for (partition, position) in &positions {
-            let ends = self.ends(partition)?;
+            let ends = self.readable_offsets(partition)?;
             let position = (*position)?;
             let readable_end = if is_read_committed { ends.last_stable } else { ends.high_watermark };
             if position < readable_end {
                 return None;
             }
-            is_past_records |= ends.log_start < position;
-            is_held_back |= position < ends.high_watermark;
+            has_passed_records |= ends.log_start < position;
+            is_blocked_by_transaction |= position < ends.high_watermark;
         }
-        if is_held_back {
+        if is_blocked_by_transaction {
             return Some(message!("idle-open-transaction").into());
         }
 
-        let why = if !is_past_records {
+        let why = if !has_passed_records {
             message!("idle-empty-partitions")
         } else if starts_at_end && !self.has_group_received(group) {
             // `auto.offset.reset=latest` has skipped the existing records.
@@ -215,7 +221,7 @@ impl Observer<'_> {
         let mut are_logs_empty = true;
         for offset in &group.offsets {
             let start_offset = offset.committed?;
-            let ends = self.ends(&offset.partition)?;
+            let ends = self.readable_offsets(&offset.partition)?;
             if start_offset < ends.high_watermark {
                 return None;
             }
@@ -233,7 +239,7 @@ impl Observer<'_> {
         Some(Idle { why, reads: Some(Subscription { topics, pattern: None, has_positions: true }) })
     }
 
-    fn ends(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<ReadableOffsets> {
+    fn readable_offsets(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<ReadableOffsets> {
         let lab = self.snapshot.lab;
         let (node, ends) = state::latest_leader(lab, topic, *partition)?;
         let (_, server) = state::servers(lab).find(|(id, _)| *id == node)?;

@@ -47,6 +47,13 @@ pub(crate) struct Position {
     pub at: Instant,
 }
 
+/// The state hash of the first run after `ordinal` events, which a replay must reproduce.
+#[derive(Clone, Copy, PartialEq)]
+struct HashCheck {
+    ordinal: u64,
+    hash: u64,
+}
+
 #[derive(Clone)]
 struct RecordedAction {
     ordinal: u64,
@@ -67,8 +74,8 @@ pub(crate) struct Recording {
     processed_counts: Vec<usize>,
     actions: Vec<RecordedAction>,
     keyframes: Keyframes,
-    /// State hashes by ordinal.
-    checks: Vec<(u64, u64)>,
+    /// The state hashes, in the order of their ordinals.
+    checks: Vec<HashCheck>,
     frontier: Lab,
     /// The frontier has been stepped up to this instant since its last event, without finding another one.
     idle_until: Option<Instant>,
@@ -229,23 +236,31 @@ impl Recording {
         self.reached = self.reached.max(lab.now());
 
         if computed.is_multiple_of(CHECK_EVERY) {
-            self.checks.push((computed, lab.state_hash()));
+            self.checks
+                .push(HashCheck { ordinal: computed, hash: lab.state_hash() });
         }
         self.java_notes.extend(last_notes(lab));
         self.add_temporary_keyframe(lab, self.actions.len());
+        self.record_processing();
+    }
 
+    /// Stores the records that each program has processed during the frontier's last event.
+    fn record_processing(&mut self) {
+        let lab = &self.frontier;
+        let event = self.computed() - 1;
         self.processed_counts.resize(lab.clients().len(), 0);
-        for (client, count) in self.processed_counts.iter_mut().enumerate() {
+        for (client, known_count) in self.processed_counts.iter_mut().enumerate() {
             let total = lab.programs().processed_count(client);
-            let new = total.saturating_sub(std::mem::replace(count, total));
-            if new > 0 {
+            let new_count = total.saturating_sub(*known_count);
+            *known_count = total;
+            if new_count > 0 {
                 let records = lab.programs().processed(client);
-                let config = lab.experiment().clients.get(client);
+                let declared = lab.experiment().clients.get(client);
                 self.processing.push(Processing {
-                    event: computed - 1,
+                    event,
                     client,
-                    group: config.and_then(|client| lab.config_of(client).remove("group.id")),
-                    records: records[records.len().saturating_sub(new)..].to_vec(),
+                    group: declared.and_then(|client| lab.config_of(client).remove("group.id")),
+                    records: records[records.len().saturating_sub(new_count)..].to_vec(),
                 });
             }
         }
@@ -342,21 +357,22 @@ impl Recording {
             return true;
         }
 
-        let check = self.checks.get(self.checks.partition_point(|(at, _)| *at < ordinal));
-        check == Some(&(ordinal, lab.state_hash()))
+        let index = self.checks.partition_point(|check| check.ordinal < ordinal);
+        self.checks.get(index) == Some(&HashCheck { ordinal, hash: lab.state_hash() })
     }
 
     /// Makes the position the frontier.
     pub fn discard_future(&mut self) {
         let Position { ordinal, actions, at } = self.position;
         self.reached = self.reached.min(at);
+        // If nothing has happened after the position, the frontier can stay as it is.
         if self.is_at_frontier() && self.frontier.now() <= at {
             self.idle_until = self.idle_until.min(Some(at));
             return;
         }
 
         let previous = self.state.take();
-        let lab = self.replay(previous).0.lab;
+        let (State { lab, .. }, _) = self.replay(previous);
         self.events.truncate((ordinal - self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event < ordinal);
         self.java_notes.retain(|note| note.event < ordinal);
@@ -365,9 +381,8 @@ impl Recording {
             .collect();
         self.actions.truncate(actions);
         self.keyframes.retain(|events| events <= ordinal);
-        self.checks.retain(|(at, _)| *at <= ordinal);
+        self.checks.retain(|check| check.ordinal <= ordinal);
         self.frontier = lab;
-
         self.idle_until = None;
     }
 
@@ -393,7 +408,7 @@ impl Recording {
             .drain(..first_event.saturating_sub(self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event >= ordinal);
         self.java_notes.retain(|note| note.event >= ordinal);
-        self.checks.retain(|(at, _)| *at > ordinal);
+        self.checks.retain(|check| check.ordinal > ordinal);
         if self.position.ordinal < ordinal {
             self.position = self.earliest();
             self.state.take();
@@ -436,8 +451,8 @@ mod tests {
         lab.warm_up(&mut events).unwrap();
         let mut recording = Recording::new(lab, events);
         while recording.checks.len() < 2 && recording.compute_until(Instant(u64::MAX), usize::MAX) {}
-        recording.checks[0].1 ^= 1;
-        let ordinal = recording.checks[0].0;
+        recording.checks[0].hash ^= 1;
+        let ordinal = recording.checks[0].ordinal;
         assert_eq!(recording.seek_ordinal(ordinal - 1), Ok(()));
         assert_eq!(recording.seek_ordinal(ordinal), Err(ReplayDiverged { branch: 0, ordinal }));
     }

@@ -129,13 +129,13 @@ impl Run {
         if !self.frontier().is_hosted() {
             return false;
         }
-        let copied = self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;
-        let distance = if self.is_far_from_horizon() {
-            (copied * FAR_DISTANCE_FACTOR).min(FAR_CHECKPOINT_BYTES_MAX)
+        let copied_bytes = self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;
+        let event_bytes_min = if self.is_far_from_horizon() {
+            (copied_bytes * FAR_DISTANCE_FACTOR).min(FAR_CHECKPOINT_BYTES_MAX)
         } else {
-            copied.min(CHECKPOINT_BYTES_MAX)
+            copied_bytes.min(CHECKPOINT_BYTES_MAX)
         };
-        self.bytes_since_keyframe < distance
+        self.bytes_since_keyframe < event_bytes_min
     }
 
     /// Whether the time left to the horizon is longer than the time since the last checkpoint.
@@ -185,26 +185,39 @@ impl Run {
     /// Discards the oldest checkpoints and their events until the rest fit into the window. The newest two checkpoints
     /// always stay.
     fn shrink_window(&mut self) {
-        let lab = self.frontier();
-        // Twice the logs, to allow for the journal and for the deleted segments that keyframes keep.
-        let mut bytes = if lab.is_hosted() { (2 * lab.disk_usage().1).min(HOSTED_BYTES_MAX) as usize } else { 0 };
-        let newest_first = self.checkpoints.iter().rev();
-        let fitting = newest_first.take_while(|checkpoint| {
-            bytes += checkpoint.bytes;
-            bytes <= WINDOW_BYTES_MAX
-        });
-        let first = self.checkpoints.len().saturating_sub(fitting.count().max(2));
-        if first == 0 {
+        let kept_count = self.checkpoints_in_window().max(2);
+        let first_kept = self.checkpoints.len().saturating_sub(kept_count);
+        if first_kept == 0 {
             return;
         }
-        let Some(Checkpoint { story: Some(story), history, .. }) = self.checkpoints.get(first) else { return };
+        let Some(Checkpoint { story: Some(story), history, .. }) = self.checkpoints.get(first_kept) else { return };
 
         self.builder.story.discard_before(story);
+        // The events since the last discarded checkpoint stay, as the causes of later ones.
         self.recording
-            .discard_before(history.events, self.checkpoints[first - 1].ordinal());
-        self.checkpoints.drain(..first);
+            .discard_before(history.events, self.checkpoints[first_kept - 1].ordinal());
+        self.checkpoints.drain(..first_kept);
         self.history_at_position.take();
         self.names.take();
+    }
+
+    /// How many of the newest checkpoints fit into [`WINDOW_BYTES_MAX`].
+    fn checkpoints_in_window(&self) -> usize {
+        let lab = self.frontier();
+        let mut bytes = 0;
+        if lab.is_hosted() {
+            // Twice the logs are set aside, to allow for the journal and for the deleted segments that keyframes keep.
+            let (_, disk_bytes) = lab.disk_usage();
+            bytes = (2 * disk_bytes).min(HOSTED_BYTES_MAX) as usize;
+        }
+
+        for (count, checkpoint) in self.checkpoints.iter().rev().enumerate() {
+            bytes += checkpoint.bytes;
+            if bytes > WINDOW_BYTES_MAX {
+                return count;
+            }
+        }
+        self.checkpoints.len()
     }
 
     /// Takes the story and the history back to the last checkpoint at or before the position that has both.

@@ -101,18 +101,17 @@ fn timed_name(story: &Story, id: usize) -> Option<String> {
         .rev()
         .map_while(|id| story.frame(id))
         .filter(|earlier| earlier.write().is_some());
-
-    let same = earlier
-        .take_while(|earlier| earlier.sent == frame.sent)
-        .filter(|earlier| route_of(earlier) == route_of(frame));
+    let simultaneous = earlier.take_while(|earlier| earlier.sent == frame.sent);
+    let number = 1 + simultaneous.filter(|earlier| has_same_route(earlier, frame)).count();
 
     let from = &story.lanes[frame.from].name;
     let to = &story.lanes[frame.to].name;
-    Some(format!("{from}.{to}.{}.at{}.{}", ApiKey(frame.api_key).name(), frame.sent, same.count() + 1))
+    Some(format!("{from}.{to}.{}.at{}.{number}", ApiKey(frame.api_key).name(), frame.sent))
 }
 
 /// The frame that has exactly this timed name.
 fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
+    // The time is the last part but one of `FROM.TO.API.atUS.N`.
     let sent: i64 = name.rsplit('.').nth(1)?.strip_prefix("at")?.parse().ok()?;
     let (_, frame) = story
         .numbered_frames()
@@ -123,6 +122,7 @@ fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
 /// The frame that a timed name meant before its time drifted. It must be the only frame with the name's lanes and API
 /// that was sent within `drift_us` of the name's time.
 fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
+    // The route is the `FROM.TO.API` of the name.
     let (route, sent) = name.strip_suffix(".1")?.rsplit_once(".at")?;
     let sent: i64 = sent.parse().ok()?;
     let has_route = |name: String| name.rsplit_once(".at").is_some_and(|(other, _)| other == route);
@@ -134,21 +134,26 @@ fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
         return None;
     }
 
-    // In a loop, each earlier frame on this route adds to the drift. If the sum can exceed the gap to the previous
-    // frame, the name may have meant a neighbour of this one.
-    let is_earlier = |other: &&FrameRow| other.sent < frame.sent && route_of(other) == route_of(frame);
-    let earlier = Vec::from_iter(story.numbered_frames().map(|(_, other)| other).filter(is_earlier));
-    let is_distinct = earlier
-        .last()
-        .is_none_or(|last| frame.sent - last.sent > drift_us * earlier.len() as i64);
-    if !is_distinct {
+    if may_be_neighbour(story, frame, drift_us) {
         return None;
     }
     WriteId::of(frame.write()?)
 }
 
-fn route_of(frame: &FrameRow) -> impl PartialEq + use<> {
-    (frame.from, frame.to, frame.api_key)
+/// Whether a name that is close to this frame's time may have meant a neighbour of the frame.
+///
+/// In a loop, each earlier frame on the same route adds up to `drift_us` to the drift. The frame is ambiguous if that
+/// sum can reach the gap to the previous frame.
+fn may_be_neighbour(story: &Story, frame: &FrameRow, drift_us: i64) -> bool {
+    let is_earlier = |other: &&FrameRow| other.sent < frame.sent && has_same_route(other, frame);
+    let earlier: Vec<_> = story.frames.iter().filter(is_earlier).collect();
+    let Some(previous) = earlier.last() else { return false };
+    frame.sent - previous.sent <= drift_us * earlier.len() as i64
+}
+
+/// Whether two frames have the same sender, receiver and API.
+fn has_same_route(a: &FrameRow, b: &FrameRow) -> bool {
+    (a.from, a.to, a.api_key) == (b.from, b.to, b.api_key)
 }
 
 impl Run {

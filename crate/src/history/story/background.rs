@@ -28,21 +28,20 @@ impl StoryBuilder {
             }
             // A reader can add a share consumer to any experiment, so a focus on fetches includes its requests.
             key @ (ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE) if in_focus(key) || in_focus(ApiKey::FETCH) => {
-                let acknowledges = payload(request, events)
+                let is_acknowledging = payload(request, events)
                     .and_then(ShareRecords::acknowledged)
                     .is_some();
-                if acknowledges {
-                    return false;
-                }
-                key == ApiKey::SHARE_ACKNOWLEDGE || decode(response, events).as_ref().is_none_or(is_empty_share_fetch)
+                !is_acknowledging && !acquires_or_fails(key, response, events)
             }
             key @ ApiKey::SHARE_GROUP_HEARTBEAT if in_focus(key) || in_focus(ApiKey::CONSUMER_GROUP_HEARTBEAT) => {
                 is_idle_share_heartbeat(request, response, events).unwrap_or(false)
             }
             key if !in_focus(key) => true,
-            // A fetch that makes a follower append is shown, unless it replicates only internal topics.
-            ApiKey::FETCH => replicates_internal_topics(response, events)
-                .unwrap_or_else(|| self.is_idle_fetch(request, response, events)),
+            ApiKey::FETCH => match appended_topics(response, events) {
+                AppendedTopics::None => self.is_idle_fetch(request, response, events),
+                AppendedTopics::OnlyInternal => true,
+                AppendedTopics::AnyUserTopic => false,
+            },
             ApiKey::CONSUMER_GROUP_HEARTBEAT => is_idle_heartbeat(request, response, events).unwrap_or(false),
             _ => false,
         }
@@ -74,16 +73,31 @@ impl StoryBuilder {
     }
 }
 
-/// Whether a follower appends to internal topics, and to no other, when this Fetch response arrives. `None` if it
-/// appends nothing.
-fn replicates_internal_topics(response: Option<&Frame>, events: &dyn Events) -> Option<bool> {
-    let Outcome::Delivered { event, .. } = response?.outcome else { return None };
-    let notes = events.get(event).into_iter().flat_map(|event| event.notes());
-    let internal = notes.filter_map(|note| match note {
-        Note::Appended { partition, .. } => Some(partition.topic.starts_with("__")),
-        _ => None,
-    });
-    internal.reduce(|all, this| all && this)
+/// The topics to which a follower appends when a Fetch response arrives.
+enum AppendedTopics {
+    None,
+    OnlyInternal,
+    AnyUserTopic,
+}
+
+fn appended_topics(response: Option<&Frame>, events: &dyn Events) -> AppendedTopics {
+    let Some(&Frame { outcome: Outcome::Delivered { event, .. }, .. }) = response else { return AppendedTopics::None };
+    let Some(arrival) = events.get(event) else { return AppendedTopics::None };
+
+    let mut appended = AppendedTopics::None;
+    for note in arrival.notes() {
+        let Note::Appended { partition, .. } = note else { continue };
+        if !partition.topic.starts_with("__") {
+            return AppendedTopics::AnyUserTopic;
+        }
+        appended = AppendedTopics::OnlyInternal;
+    }
+    appended
+}
+
+/// Whether this is the response to a ShareFetch, and has acquired records or an error.
+fn acquires_or_fails(api: ApiKey, response: Option<&Frame>, events: &dyn Events) -> bool {
+    api == ApiKey::SHARE_FETCH && decode(response, events).is_some_and(|response| !is_empty_share_fetch(&response))
 }
 
 /// Whether a KIP-848 heartbeat neither joins nor leaves, and carries no subscription, assignment or error.

@@ -99,10 +99,10 @@ impl Story {
             !lines.is_empty()
         });
         self.calls.retain(|_, calls| {
-            calls.retain_mut(|(called, returned)| {
+            calls.retain(|(called, _)| *called < ordinal);
+            for (_, returned) in calls.iter_mut() {
                 returned.take_if(|returned| *returned >= ordinal);
-                *called < ordinal
-            });
+            }
             !calls.is_empty()
         });
     }
@@ -118,10 +118,10 @@ impl Story {
             if record.carried_by.is_empty() {
                 record.partition = None;
             }
-            record.landings.retain_mut(|landing| {
+            record.landings.retain(|landing| landing.event < ordinal);
+            for landing in &mut record.landings {
                 landing.gone.take_if(|event| *event >= ordinal);
-                landing.event < ordinal
-            });
+            }
         }
     }
 

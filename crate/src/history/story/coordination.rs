@@ -116,7 +116,8 @@ impl Labeler {
             Note::OffsetCommitted { group, partition, offset, .. } => {
                 // A commit of an unchanged offset, as auto-commit makes periodically, is background.
                 let committed = self.committed.entry(group.clone()).or_default();
-                background = committed.insert(partition.clone(), *offset) == Some(*offset);
+                let previous = committed.insert(partition.clone(), *offset);
+                background = previous == Some(*offset);
                 MarkEvent::OffsetCommitted { partition: name(partition), committed_offset: *offset }
             }
             Note::OffsetDeleted { group, partition } => {

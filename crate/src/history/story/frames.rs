@@ -224,6 +224,7 @@ impl StoryBuilder {
         }
     }
 
+    /// Whether the frame's sender or receiver is a client that its program had not yet called.
     fn has_idle_end(&self, frame: &FrameRow) -> bool {
         self.is_idle(frame.from, frame.event) || self.is_idle(frame.to, frame.event)
     }

@@ -4,26 +4,19 @@ use super::coordination::Label;
 use super::{MarkEvent, MarkRow, StoryBuilder};
 use crate::history::fault::{Appearance, FaultEvent, NamedError, lane_process};
 use crate::history::kinds::MarkKind;
+use crate::history::state::MarkerView;
 use crate::lab::Lab;
 use crate::node::{CallId, Command, Effect, EffectKind, Input, Note, Reply, TopicPartition};
 use crate::sim::{Event, EventKind, Fault, WriteId};
 
 impl StoryBuilder {
     pub(super) fn observe_marks(&mut self, event: &Event, lab: &Lab) {
-        let mut real_sender = None;
+        if let EventKind::Fault(fault @ Fault::Frame { write, .. }) = &event.what {
+            self.mark_frame_fault(fault, *write, lab);
+            return;
+        }
+
         let process = match &event.what {
-            // A frame fault is shown in the sender's lane.
-            EventKind::Fault(Fault::Frame { write, .. }) => {
-                let mut frames = self.frames.all().iter().rev();
-                let Some(frame) = frames.find(|frame| WriteId::of(frame.write) == Some(*write)) else { return };
-                let clients = lab
-                    .frame_observer(frame.from)
-                    .map_or(&[][..], |observer| observer.clients());
-                real_sender = clients
-                    .iter()
-                    .position(|client| client.connections.contains(&frame.conns.0));
-                Some(frame.from)
-            }
             EventKind::Fault(fault) => lane_process(fault),
             _ => event.process(),
         };
@@ -32,7 +25,7 @@ impl StoryBuilder {
         match &event.what {
             // A terminal's process is started and killed for each command. That is no failure, so it gets no mark.
             EventKind::Fault(fault) if fault.process().is_some() && self.terminals.contains(&lane) => {}
-            EventKind::Fault(fault) => self.mark_fault(lane, fault, real_sender),
+            EventKind::Fault(fault) => self.mark_fault(lane, fault, None),
             EventKind::Handled { process, input, effects } => {
                 if let Input::Command(call, command) = input
                     && self.client(lane).is_some()
@@ -45,6 +38,28 @@ impl StoryBuilder {
             }
             _ => {}
         }
+    }
+
+    /// Marks a fault that affects the frame `write`, in the lane of the frame's sender.
+    fn mark_frame_fault(&mut self, fault: &Fault, write: WriteId, lab: &Lab) {
+        let Some(frame) = self
+            .frames
+            .all()
+            .iter()
+            .rfind(|frame| WriteId::of(frame.write) == Some(write))
+        else {
+            return;
+        };
+        let Some(lane) = self.lane(frame.from) else { return };
+
+        // Several real clients can share a lane. The frame's connection tells which of them has sent it.
+        let real_sender = lab.frame_observer(frame.from).and_then(|observer| {
+            observer
+                .clients()
+                .iter()
+                .position(|client| client.connections.contains(&frame.conns.0))
+        });
+        self.mark_fault(lane, fault, real_sender);
     }
 
     fn mark_effect(&mut self, lane: usize, effect: &Effect, lab: &Lab) {
@@ -166,12 +181,12 @@ impl StoryBuilder {
             .is_some()
     }
 
-    /// Adds a mark for a note about a shown partition. `marker` is `Some(is_commit)` for a transaction marker.
-    fn mark_log(&mut self, lane: usize, note: &Note, marker: Option<bool>) {
+    /// Adds a mark for a note about a shown partition. `marker` is the transaction marker that the note appends, if any.
+    fn mark_log(&mut self, lane: usize, note: &Note, marker: Option<MarkerView>) {
         let (partition, what) = match *note {
             Note::Appended { ref partition, base_offset: offset, last_offset, .. } => match marker {
-                Some(true) => (partition, MarkEvent::CommitMarker { offset, last_offset }),
-                Some(false) => (partition, MarkEvent::AbortMarker { offset, last_offset }),
+                Some(marker) if marker.committed => (partition, MarkEvent::CommitMarker { offset, last_offset }),
+                Some(_) => (partition, MarkEvent::AbortMarker { offset, last_offset }),
                 None => (partition, MarkEvent::Appended { offset, last_offset }),
             },
             Note::DuplicateBatch { ref partition, base_offset: offset } => {

@@ -168,15 +168,20 @@ impl Story {
     /// meant, with 1 the one before it, and so on.
     pub(crate) fn line_before_end(&self, client: usize, event: u64, later_ends: usize) -> Option<u32> {
         let past = &self.stops[..self.stops.partition_point(|stop| stop.event < event)];
-        let mut newest_first = past.iter().rev().filter(|stop| stop.client == client);
 
-        // A stop without a location is an end. The stops of that run lie between it and the previous end.
-        newest_first
-            .by_ref()
-            .filter(|stop| stop.at.is_none())
-            .nth(later_ends)?;
-        let mut locations = newest_first.map_while(|stop| stop.at);
-        locations.find(|at| at.source == 0 && at.line > 0).map(|at| at.line)
+        // A stop without a location is an end. Going backwards, the stops of the wanted run come after
+        // `later_ends + 1` ends, and before the next one.
+        let mut ends_passed = 0;
+        for stop in past.iter().rev().filter(|stop| stop.client == client) {
+            let is_in_wanted_run = ends_passed > later_ends;
+            match stop.at {
+                None if is_in_wanted_run => return None,
+                None => ends_passed += 1,
+                Some(at) if is_in_wanted_run && at.source == 0 && at.line > 0 => return Some(at.line),
+                Some(_) => {}
+            }
+        }
+        None
     }
 
     /// How many events of the run it covers.
@@ -273,11 +278,14 @@ impl Story {
     pub(crate) fn spans(&self) -> Vec<[Option<(i64, i64)>; 2]> {
         let mut spans = vec![[None; 2]; self.lanes.len()];
         let mut extend = |lane: usize, from: i64, to: i64, background: bool| {
-            // A background row extends only element 0.
-            let affected = if background { 1 } else { 2 };
-            for span in &mut spans[lane][..affected] {
+            let widened = |span: Option<(i64, i64)>| {
                 let (first, last) = span.unwrap_or((from, to));
-                *span = Some((from.min(first), to.max(last)));
+                Some((from.min(first), to.max(last)))
+            };
+            let [with_background, without_background] = &mut spans[lane];
+            *with_background = widened(*with_background);
+            if !background {
+                *without_background = widened(*without_background);
             }
         };
 

@@ -1,7 +1,10 @@
 //! Tracks every record that a program sent: its requests, appends and callback.
+//!
+//! "The world's frames" are all frames of the simulation, including those that are not rows of the story. A *terminal*
+//! is a lane without a program, such as that of a console tool.
 
 use super::{Story, StoryBuilder};
-use crate::history::state::marker_at;
+use crate::history::state::{MarkerView, marker_at};
 use crate::lab::Lab;
 use crate::node::{
     CallId, Command, ConnId, Effect, EffectKind, EventId, Exception, Input, Note, Reply, TopicPartition,
@@ -93,9 +96,10 @@ impl RecordIndex {
         self.calls.contains_key(&(lane, call))
     }
 
-    /// Drops what later events cannot refer to: completed calls before `recent`, and what the story has discarded.
+    /// Drops what later events cannot refer to: the calls that are complete and began before the event `recent`, and
+    /// what the story has discarded.
     pub(super) fn prune(&mut self, story: &Story, frames: &Frames, recent: u64) {
-        // A poll may block for longer than the story reaches back, so a lane's last call counts as stored, however old.
+        // A poll may block for longer than the story reaches back, so a lane's last call may return, however old it is.
         let mut last_calls = BTreeMap::new();
         for ((lane, _), call) in &self.calls {
             let last = last_calls.entry(*lane).or_insert(0);
@@ -103,8 +107,8 @@ impl RecordIndex {
         }
 
         self.calls.retain(|(lane, _), call| {
-            let is_stored = call.called >= story.events.start || last_calls.get(lane) == Some(&call.called);
-            call.called >= recent || (!call.is_complete && is_stored)
+            let may_still_return = call.called >= story.events.start || last_calls.get(lane) == Some(&call.called);
+            call.called >= recent || (!call.is_complete && may_still_return)
         });
 
         let is_open = |id: &usize| {
@@ -183,18 +187,20 @@ impl StoryBuilder {
         let client = self.client(lane)?;
         let call = self.records.calls.get_mut(&(lane, call))?;
 
-        // Callbacks and printed output are replies too, but do not end the call. A send is special: it returns at once,
-        // and is complete only when its callback runs.
+        // Callbacks and printed output are replies too, but do not mean that the call has returned.
         let has_returned = !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. });
-        call.is_complete |= match reply {
-            Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_) => true,
-            _ => has_returned && call.record.is_none(),
-        };
+        // A send returns at once, and is complete only when it has its result.
+        let is_send = call.record.is_some();
+        let is_result = matches!(reply, Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_));
+        if is_result || (has_returned && !is_send) {
+            call.is_complete = true;
+        }
 
         let Call { called, record, .. } = *call;
         let calls = self.story.calls.get_mut(&client)?;
         if has_returned && let Ok(index) = calls.binary_search_by_key(&called, |(called, _)| *called) {
-            calls[index].1.get_or_insert(ordinal);
+            let (_, returned) = &mut calls[index];
+            returned.get_or_insert(ordinal);
         }
 
         let record = record?;
@@ -240,21 +246,28 @@ impl StoryBuilder {
                 batch.records.extend(record);
             }
             Note::RequestSent { conn, correlation_id, batches, .. } if !batches.is_empty() => {
-                let Some(frame) = self.frame_sent(event, *conn, *correlation_id) else { return };
-                let batches = batches
-                    .iter()
-                    .filter_map(|batch| self.records.batches.get(&(lane, *batch)));
-                self.records.carried.insert(frame, batches.cloned().collect());
-                for batch in self.records.batches_in(frame) {
-                    for record in &batch.records {
-                        let Some(record) = self.story.record_mut(*record) else { continue };
-                        record.partition = batch.partition;
-                        record.lost = None;
-                        record.carried_by.push(frame);
-                    }
+                if let Some(frame) = self.frame_sent(event, *conn, *correlation_id) {
+                    self.add_produce_request(frame, lane, batches);
                 }
             }
             _ => {}
+        }
+    }
+
+    /// Records that a frame carries these batches of a lane. `frame` is its index in the world's frames.
+    fn add_produce_request(&mut self, frame: usize, lane: usize, batch_ids: &[u64]) {
+        let batches = batch_ids
+            .iter()
+            .filter_map(|batch| self.records.batches.get(&(lane, *batch)));
+        self.records.carried.insert(frame, batches.cloned().collect());
+
+        for batch in self.records.batches_in(frame) {
+            for record in &batch.records {
+                let Some(record) = self.story.record_mut(*record) else { continue };
+                record.partition = batch.partition;
+                record.lost = None;
+                record.carried_by.push(frame);
+            }
         }
     }
 
@@ -339,8 +352,8 @@ impl StoryBuilder {
         }
     }
 
-    /// If the note is the append of a transaction marker to a shown partition, returns whether that marker commits.
-    pub(super) fn marker(&self, note: &Note, lab: &Lab) -> Option<bool> {
+    /// The transaction marker that a note appends to a shown partition, if it appends one.
+    pub(super) fn marker(&self, note: &Note, lab: &Lab) -> Option<MarkerView> {
         let Note::Appended { partition, base_offset, leader_epoch, size, .. } = note else { return None };
         // The note does not identify a control batch, so the log is read.
         let may_be_marker =
@@ -348,7 +361,7 @@ impl StoryBuilder {
         if !may_be_marker {
             return None;
         }
-        Some(marker_at(lab, partition, *base_offset, *leader_epoch)?.committed)
+        marker_at(lab, partition, *base_offset, *leader_epoch)
     }
 
     /// The frames whose arrival caused an effect, as indices into the world's frames.

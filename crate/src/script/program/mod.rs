@@ -376,19 +376,21 @@ impl Template {
         let mut rest = self.0.as_str();
         while let Some((before, word, after)) = next_word(rest) {
             filled += before;
-            match words.iter().find(|(name, _)| *name == word) {
-                Some((_, value)) => filled += value,
-                None if word == BRACE => filled += BRACE,
-                None if let Some((record, delivery_count)) = record
-                    && let Some(field) = record_field(word) =>
-                {
-                    filled.extend(field.of(record, delivery_count).map(|value| value.to_string()));
+            if let Some((_, value)) = words.iter().find(|(name, _)| *name == word) {
+                filled += value;
+            } else if word == BRACE {
+                filled += BRACE;
+            } else if let Some((record, delivery_count)) = record
+                && let Some(field) = record_field(word)
+            {
+                // A field that is null adds nothing.
+                if let Some(value) = field.of(record, delivery_count) {
+                    filled += &value.to_string();
                 }
+            } else {
                 // The remaining placeholders are `{i}` and `{i % N}`.
-                None => {
-                    let number = modulus(word).map_or(iteration, |modulus| iteration % modulus);
-                    filled += &number.to_string();
-                }
+                let number = modulus(word).map_or(iteration, |modulus| iteration % modulus);
+                filled += &number.to_string();
             }
             rest = after;
         }

@@ -109,7 +109,7 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
         open: Vec::new(),
         last: None,
         indents: Vec::new(),
-        invalid_at: None,
+        invalid_depth: None,
         errors: Vec::new(),
     };
 
@@ -157,7 +157,7 @@ struct Parser<'a> {
     /// The leading whitespace of each level of indentation, up to that of the previous line.
     indents: Vec<String>,
     /// The depth of the previous statement, if it was invalid. Its `on` lines are skipped.
-    invalid_at: Option<usize>,
+    invalid_depth: Option<usize>,
     errors: Vec<ParseError>,
 }
 
@@ -171,17 +171,21 @@ impl Parser<'_> {
             return Ok(());
         }
 
-        let Some(depth) = self.depth_of(&code[..cursor.place()]) else {
+        let indent = &code[..cursor.place()];
+        let Some(depth) = self.enter_indentation(indent) else {
             return Err(cursor.parse_error(message!("program-unmatched-indentation")));
         };
 
-        if self.plugin(cursor, index, depth)? {
+        let is_plugin_line = self.plugin(cursor, index, depth)?;
+        if is_plugin_line {
             return expect_end(cursor);
         }
         let is_callback =
             cursor.clone().take_word("on") && cursor.rest()["on".len()..].starts_with(char::is_whitespace);
         if is_callback {
-            let is_skipped = self.invalid_at.is_some_and(|statement| depth > statement);
+            let is_skipped = self
+                .invalid_depth
+                .is_some_and(|statement_depth| depth > statement_depth);
             return if is_skipped { Ok(()) } else { self.callback(cursor, index, depth) };
         }
 
@@ -191,12 +195,12 @@ impl Parser<'_> {
         self.close_blocks(depth);
         match self.whole_statement(cursor, depth) {
             Ok(what) => {
-                self.invalid_at = None;
+                self.invalid_depth = None;
                 self.add_step(what, index, depth);
                 Ok(())
             }
             Err(error) => {
-                self.invalid_at = Some(depth);
+                self.invalid_depth = Some(depth);
                 self.add_step(placeholder_for(code), index, depth);
                 Err(error)
             }
@@ -222,10 +226,11 @@ impl Parser<'_> {
         self.last = Some(LastStatement { depth, step });
     }
 
-    /// The level of a line with this leading whitespace. The first line is at level 0, however it is indented.
+    /// Opens or closes levels of indentation for a line with this leading whitespace, and returns the line's level. The
+    /// first line is at level 0, however it is indented.
     ///
     /// Returns `None` if the whitespace neither matches an open level nor extends the innermost one.
-    fn depth_of(&mut self, indent: &str) -> Option<usize> {
+    fn enter_indentation(&mut self, indent: &str) -> Option<usize> {
         if let Some(depth) = self.indents.iter().position(|known| known == indent) {
             self.indents.truncate(depth + 1);
             return Some(depth);
@@ -249,7 +254,7 @@ impl Parser<'_> {
             let end = self.program.steps.len() as u32;
             let Some(Step { line, what, .. }) = self.program.steps.get_mut(head as usize) else { continue };
             let is_empty = head + 1 == end;
-            if is_empty && self.invalid_at.is_none() {
+            if is_empty && self.invalid_depth.is_none() {
                 let message = message!("program-empty-block");
                 self.errors.push(ParseError { line: *line + 1, column: 1, message });
             }
@@ -403,23 +408,8 @@ impl Parser<'_> {
     fn callback_target(&mut self, on: On, depth: usize) -> Option<&mut Step> {
         let last = self.last?;
         let step = self.program.steps.get_mut(last.step as usize)?;
-        // Only `subscribe` has a rebalance listener, and only a send has `on throw`.
-        let fits = match step.what {
-            StatementKind::Consumer(ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_)) => on != On::Throw,
-            _ if On::REBALANCE.contains(&on) => false,
-            StatementKind::Send(_) => true,
-            StatementKind::Construct { .. }
-            | StatementKind::Admin(_)
-            | StatementKind::Ask { .. }
-            | StatementKind::Query { .. }
-            | StatementKind::Poll(_)
-            | StatementKind::Seek { .. }
-            | StatementKind::Close
-            | StatementKind::Consumer(_)
-            | StatementKind::Transaction(_) => on != On::Throw,
-            _ => false,
-        };
-        (fits && depth == last.depth + 1).then_some(step)
+        let is_target = depth == last.depth + 1 && accepts_callback(&step.what, on);
+        is_target.then_some(step)
     }
 }
 
@@ -437,6 +427,30 @@ impl Program {
     pub(crate) fn error_at(&self, step: &Step, message: Message) -> ParseError {
         let line = self.lines.get(step.line as usize).map_or("", String::as_str);
         Cursor::new(step.line + 1, line).parse_error(message)
+    }
+}
+
+/// Whether a statement can have an `on` line of this kind. Only `subscribe` has a rebalance listener, and only a send
+/// has `on throw`.
+fn accepts_callback(statement: &StatementKind, on: On) -> bool {
+    match on {
+        On::Assigned | On::Revoked | On::Lost => {
+            matches!(statement, StatementKind::Consumer(ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_)))
+        }
+        On::Throw => matches!(statement, StatementKind::Send(_)),
+        On::Ok | On::Error => matches!(
+            statement,
+            StatementKind::Send(_)
+                | StatementKind::Construct { .. }
+                | StatementKind::Admin(_)
+                | StatementKind::Ask { .. }
+                | StatementKind::Query { .. }
+                | StatementKind::Poll(_)
+                | StatementKind::Seek { .. }
+                | StatementKind::Close
+                | StatementKind::Consumer(_)
+                | StatementKind::Transaction(_)
+        ),
     }
 }
 

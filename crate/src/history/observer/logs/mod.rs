@@ -109,14 +109,15 @@ impl Metadata {
         };
         let min_isr =
             newest.map_or(1, |(image, config)| image.topic_configs(&name.topic, config).min_insync_replicas());
-        let list =
-            |field: fn(&PartitionRegistration) -> &Vec<i32>| registration.map(field).cloned().unwrap_or_default();
+        let adding = registration.map(|partition| partition.adding_replicas.clone());
+        let removing = registration.map(|partition| partition.removing_replicas.clone());
+        let last_known_elr = registration.map(|partition| partition.last_known_elr.clone());
         Some(Metadata {
             leadership,
             replicas,
-            adding: list(|partition| &partition.adding_replicas),
-            removing: list(|partition| &partition.removing_replicas),
-            last_known_elr: list(|partition| &partition.last_known_elr),
+            adding: adding.unwrap_or_default(),
+            removing: removing.unwrap_or_default(),
+            last_known_elr: last_known_elr.unwrap_or_default(),
             min_isr: min_isr.try_into().unwrap_or(1),
         })
     }
@@ -142,9 +143,39 @@ fn reference_leader(current: &Leadership, history: &PartitionHistory) -> Option<
     last.filter(|last| !last.lost_data).map(|last| last.node)
 }
 
+/// Reads the replicas' logs from `offset` on, in the order of the assignment `nodes`.
+fn read_replicas(
+    lab: &Lab,
+    history: &PartitionHistory,
+    name: &TopicPartition,
+    nodes: &[i32],
+    leader: Option<i32>,
+    offset: i64,
+) -> Vec<ReplicaLog> {
+    let read = |node: i32| ReplicaLog::read(lab, history, name, node, offset);
+    let leaders_log = leader.filter(|leader| nodes.contains(leader)).and_then(read);
+
+    // A follower whose log is a prefix of the leader's shares the leader's batches, and is not read from its disk.
+    let mut replicas = Vec::new();
+    for &node in nodes.iter().filter(|node| Some(**node) != leader) {
+        let prefix = leaders_log
+            .as_ref()
+            .and_then(|log| log.prefix_on(lab, history, name, node));
+        replicas.extend(prefix.or_else(|| read(node)));
+    }
+
+    if let Some(log) = leaders_log {
+        let index = nodes.iter().position(|node| *node == log.node).unwrap_or(0);
+        replicas.insert(index.min(replicas.len()), log);
+    }
+    replicas
+}
+
 impl PartitionLog {
     /// Reads the log of each replica. The reference log is the leader's. Without a leader it is the last leader's, or
     /// the longest if that leader has lost data.
+    ///
+    /// `opened` is an offset from which the log is read even if the history is summarized.
     fn read(lab: &Lab, history: &History, name: &TopicPartition, opened: Option<i64>) -> Option<PartitionLog> {
         let metadata = Metadata::read(lab, history, name)?;
         let is_summarized = history.is_summarized;
@@ -152,29 +183,9 @@ impl PartitionLog {
         let tail = if is_summarized { history.end - TAIL_OFFSETS } else { 0 };
         let shown_from = opened.map_or(tail, |opened| opened.min(tail)).max(0);
 
-        // One more offset is read than is shown, so that a gap never hides just a single offset.
-        let read = |node: i32| ReplicaLog::read(lab, history, name, node, shown_from - 1);
         let leader = reference_leader(&metadata.leadership, history);
-        let leaders_log = leader
-            .filter(|leader| metadata.replicas.contains(leader))
-            .and_then(read);
-
-        // A follower whose log is a prefix of the leader's shares the leader's batches, and is not read from its disk.
-        let mut replicas = Vec::new();
-        for &node in metadata.replicas.iter().filter(|node| Some(**node) != leader) {
-            let prefix = leaders_log
-                .as_ref()
-                .and_then(|log| log.prefix_on(lab, history, name, node));
-            replicas.extend(prefix.or_else(|| read(node)));
-        }
-        if let Some(log) = leaders_log {
-            let index = metadata
-                .replicas
-                .iter()
-                .position(|node| *node == log.node)
-                .unwrap_or(0);
-            replicas.insert(index.min(replicas.len()), log);
-        }
+        // One more offset is read than is shown, so that a gap never hides just a single offset.
+        let replicas = read_replicas(lab, history, name, &metadata.replicas, leader, shown_from - 1);
 
         let leader_index = replicas.iter().position(|replica| Some(replica.node) == leader);
         let longest = || (0..replicas.len()).max_by_key(|index| replicas[*index].end);
@@ -217,26 +228,47 @@ impl PartitionLog {
     fn presence(&self, append: &Append) -> Presence {
         let Append { leader_epoch, offset, .. } = *append;
         let log = self.reference();
-        match self.entry_at(offset) {
-            // The log has a record at this offset, which is this copy only if the same leader wrote it.
-            Some(entry) if entry.mark != Some(RecordMark::Compacted) => {
-                if entry.leader_epoch == leader_epoch {
-                    Presence::InLog(offset)
-                } else {
-                    Presence::Absent
-                }
-            }
-            _ if !log.has_had(leader_epoch, offset) => Presence::Absent,
-            // The copy is in the part of the log that was not read.
-            None if offset >= log.start => Presence::InLog(offset),
-            // Retention or compaction has removed the copy.
-            _ => Presence::Deleted,
+
+        // If the log has a record at this offset, that is this copy only if the same leader wrote it.
+        let entry = self.entry_at(offset);
+        if let Some(entry) = entry
+            && entry.mark != Some(RecordMark::Compacted)
+        {
+            return if entry.leader_epoch == leader_epoch { Presence::InLog(offset) } else { Presence::Absent };
         }
+        if !log.has_had(leader_epoch, offset) {
+            return Presence::Absent;
+        }
+
+        // The log has had the copy. Either it is in the part that was not read, or retention or compaction removed it.
+        let is_in_unread_part = entry.is_none() && offset >= log.start;
+        if is_in_unread_part { Presence::InLog(offset) } else { Presence::Deleted }
     }
 
-    /// The replicas in which a record counts as kept.
+    /// The replicas that may become the reference log. A record that any of them has is not lost.
     fn candidates(&self) -> &[ReplicaLog] {
         if self.is_undecided { &self.replicas } else { std::slice::from_ref(self.reference()) }
+    }
+
+    /// Adds the lost and duplicated records of the sends that are only counted, of which the history keeps the offsets.
+    fn count_older_sends(&self, history: &PartitionHistory, totals: &mut LogTotals) {
+        let reference = self.reference();
+        for (epoch, offsets) in &history.epochs {
+            // A log loses an epoch's records only from the end, so every offset after the last kept one is missing.
+            let kept = self
+                .candidates()
+                .iter()
+                .flat_map(|log| log.ranges_of(*epoch))
+                .filter(|range| !range.is_empty());
+            let kept_end = kept.map(|range| range.end).max().unwrap_or(0);
+            totals.lost += offsets.acknowledged.count(kept_end..i64::MAX);
+            totals.lost_with_acks_all += offsets.acknowledged_by_all.count(kept_end..i64::MAX);
+
+            for range in reference.ranges_of(*epoch) {
+                let undeleted = range.start.max(reference.start)..range.end;
+                totals.duplicates += offsets.duplicates.count(undeleted);
+            }
+        }
     }
 
     /// The entries of any replica. Those that the reference log lacks are lost or diverged.
@@ -247,29 +279,34 @@ impl PartitionLog {
 
         let mut entries = replica.entries(history);
         for entry in &mut entries {
-            if entry.mark == Some(RecordMark::Compacted) {
-                continue;
+            if entry.mark != Some(RecordMark::Compacted) {
+                entry.mark = self.mark_against_reference(entry, logs, history);
             }
+        }
+        entries
+    }
 
-            let Entry { leader_epoch, offset, .. } = *entry;
-            let was_acknowledged = || {
-                history
-                    .epochs
-                    .get(&leader_epoch)
-                    .is_some_and(|epoch| epoch.acknowledged.contains(offset))
-            };
-            entry.mark = match self.entry(leader_epoch, offset) {
-                // The reference log has the same record.
-                Some(same) if same.mark != Some(RecordMark::Compacted) => same.mark,
-                // This replica may still be elected, or the reference log has had the record.
-                _ if self.is_undecided || self.reference().has_had(leader_epoch, offset) => entry.mark,
-                // The reference log lacks a record that was acknowledged.
-                _ if entry.send.is_some_and(|send| logs.is_lost(send)) || was_acknowledged() => Some(RecordMark::Lost),
-                _ => Some(RecordMark::Diverged),
-            };
+    /// The mark of another replica's entry, which depends on what the reference log has at its offset.
+    fn mark_against_reference(&self, entry: &Entry, logs: &Logs<'_>, history: &PartitionHistory) -> Option<RecordMark> {
+        let Entry { leader_epoch, offset, .. } = *entry;
+        if let Some(same_record) = self.entry(leader_epoch, offset)
+            && same_record.mark != Some(RecordMark::Compacted)
+        {
+            return same_record.mark;
         }
 
-        entries
+        // The record is not missing if its replica may still be elected, or if the reference log has had it.
+        if self.is_undecided || self.reference().has_had(leader_epoch, offset) {
+            return entry.mark;
+        }
+
+        // A missing record is lost if it was acknowledged. For a send that is only counted, the epoch's offsets tell that.
+        let is_lost_send = entry.send.is_some_and(|send| logs.is_lost(send));
+        let is_acknowledged_offset = history
+            .epochs
+            .get(&leader_epoch)
+            .is_some_and(|epoch| epoch.acknowledged.contains(offset));
+        Some(if is_lost_send || is_acknowledged_offset { RecordMark::Lost } else { RecordMark::Diverged })
     }
 }
 
@@ -346,24 +383,25 @@ impl<'a> Logs<'a> {
         }
 
         let mut copies = Vec::new();
-        // Parallel to the recent sends: the earliest copy of each original.
-        let mut first: Vec<Option<&Append>> = vec![None; sends.recent().len()];
+        // A send that repeats an earlier one has that send as its original. This has the earliest copy of each
+        // original, at the original's index among the recent sends.
+        let mut earliest_copies: Vec<Option<&Append>> = vec![None; sends.recent().len()];
         for (index, send) in sends.recent().iter().enumerate() {
             let Some(log) = self.log_of(send) else { continue };
-            let original =
+            let original_index =
                 if send.original == send.id { index } else { sends.index_of(send.original).unwrap_or(index) };
             for append in &send.appends {
                 // At this point, only transactions and compaction have marked entries.
                 let has_mark = log.entry_at(append.offset).is_some_and(|entry| entry.mark.is_some());
                 if matches!(log.presence(append), Presence::InLog(_)) && !has_mark {
-                    first[original] = earliest(&[first[original], Some(append)]);
-                    copies.push((original, send, append));
+                    earliest_copies[original_index] = earliest(&[earliest_copies[original_index], Some(append)]);
+                    copies.push((original_index, send, append));
                 }
             }
         }
 
-        for (original, send, append) in copies {
-            let is_earliest_copy = first[original] >= Some(append);
+        for (original_index, send, append) in copies {
+            let is_earliest_copy = earliest_copies[original_index] >= Some(append);
             if is_earliest_copy {
                 continue;
             }
@@ -385,18 +423,21 @@ impl<'a> Logs<'a> {
     /// client sent later.
     fn mark_reordered_and_written(&mut self) {
         for log in self.partitions.values_mut() {
-            // The latest send of each client so far in this log.
-            let mut latest = BTreeMap::new();
+            // The highest send order of each client so far in this log.
+            let mut highest_orders = BTreeMap::new();
             for entry in &mut log.entries {
                 let Some(send) = entry.send.and_then(|id| self.history.sends.get(id)) else { continue };
-                let Some(latest) = send.sender.map(|sender| latest.entry(sender).or_insert(0)) else { continue };
+                let Some(sender) = send.sender else { continue };
+                let highest_order = highest_orders.entry(sender).or_insert(0);
+
+                // A real client's retry can be a new send, so its records are ordered by the client's own numbers.
                 let order = send.observed_id.unwrap_or(send.id as u64);
                 if send.state == SendState::Failed && !send.is_extra_attempt {
                     entry.mark.get_or_insert(RecordMark::Written);
-                } else if order < *latest {
+                } else if order < *highest_order {
                     entry.mark.get_or_insert(RecordMark::Reordered);
                 }
-                *latest = order.max(*latest);
+                *highest_order = order.max(*highest_order);
             }
         }
     }
@@ -421,8 +462,13 @@ impl<'a> Logs<'a> {
 
     /// Counts the records, including the sends that are only counted, and the parts of the logs that were not read.
     pub fn totals(&self, lab: &Lab) -> LogTotals {
-        let (lost, lost_with_acks_all) = self.history.sends.never_appended;
-        let mut totals = LogTotals { in_log: 0, deleted: 0, lost, lost_with_acks_all, duplicates: self.duplicates };
+        let never_appended = self.history.sends.never_appended;
+        let mut totals = LogTotals {
+            lost: never_appended.total,
+            lost_with_acks_all: never_appended.with_acks_all,
+            duplicates: self.duplicates,
+            ..LogTotals::default()
+        };
         for (send, presence) in self.history.sends.recent().iter().zip(&self.presence) {
             if *presence == Presence::Lost {
                 totals.lost += 1;
@@ -434,26 +480,10 @@ impl<'a> Logs<'a> {
 
         for (name, log) in &self.partitions {
             let Some(history) = self.history.partitions.get(name) else { continue };
-            let reference = log.reference();
             let count = log.count(lab, history, name);
             totals.in_log += count.in_log;
             totals.deleted += count.deleted;
-            for (epoch, offsets) in &history.epochs {
-                // A log loses an epoch's records only from the end, so every offset after the last kept one is missing.
-                let kept = log
-                    .candidates()
-                    .iter()
-                    .flat_map(|log| log.ranges_of(*epoch))
-                    .filter(|range| !range.is_empty());
-                let missing = kept.map(|range| range.end).max().unwrap_or(0)..i64::MAX;
-                totals.lost += offsets.acknowledged.count(missing.clone());
-                totals.lost_with_acks_all += offsets.acknowledged_by_all.count(missing);
-
-                let in_log = reference
-                    .ranges_of(*epoch)
-                    .map(|range| range.start.max(reference.start)..range.end);
-                totals.duplicates += in_log.map(|range| offsets.duplicates.count(range)).sum::<usize>();
-            }
+            log.count_older_sends(history, &mut totals);
         }
 
         totals

@@ -67,23 +67,22 @@ fn remaining_offsets(batch: &Batch<Bytes>) -> Option<Vec<i64>> {
     is_compacted.then(|| decode(batch).into_iter().map(|(offset, ..)| offset).collect())
 }
 
-/// The mark that a batch's records get from their transaction. The caller passes the newest batch first. `commits`
-/// tells for each producer id whether its next marker is a commit.
-fn transaction_mark(batch: &Batch<Bytes>, commits: &mut BTreeMap<i64, bool>) -> Option<RecordMark> {
+/// The mark that a batch's records get from their transaction.
+///
+/// The caller passes the batches from the newest to the oldest. `next_markers` tells for each producer id whether its
+/// next marker is a commit, and is updated if this batch is a marker.
+fn transaction_mark(batch: &Batch<Bytes>, next_markers: &mut BTreeMap<i64, bool>) -> Option<RecordMark> {
     if batch.is_control_batch() {
         let is_commit = EndTransactionMarker::of(batch).is_some_and(|marker| marker.committed);
-        commits.insert(batch.producer_id(), is_commit);
+        next_markers.insert(batch.producer_id(), is_commit);
         return Some(if is_commit { RecordMark::CommitMarker } else { RecordMark::AbortMarker });
     }
     if !batch.is_transactional() {
         return None;
     }
 
-    match commits.get(&batch.producer_id()) {
-        None => Some(RecordMark::Open),
-        Some(false) => Some(RecordMark::Aborted),
-        Some(true) => None,
-    }
+    let Some(&is_committed) = next_markers.get(&batch.producer_id()) else { return Some(RecordMark::Open) };
+    if is_committed { None } else { Some(RecordMark::Aborted) }
 }
 
 impl ReplicaLog {
@@ -226,16 +225,17 @@ impl ReplicaLog {
 
         // The log is read backwards, so that a transaction's marker comes before its records.
         let mut entries = Vec::new();
-        let mut next = self.end;
-        let mut commits = BTreeMap::new();
+        // Every offset from `listed_from` on has its entry. The offsets between two batches were compacted.
+        let mut listed_from = self.end;
+        let mut next_markers = BTreeMap::new();
         for batch in self.batches.iter().rev() {
-            entries.extend((batch.next_offset()..next).rev().map(compacted));
-            let mark = transaction_mark(batch, &mut commits);
+            entries.extend((batch.next_offset()..listed_from).rev().map(compacted));
+            let mark = transaction_mark(batch, &mut next_markers);
 
             let leader_epoch = batch.partition_leader_epoch();
             let remaining = remaining_offsets(batch);
-            next = batch.base_offset().max(self.read_from);
-            for offset in (next..batch.next_offset()).rev() {
+            listed_from = batch.base_offset().max(self.read_from);
+            for offset in (listed_from..batch.next_offset()).rev() {
                 let is_removed = remaining
                     .as_ref()
                     .is_some_and(|remaining| remaining.binary_search(&offset).is_err());
@@ -248,7 +248,7 @@ impl ReplicaLog {
             }
         }
 
-        entries.extend((self.read_from..next).rev().map(compacted));
+        entries.extend((self.read_from..listed_from).rev().map(compacted));
         entries.reverse();
         entries
     }
@@ -258,33 +258,39 @@ impl ReplicaLog {
     /// Usually that follows from the offsets. Only the closed segments of a compacted log have gaps, so their records
     /// are counted batch by batch.
     pub(super) fn unread_records(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> usize {
-        let mut from = self.start;
-        let mut records = 0;
+        let mut gapless_from = self.start;
+        let mut records_before = 0;
         if history.is_compacted
-            && from < self.read_from
+            && self.start < self.read_from
             && let Some((_, server)) = servers(lab).find(|(id, _)| *id == self.node)
         {
             let segments = segments(server, &name.topic, name.partition);
-            // The active segment is never compacted.
-            let (active, closed) = segments
-                .split_last()
-                .map_or((0, &[][..]), |(last, rest)| (last.base_offset, rest));
-            from = active.clamp(self.start, self.read_from);
-            for batch in batches_from(closed, self.start).take_while(|batch| batch.base_offset() < from) {
-                records += if batch.base_offset() < self.start || batch.is_control_batch() {
-                    decode(&batch)
-                        .iter()
-                        .filter(|(offset, ..)| *offset >= self.start)
-                        .count()
-                } else {
-                    usize::try_from(batch.record_count()).unwrap_or(0)
-                };
+            // The last segment is the active one, which is never compacted.
+            let active_base = segments.last().map_or(0, |active| active.base_offset);
+            let closed = &segments[..segments.len().saturating_sub(1)];
+            gapless_from = active_base.clamp(self.start, self.read_from);
+            for batch in batches_from(closed, self.start).take_while(|batch| batch.base_offset() < gapless_from) {
+                records_before += self.undeleted_records(&batch);
             }
         }
 
-        // From `from` on, every offset has a record or a marker.
-        let uncompacted_offsets = (self.read_from - from) as usize;
-        (records + uncompacted_offsets).saturating_sub(self.markers(history, from..self.read_from))
+        // From `gapless_from` on, every offset has a record or a marker.
+        let gapless_offsets = (self.read_from - gapless_from) as usize;
+        (records_before + gapless_offsets).saturating_sub(self.markers(history, gapless_from..self.read_from))
+    }
+
+    /// How many records a batch has at or after the log's start. A transaction marker is not a record.
+    fn undeleted_records(&self, batch: &Batch<Bytes>) -> usize {
+        if batch.is_control_batch() {
+            return 0;
+        }
+        if batch.base_offset() >= self.start {
+            return usize::try_from(batch.record_count()).unwrap_or(0);
+        }
+        decode(batch)
+            .iter()
+            .filter(|(offset, ..)| *offset >= self.start)
+            .count()
     }
 
     /// How many transaction markers it has, or has had and deleted, at these offsets.

@@ -2,7 +2,8 @@
 //!
 //! Each script becomes a Java program of its own. Where one program waits for another, they communicate through
 //! signals, which stand for labels, and through counters. Each signal or counter has a key, and a [`Peer`] lists the
-//! keys that a program reads and writes.
+//! keys that a program reads and writes. The scripts are translated twice: the first pass collects those keys, and the
+//! second uses them.
 
 use super::Surroundings;
 use super::admin::{identifier, request};
@@ -99,10 +100,12 @@ impl<'a> Writer<'a> {
             Expr::Null => Java::object("null".to_string()),
             Expr::Record(field) => field_of_record(&self.scope().subject, field),
             Expr::Joined(parts) => concatenation(&self.scope().subject, parts)?,
-            Expr::Reached(label) => Java::primitive(format!("reached({})", self.read(&signal_name(label), label)?)),
+            Expr::Reached(label) => {
+                Java::primitive(format!("reached({})", self.register_read(&signal_name(label), label)?))
+            }
             Expr::Fate(state, client, index) => {
                 let (state, _) = SendState::ALL.iter().find(|(_, known)| known == state)?;
-                let client = self.read(&sends_name(client), client)?;
+                let client = self.register_read(&sends_name(client), client)?;
                 Java::primitive(format!("sendWas(\"{state}\", {client}, {})", number(*index as i64)))
             }
             Expr::Counter(name) => self.count(name)?,
@@ -145,44 +148,32 @@ impl<'a> Writer<'a> {
         b: &Expr,
         translate: fn(&mut Self, &Expr) -> Option<Java>,
     ) -> Option<Java> {
-        let (symbol, precedence) = match operator {
-            Operator::Or => ("||", OR),
-            Operator::And => ("&&", AND),
-            Operator::Equal => ("==", EQUALITY),
-            Operator::NotEqual => ("!=", EQUALITY),
-            Operator::Less => ("<", RELATION),
-            Operator::LessOrEqual => ("<=", RELATION),
-            Operator::Greater => (">", RELATION),
-            Operator::GreaterOrEqual => (">=", RELATION),
-            Operator::Add => ("+", SUM),
-            Operator::Subtract => ("-", SUM),
-            Operator::Multiply => ("*", PRODUCT),
-            // A division becomes a method call.
-            Operator::DivideDown => ("/", PRIMARY),
-        };
+        let (symbol, precedence) = java_operator(operator);
 
         // The receiver of `equals` must not be null, so a nullable operand goes on the right: `"a".equals(key)`.
         let (a, b) = if a.is_nullable() && *b != Expr::Null { (b, a) } else { (a, b) };
-        let has_null = *a == Expr::Null || *b == Expr::Null;
-        let is_nullable = a.is_nullable();
-        let a = translate(self, a)?;
-        let b = translate(self, b)?;
+        let has_null_literal = *a == Expr::Null || *b == Expr::Null;
+        let left = translate(self, a)?;
+        let right = translate(self, b)?;
 
         let not = if operator == Operator::Equal { "" } else { "!" };
-        let text = match operator {
-            Operator::DivideDown => format!("Math.floorDiv({}, {})", a.text, b.text),
-            // The left operand is still nullable only if both are.
-            _ if is_nullable && !has_null => format!("{not}Objects.equals({}, {})", a.text, b.text),
-            _ if a.is_object && !has_null => format!("{not}{}.equals({})", a.text, b.text),
-            // Primitives, and comparisons with `null`, use the operator.
-            _ => format!("{} {symbol} {}", a.operand(precedence), b.operand(precedence + 1)),
+        let text = if operator == Operator::DivideDown {
+            format!("Math.floorDiv({}, {})", left.text, right.text)
+        } else if a.is_nullable() && !has_null_literal {
+            // After the swap above, the left operand is nullable only if both are.
+            format!("{not}Objects.equals({}, {})", left.text, right.text)
+        } else if left.is_object && !has_null_literal {
+            format!("{not}{}.equals({})", left.text, right.text)
+        } else {
+            // Java's operators associate to the left, so a right operand of the same precedence needs parentheses.
+            format!("{} {symbol} {}", left.operand(precedence), right.operand(precedence + 1))
         };
         Some(Java { text, precedence, is_object: false })
     }
 
     /// The value of a counter that programs share.
     fn count(&mut self, name: &str) -> Option<Java> {
-        Some(Java::primitive(format!("count({})", self.read(name, name)?)))
+        Some(Java::primitive(format!("count({})", self.register_read(name, name)?)))
     }
 
     /// A field of a query's result. `None` unless this program has stored the result by now.
@@ -208,7 +199,7 @@ impl<'a> Writer<'a> {
     ///
     /// Returns `None` if no translated program writes it, as when only a raw client does. In the first pass, the peers
     /// are not known yet, and every key is accepted.
-    fn read(&mut self, key: &str, name: &str) -> Option<String> {
+    fn register_read(&mut self, key: &str, name: &str) -> Option<String> {
         self.reads.push(key.to_string());
         let is_known = self.peers.is_empty() || self.peer_that_writes(key).is_some();
         is_known.then(|| string(name))
@@ -253,11 +244,11 @@ impl<'a> Writer<'a> {
         }
 
         let label = finished(self.surroundings, client);
-        let finished = match self.read(&signal_name(&label), &label) {
+        let has_finished = match self.register_read(&signal_name(&label), &label) {
             Some(label) => format!("reached({label})"),
             None => format!("askUser({})", string(&format!("{client} has finished"))),
         };
-        self.hide(&format!("waitUntil(() -> {finished});"));
+        self.hide(&format!("waitUntil(() -> {has_finished});"));
     }
 
     /// Translates `wait until`. The listing shows a wait for the state of the cluster as code. It shows any other wait
@@ -288,6 +279,25 @@ impl<'a> Writer<'a> {
             return format!("Wait until {} signals \"{label}\".", peer.client);
         }
         format!("Wait until {}.", self.condition_source())
+    }
+}
+
+/// The symbol and the precedence of an operator in Java.
+fn java_operator(operator: Operator) -> (&'static str, u8) {
+    match operator {
+        Operator::Or => ("||", OR),
+        Operator::And => ("&&", AND),
+        Operator::Equal => ("==", EQUALITY),
+        Operator::NotEqual => ("!=", EQUALITY),
+        Operator::Less => ("<", RELATION),
+        Operator::LessOrEqual => ("<=", RELATION),
+        Operator::Greater => (">", RELATION),
+        Operator::GreaterOrEqual => (">=", RELATION),
+        Operator::Add => ("+", SUM),
+        Operator::Subtract => ("-", SUM),
+        Operator::Multiply => ("*", PRODUCT),
+        // A division becomes a method call.
+        Operator::DivideDown => ("/", PRIMARY),
     }
 }
 

@@ -1,4 +1,6 @@
 //! Translates a consumer's calls to Java, and what it does with its records: `handle`, its workers and the database.
+//!
+//! [`Writer::show`] adds a line to both the listing and the complete program, and [`Writer::hide`] only to the latter.
 
 use super::source::{list, number, partition, string};
 use super::writer::{Writer, handles, milliseconds, text};

@@ -1,4 +1,6 @@
 //! Writes the body of the Java `main` for a script: the creation of its clients, its blocks, crashes and restarts.
+//!
+//! [`Writer::show`] adds a line to both the listing and the complete program, and [`Writer::hide`] only to the latter.
 
 use super::condition::finished;
 use super::source::{comment, nested, string};
@@ -86,20 +88,20 @@ impl Writer<'_> {
     /// the script continues: at its `restart`, or else at the end of the program.
     fn block(&mut self, start: usize, end: usize) {
         let steps = &self.program.steps;
-        let mut catches_crash = false;
+        let mut is_try_open = false;
         let mut index = start;
         while index < end
             && let Some(step) = steps.get(index)
         {
             // The statement's last step: the `End` of its block, or the step itself.
             let last = step.what.block_end().unwrap_or(index);
-            if catches_crash && matches!(step.what, StatementKind::Restart { .. }) {
+            if is_try_open && matches!(step.what, StatementKind::Restart { .. }) {
                 self.hide("} catch (Crash crash) {\n// Continues with the restart.\n}");
-                catches_crash = false;
+                is_try_open = false;
             }
-            if !catches_crash && self.crash_continues_in_block(index, start, end) {
+            if !is_try_open && self.must_catch_crash(index, start, end) {
                 self.hide("try {");
-                catches_crash = true;
+                is_try_open = true;
             }
 
             self.comments_above(step.line);
@@ -111,7 +113,7 @@ impl Writer<'_> {
             index = last + 1;
         }
 
-        if catches_crash {
+        if is_try_open {
             self.hide("} catch (Crash crash) {");
             self.kill();
             self.hide("}");
@@ -129,7 +131,7 @@ impl Writer<'_> {
     ///
     /// It must if the crash is followed by a `restart` later in this block. A crash without any restart ends the
     /// program, and is caught by the outermost block.
-    fn crash_continues_in_block(&self, index: usize, start: usize, end: usize) -> bool {
+    fn must_catch_crash(&self, index: usize, start: usize, end: usize) -> bool {
         let what = |index: usize| self.program.steps.get(index).map(|step| &step.what);
         let last = self.program.statement_end(index);
         let mut crashes = (index..=last).filter(|index| matches!(what(*index), Some(StatementKind::Crash)));
@@ -161,10 +163,10 @@ impl Writer<'_> {
 
         let java = match &step.what {
             StatementKind::Repeat { times, .. } => format!("for (int {i} = 0; {i} < {times}; {i}++) {{"),
-            endless if endless.is_endless() && is_counted => {
+            kind if kind.is_endless() && is_counted => {
                 format!("for (int {i} = 0; !Thread.interrupted(); {i}++) {{")
             }
-            endless if endless.is_endless() => "while (!Thread.interrupted()) {".to_string(),
+            kind if kind.is_endless() => "while (!Thread.interrupted()) {".to_string(),
             StatementKind::RepeatUntil { condition, .. } => {
                 let unfinished = self.negated_condition(condition);
                 if is_counted {

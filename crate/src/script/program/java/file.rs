@@ -68,17 +68,18 @@ pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
     collect_identifiers(&format!("{fields}{code}"), &mut used);
 
     let is_shared = writer.partners().next().is_some();
-    let variant = if is_shared { " shared" } else { " local" };
+    let version = if is_shared { "shared" } else { "local" };
     let directory = format!("{}-state", pascal_case(writer.surroundings.name));
     let mut helpers = String::new();
-    for (name, text) in SUPPORT.split("# ").filter_map(|section| section.split_once('\n')) {
-        // Only the suffix of the wanted version is trimmed, so the other version matches no identifier.
-        if !used.iter().any(|word| word == name.trim_end_matches(variant)) {
+    for (heading, text) in SUPPORT.split("# ").filter_map(|section| section.split_once('\n')) {
+        if !is_section_needed(heading, version, &used) {
             continue;
         }
 
+        // A section can use identifiers of its own, whose sections come later.
         let text = fill_section(text, writer, &directory);
         collect_identifiers(&text, &mut used);
+
         let lines = text.trim_end().lines().map(|line| with_margin("    ", line));
         let is_field = !text.contains('{');
         if is_field {
@@ -93,6 +94,17 @@ pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
     let keeps_state = used.iter().any(|word| word == "STATE");
     let state = keeps_state.then_some(directory.as_str());
     format!("{}\n{body}", header(writer, class, state, body.is_ascii()))
+}
+
+/// Whether a file that has the identifiers `used` needs the section of [`SUPPORT`] with this heading, which is `NAME`
+/// or `NAME VERSION`.
+fn is_section_needed(heading: &str, wanted_version: &str, used: &[String]) -> bool {
+    let name = match heading.split_once(' ') {
+        Some((name, version)) if version == wanted_version => name,
+        Some(_) => return false,
+        None => heading,
+    };
+    used.iter().any(|word| word == name)
 }
 
 /// Replaces the `$` variables in a section of [`SUPPORT`].
@@ -139,12 +151,12 @@ fn with_margin(margin: &str, line: &str) -> String {
 fn main_method(writer: &Writer<'_>) -> String {
     let mut preamble = vec!["if (args.length > 0) bootstrapServers = args[0];".to_string()];
     for topic in writer.surroundings.topics {
-        if writer
+        let is_needed = writer
             .program
             .steps
             .iter()
-            .any(|step| needs_topic(&step.what, &topic.name))
-        {
+            .any(|step| needs_topic(&step.what, &topic.name));
+        if is_needed {
             preamble.push(topic_creation(topic));
         }
     }

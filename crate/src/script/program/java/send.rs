@@ -76,23 +76,35 @@ impl Writer<'_> {
     fn callback_branches(&mut self, step: &Step, scope: &Scope) {
         let count = |on| step.callbacks.iter().filter(|callback| callback.on == on).count();
         let has_braces = count(On::Ok) > 1 || count(On::Error) > 1;
-        let comparison = if handles(step, On::Ok) { "==" } else { "!=" };
-        let condition = format!("if ({} {comparison} null)", scope.exception);
-        let heads = [condition.as_str(), if has_braces { "} else" } else { "else" }];
+        let exception = &scope.exception;
 
-        let branches = [On::Ok, On::Error].into_iter().filter(|on| handles(step, *on));
-        for (on, head) in branches.zip(heads) {
-            if has_braces {
-                self.show(&format!("{head} {{"));
+        if handles(step, On::Ok) {
+            self.callback_branch(step, On::Ok, scope, &format!("if ({exception} == null)"), has_braces);
+            if handles(step, On::Error) {
+                let head = if has_braces { "} else" } else { "else" };
+                self.callback_branch(step, On::Error, scope, head, has_braces);
             }
-            self.actions(step, on, scope);
-            // Without braces, the branch's only statement, which was just written, goes on the line of its head.
-            if !has_braces && let Some(action) = self.lines.last_mut() {
-                action.text = format!("{head} {}", action.text);
-            }
+        } else {
+            self.callback_branch(step, On::Error, scope, &format!("if ({exception} != null)"), has_braces);
         }
+
         if has_braces {
             self.show("}");
+        }
+    }
+
+    /// Writes `head` and the statements of one branch of a callback, without a closing brace.
+    fn callback_branch(&mut self, step: &Step, on: On, scope: &Scope, head: &str, has_braces: bool) {
+        if has_braces {
+            self.show(&format!("{head} {{"));
+            self.actions(step, on, scope);
+            return;
+        }
+
+        // Without braces, the branch's only statement goes on the line of its head.
+        self.actions(step, on, scope);
+        if let Some(statement) = self.lines.last_mut() {
+            statement.text = format!("{head} {}", statement.text);
         }
     }
 

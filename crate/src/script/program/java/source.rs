@@ -135,25 +135,28 @@ fn break_position(line: &str) -> Option<usize> {
     let indent = code.len() - code.trim_start().len();
     let start = BREAK_COLUMN_MIN.max(indent + 1);
     let mut depth = 0;
-    let mut best = None;
+    let mut best_position = None;
+    let mut least_cost = i32::MAX;
     for at in 0..code.len() {
+        if at > COLUMNS && best_position.is_some() {
+            break;
+        }
+
         let (before, after) = code.split_at_checked(at)?;
         if before.ends_with('(') {
             depth += 1;
         } else if before.ends_with(')') {
             depth -= 1;
         }
-        let Some(penalty) = break_penalty(before, after, depth) else { continue };
 
+        let Some(penalty) = break_penalty(before, after, depth) else { continue };
         let cost = 2 * depth + penalty;
-        if at > COLUMNS && best.is_some() {
-            break;
-        }
-        if at >= start && best.is_none_or(|(_, least)| cost <= least) {
-            best = Some((at, cost));
+        if at >= start && cost <= least_cost {
+            best_position = Some(at);
+            least_cost = cost;
         }
     }
-    best.map(|(at, _)| at)
+    best_position
 }
 
 /// How bad a line break between `before` and `after` looks, within `depth` parentheses. `None` if none is allowed.

@@ -129,7 +129,7 @@ impl<'a> Writer<'a> {
         Scope {
             iteration: nested("i", self.depth(StatementKind::is_loop)),
             subject: nested("record", self.depth(|head| matches!(head, StatementKind::ForEachRecord { .. }))),
-            exception: self.reason(&caught),
+            exception: self.printed_exception(&caught),
         }
     }
 
@@ -144,7 +144,7 @@ impl<'a> Writer<'a> {
     }
 
     /// The exception to print for a caught one. An admin client's futures wrap it.
-    fn reason(&self, exception: &str) -> String {
+    fn printed_exception(&self, exception: &str) -> String {
         if self.client.kind == ClientKind::Admin { format!("unwrap({exception})") } else { exception.to_string() }
     }
 
@@ -251,7 +251,7 @@ impl<'a> Writer<'a> {
         let class = if self.client.kind == ClientKind::Admin { "Exception" } else { "RuntimeException" };
         let exception = self.new_exception();
         self.show(&format!("}} catch ({class} {exception}) {{"));
-        self.actions(step, on, &Scope { exception: self.reason(&exception), ..self.scope() });
+        self.actions(step, on, &Scope { exception: self.printed_exception(&exception), ..self.scope() });
     }
 
     /// The statements of a step's `on` lines of one kind.
@@ -314,12 +314,11 @@ pub(super) fn text(template: &Template, scope: &Scope) -> String {
             continue;
         }
 
-        let before = std::mem::take(&mut literal);
-        let is_string =
-            header_name(word).is_some() || ["key", "value", "topic", "class", "message", "cause"].contains(&word);
         // If the first operand is a number, `""` goes before it, so that `+` concatenates: `"" + i + i`.
-        if !before.is_empty() || (parts.is_empty() && !is_string) {
-            parts.push(string(&before));
+        let starts_with_number = parts.is_empty() && !is_string_placeholder(word);
+        if !literal.is_empty() || starts_with_number {
+            parts.push(string(&literal));
+            literal.clear();
         }
         parts.push(placeholder_value(word, scope));
     }
@@ -329,6 +328,11 @@ pub(super) fn text(template: &Template, scope: &Scope) -> String {
         parts.push(string(&literal));
     }
     parts.join(" + ")
+}
+
+/// Whether the Java expression for a word in braces is known to be a `String`.
+fn is_string_placeholder(word: &str) -> bool {
+    header_name(word).is_some() || ["key", "value", "topic", "class", "message", "cause"].contains(&word)
 }
 
 /// The Java expression for a word in braces.

@@ -75,7 +75,7 @@ impl<'a> Names<'a> {
                     }
                 }
                 "handle" => {
-                    let (_, name) = handle_arguments(&mut cursor);
+                    let name = handle_arguments(&mut cursor).result_name;
                     self.kept.push((name, QueryKind::Records));
                 }
                 "workers" => self.kept.push((HANDLED, QueryKind::Records)),

@@ -94,7 +94,7 @@ impl Parser<'_> {
     }
 
     pub(super) fn handle(&mut self, cursor: &mut Cursor<'_>, place: usize) -> Read<StatementKind> {
-        let (all, name) = handle_arguments(cursor);
+        let HandleArguments { all, result_name: name } = handle_arguments(cursor);
         if !all && !self.is_for_each_record() {
             let message = message!("program-handle-needs-record");
             return Err(cursor.parse_error_at(place, message));
@@ -129,10 +129,16 @@ impl Parser<'_> {
     }
 }
 
-/// What follows `handle`: whether it says `all`, and the name of the result.
-pub(super) fn handle_arguments<'a>(cursor: &mut Cursor<'a>) -> (bool, &'a str) {
+/// What follows `handle`, as in `handle all as orders`.
+pub(super) struct HandleArguments<'a> {
+    all: bool,
+    pub result_name: &'a str,
+}
+
+pub(super) fn handle_arguments<'a>(cursor: &mut Cursor<'a>) -> HandleArguments<'a> {
     let all = cursor.take_word("all");
-    (all, if cursor.take_word("as") { cursor.run(is_identifier) } else { HANDLED })
+    let result_name = if cursor.take_word("as") { cursor.run(is_identifier) } else { HANDLED };
+    HandleArguments { all, result_name }
 }
 
 /// Reads an offset, or a word for one end of the partition. `beginning` and `end` are those words, which differ between

@@ -40,19 +40,10 @@ impl Parser<'_> {
 
         let place = cursor.place();
         let plugin = if cursor.take_word("partitioner") {
-            if self.program.partitioner.is_some() || self.kind != ClientKind::Producer {
-                return Err(cursor.parse_error_at(place, message!("program-misplaced-partitioner")));
-            }
-            self.program.partitioner = Some(PartitionerRules { rules: Vec::new(), line });
+            self.add_partitioner(cursor, place, line)?;
             Plugin::Partitioner
         } else if cursor.take_word("interceptor") {
-            let name_at = cursor.place();
-            let name = cursor.run(is_word).to_string();
-            if name.is_empty() || self.program.interceptors.iter().any(|other| other.name == name) {
-                return Err(cursor.parse_error_at(name_at, message!("program-interceptor-name")));
-            }
-            let interceptor = Interceptor { name, line, hooks: Vec::new(), calls: Calls::default() };
-            self.program.interceptors.push(interceptor);
+            self.add_interceptor(cursor, line)?;
             Plugin::Interceptor
         } else {
             self.plugin = None;
@@ -66,6 +57,28 @@ impl Parser<'_> {
         self.reject_if_share(cursor, place, Some(message!("program-share-interceptor")))?;
         expect(cursor, ":")?;
         Ok(true)
+    }
+
+    /// Adds a partitioner without rules. Only a producer can have one, and only one.
+    fn add_partitioner(&mut self, cursor: &Cursor<'_>, place: usize, line: u32) -> Result<(), ParseError> {
+        if self.program.partitioner.is_some() || self.kind != ClientKind::Producer {
+            return Err(cursor.parse_error_at(place, message!("program-misplaced-partitioner")));
+        }
+        self.program.partitioner = Some(PartitionerRules { rules: Vec::new(), line });
+        Ok(())
+    }
+
+    /// Reads an interceptor's name, and adds the interceptor without hooks.
+    fn add_interceptor(&mut self, cursor: &mut Cursor<'_>, line: u32) -> Result<(), ParseError> {
+        let place = cursor.place();
+        let name = cursor.run(is_word).to_string();
+        if name.is_empty() || self.program.interceptors.iter().any(|other| other.name == name) {
+            return Err(cursor.parse_error_at(place, message!("program-interceptor-name")));
+        }
+
+        let interceptor = Interceptor { name, line, hooks: Vec::new(), calls: Calls::default() };
+        self.program.interceptors.push(interceptor);
+        Ok(())
     }
 
     /// Reads a partitioner's rule, such as `key vip: 0` or `others: hash 1, 2`.
@@ -108,23 +121,23 @@ impl Parser<'_> {
     /// Reads an interceptor's hook, such as `on send: prefix "x-"`.
     fn hook(&mut self, cursor: &mut Cursor<'_>, line: u32) -> Result<(), ParseError> {
         let place = cursor.place();
-        let known: &[(&str, When, &[&str])] = match self.kind {
+        let events: &[(&str, When, &[&str])] = match self.kind {
             ClientKind::Consumer | ClientKind::ShareConsumer => &CONSUMER_EVENTS,
             _ => &PRODUCER_EVENTS,
         };
-        let all = || known.iter().map(|(name, ..)| *name);
+        let event_names = || events.iter().map(|(name, ..)| *name);
 
         cursor.take_word("on");
         let word = cursor.run(is_word);
-        let Some((_, when, words)) = known.iter().find(|(name, ..)| *name == word) else {
-            let expected = message!("program-expected-callback", words = all().collect::<Vec<_>>().join(", "));
-            return Err(cursor.parse_error_at(place, expected.suggesting(word, all())));
+        let Some((_, when, placeholders)) = events.iter().find(|(name, ..)| *name == word) else {
+            let expected = message!("program-expected-callback", words = event_names().collect::<Vec<_>>().join(", "));
+            return Err(cursor.parse_error_at(place, expected.suggesting(word, event_names())));
         };
 
         expect(cursor, ":")?;
         let place = cursor.place();
         let does = match (cursor.run(is_word), when) {
-            ("print", _) => Does::Print(self.text_with(cursor, words)?),
+            ("print", _) => Does::Print(self.text_with(cursor, placeholders)?),
             ("throw", When::Send | When::Ack | When::Error | When::Consume) => {
                 // The string can have no placeholders, so `fill` only restores its literal braces.
                 Does::Throw(self.text_with(cursor, &[])?.fill(0, &[]))

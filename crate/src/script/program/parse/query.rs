@@ -83,17 +83,19 @@ impl Parser<'_> {
             check_result_name(cursor, place, name)?;
         }
 
+        // Programs may share the name of a result, even with different types. The exception is the name of the records
+        // that `handle` collects: a query that any program stores under that name would overwrite them.
+        let is_query_in_any_program = self
+            .names
+            .kept
+            .iter()
+            .any(|(known, kind)| *known == name && *kind != QueryKind::Records);
+        let would_be_overwritten = asks == QueryKind::Records && is_query_in_any_program;
+
+        // Within one program, a name has only one type.
         let results = &mut self.program.kept;
-        // Programs may share the name of a query's result. But no program may store a query under the name of the
-        // records that `handle` collects, since that would overwrite them.
-        let overwritten = asks == QueryKind::Records
-            && self
-                .names
-                .kept
-                .iter()
-                .any(|(known, kind)| *known == name && *kind != asks);
         let has_other_type = results.iter().any(|(known, kind)| known == name && *kind != asks);
-        if overwritten || has_other_type {
+        if would_be_overwritten || has_other_type {
             return Err(cursor.parse_error_at(place, message!("program-result-conflict", name)));
         }
 

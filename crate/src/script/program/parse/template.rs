@@ -21,7 +21,7 @@ impl Parser<'_> {
             None => cursor.raw_string()?,
         };
         if let Some(quoted) = quoted {
-            return self.checked(cursor, place, quoted, &self.placeholders());
+            return self.to_template(cursor, place, quoted, &self.placeholders());
         }
 
         let text = leading_word(cursor.rest());
@@ -30,7 +30,7 @@ impl Parser<'_> {
             return Err(cursor.parse_error(message!("program-expected-value")));
         }
 
-        let template = self.checked(cursor, place, Quoted { text, has_escapes: false }, &self.placeholders())?;
+        let template = self.to_template(cursor, place, Quoted { text, has_escapes: false }, &self.placeholders())?;
         // A value without quotes may have braces only as placeholders. A literal `{` is stored as `{{}`.
         let has_literal_brace = template.0.contains("{{}");
         if has_literal_brace || text.matches('{').count() != text.matches('}').count() {
@@ -66,17 +66,18 @@ impl Parser<'_> {
         let quoted = cursor
             .raw_string()?
             .ok_or_else(|| cursor.parse_error(message!("syntax-expected-string")))?;
-        self.checked(cursor, place, quoted, words)
+        self.to_template(cursor, place, quoted, words)
     }
 
     /// Turns the string at `place` into a template, and checks that its placeholders are among `words`.
-    fn checked(&self, cursor: &mut Cursor<'_>, place: usize, quoted: Quoted<'_>, words: &[&str]) -> Read<Template> {
+    fn to_template(&self, cursor: &mut Cursor<'_>, place: usize, quoted: Quoted<'_>, words: &[&str]) -> Read<Template> {
         let mut template = String::new();
         let mut rest = quoted.text;
         while let Some((c, after)) = quoted.next_character(rest) {
-            // Where a line has no headers, `{header(…)}` is literal text.
-            let found = placeholder(rest).filter(|(word, _)| header_name(word).is_none() || words.contains(&HEADER));
-            if let Some((word, after_placeholder)) = found {
+            // `{header(…)}` is a placeholder only in a line that allows headers. Elsewhere it is literal text.
+            if let Some((word, after_placeholder)) = placeholder(rest)
+                && (header_name(word).is_none() || words.contains(&HEADER))
+            {
                 let Some(after_placeholder) = after_placeholder else {
                     let message = message!("program-unclosed-placeholder", word = excerpt(word));
                     return Err(cursor.parse_error_at(place, message));
@@ -91,7 +92,7 @@ impl Parser<'_> {
 
             if c == '{' {
                 if let Some((word, _)) = braced(rest)
-                    && self.is_expression(word)
+                    && self.looks_like_expression(word)
                 {
                     cursor.warn_of_literal(place, word);
                 }
@@ -107,7 +108,7 @@ impl Parser<'_> {
     /// Whether the author probably expects this text in braces to be replaced, and so should be warned that it is not.
     ///
     /// `{handled.count}` is such a text, since it names a result. `{user.name}` is only data.
-    fn is_expression(&self, text: &str) -> bool {
+    fn looks_like_expression(&self, text: &str) -> bool {
         let (name, rest) = text.split_at(text.find(|c| !is_identifier(c)).unwrap_or(text.len()));
         match rest.trim_start().chars().next() {
             // A counter: `{acked}`.
