@@ -220,8 +220,8 @@ impl History {
         }
     }
 
-    /// Applies what a node reports about the leader of the metadata quorum. Every node reports what it knows. Within one
-    /// epoch, only the leader's own report is used.
+    /// Applies what a node reports about the leader of the metadata quorum. Every node reports what it knows. Within
+    /// one epoch, only the leader's own report is used: that it is elected, or that it has resigned.
     fn update_quorum(&mut self, reporter: i32, epoch: i32, leader: Option<i32>) {
         let (known_epoch, known_leader) = self.quorum;
         let is_from_leader = known_leader == Some(reporter) || leader == Some(reporter);

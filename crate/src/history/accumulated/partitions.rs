@@ -297,7 +297,7 @@ impl History {
         }
     }
 
-    /// Applies a broker's note about a topic or a replica. The `Option` only lets `?` skip a partition without a history.
+    /// Applies a broker's note about a topic or a replica. The `Option` only lets `?` skip an untracked partition.
     pub(super) fn partition_note(&mut self, node: i32, note: &Note) -> Option<()> {
         match note {
             Note::MetadataCommitted { offset } => _ = self.metadata_ends.insert(node, *offset),

@@ -181,7 +181,7 @@ impl StoryBuilder {
             .is_some()
     }
 
-    /// Adds a mark for a note about a shown partition. `marker` is the transaction marker that the note appends, if any.
+    /// Adds a mark for a note about a shown partition. `marker` is the transaction marker that it appends, if any.
     fn mark_log(&mut self, lane: usize, note: &Note, marker: Option<MarkerView>) {
         let (partition, what) = match *note {
             Note::Appended { ref partition, base_offset: offset, last_offset, .. } => match marker {

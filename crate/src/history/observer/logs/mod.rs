@@ -300,7 +300,7 @@ impl PartitionLog {
             return entry.mark;
         }
 
-        // A missing record is lost if it was acknowledged. For a send that is only counted, the epoch's offsets tell that.
+        // A missing record is lost if it was acknowledged. The epoch's offsets cover sends that are only counted.
         let is_lost_send = entry.send.is_some_and(|send| logs.is_lost(send));
         let is_acknowledged_offset = history
             .epochs
