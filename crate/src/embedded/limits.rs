@@ -38,6 +38,15 @@ impl Socket {
     }
 }
 
+/// A socket with more than [`UNREAD_BYTES_MAX`] of responses that its client has not read.
+struct SlowReader {
+    socket: SocketId,
+    gateway: sim::ProcessId,
+    /// Whether the host's send buffer has been full for so long that the client must have stopped reading.
+    is_stalled: bool,
+    active_at: Instant,
+}
+
 impl Cluster {
     /// Sets how many sockets the host can afford.
     pub(crate) fn limit_sockets(&mut self, count: usize) {
@@ -83,9 +92,9 @@ impl Cluster {
 
         let now = self.now();
         for (id, socket) in self.sockets.iter_mut().filter(|(_, socket)| !socket.has_reservation) {
-            if let Some(size) = socket.large_request().map(|size| size as u64)
-                && (reserved == 0 || limit.is_none_or(|limit| reserved + size <= limit))
-            {
+            let Some(size) = socket.large_request().map(|size| size as u64) else { continue };
+            let fits = limit.is_none_or(|limit| reserved + size <= limit);
+            if fits || reserved == 0 {
                 socket.has_reservation = true;
                 socket.active_at = now;
                 reserved += size;
@@ -110,13 +119,13 @@ impl Cluster {
 
         let Some(server) = self.server(CONTROLLER) else { return };
         let idle_max = server.config().connections_max_idle;
-        let is_full = self.sockets.values().any(Socket::awaits_reservation);
+        let others_wait = self.sockets.values().any(Socket::awaits_reservation);
 
         self.limits.next_check = now + CHECK_INTERVAL;
         self.reject_all(CloseReason::Finished, &|socket| {
             let silence = now.since(socket.active_at);
             let is_idle = socket.gateway.is_none() && silence >= idle_max;
-            let blocks_others = is_full && socket.has_reservation && silence >= REQUEST_STALLED_AFTER;
+            let blocks_others = others_wait && socket.has_reservation && silence >= REQUEST_STALLED_AFTER;
             is_idle || blocks_others
         });
 
@@ -135,33 +144,37 @@ impl Cluster {
             return;
         }
 
-        while let Some((gateway, id)) = self.excess_reader() {
+        while let Some(reader) = self.reader_to_reset() {
             self.report(SocketLimit::Responses);
-            self.input(HostInput::Reset(gateway, id));
-            self.reject(id, CloseReason::Reset);
+            self.input(HostInput::Reset(reader.gateway, reader.socket));
+            self.reject(reader.socket, CloseReason::Reset);
         }
     }
 
-    /// The socket to reset, with its gateway, if the large unread responses exceed the limit. A socket whose client has
-    /// stopped reading is preferred, and then the one with the newest request. If only one socket has such responses,
-    /// it is not reset.
-    fn excess_reader(&self) -> Option<(sim::ProcessId, SocketId)> {
-        let unread = self.sockets.iter().filter_map(|(id, socket)| {
-            let bytes = self.lab.unread_bytes(socket.gateway?, *id)?;
-            (bytes > UNREAD_BYTES_MAX).then_some((*id, socket, bytes))
-        });
-
+    /// The socket to reset, if the large unread responses exceed the limit. A socket whose client has stopped reading
+    /// is preferred, and then the one with the newest request. If only one socket has such responses, it is not reset.
+    fn reader_to_reset(&self) -> Option<SlowReader> {
         let limit = self.server(CONTROLLER)?.config().unread_response_bytes_max();
-        if unread.clone().map(|(.., bytes)| bytes).sum::<u64>() <= limit || unread.clone().count() == 1 {
-            return None;
+
+        let mut readers = Vec::new();
+        let mut total_bytes = 0;
+        for (&id, socket) in &self.sockets {
+            let Some(gateway) = socket.gateway else { continue };
+            let Some(bytes) = self.lab.unread_bytes(gateway, id) else { continue };
+            if bytes > UNREAD_BYTES_MAX {
+                let is_stalled = socket
+                    .full_since
+                    .is_some_and(|at| self.now().since(at) >= RESPONSE_STALLED_AFTER);
+                readers.push(SlowReader { socket: id, gateway, is_stalled, active_at: socket.active_at });
+                total_bytes += bytes;
+            }
         }
 
-        let is_stalled = |socket: &Socket| {
-            socket
-                .full_since
-                .is_some_and(|at| self.now().since(at) >= RESPONSE_STALLED_AFTER)
-        };
-        let (id, socket, _) = unread.max_by_key(|(_, socket, _)| (is_stalled(socket), socket.active_at))?;
-        Some((socket.gateway?, id))
+        if total_bytes <= limit || readers.len() == 1 {
+            return None;
+        }
+        readers
+            .into_iter()
+            .max_by_key(|reader| (reader.is_stalled, reader.active_at))
     }
 }

@@ -227,8 +227,10 @@ impl Cluster {
                 }
             }
 
-            self.follow(stepped);
-            if matches!(self.events.last(), Some(Event::Reply(..))) || !self.resumable.is_empty() {
+            self.report_step(stepped);
+            let has_reply = matches!(self.events.last(), Some(Event::Reply(..)));
+            let host_must_write = !self.resumable.is_empty();
+            if has_reply || host_must_write {
                 break;
             }
         }
@@ -263,7 +265,7 @@ impl Cluster {
     }
 
     /// Turns the result of one step of the simulation into events for the host.
-    fn follow(&mut self, Stepped { replies, change, .. }: Stepped) {
+    fn report_step(&mut self, Stepped { replies, change, .. }: Stepped) {
         match change {
             Some(Change::Woke(token)) => {
                 if let Some(call) = self.lab.woken_call(token) {

@@ -193,13 +193,20 @@ impl Cluster {
         let end_us = at.since(begun).0 as i64;
 
         // Report only what has changed since the last status.
-        let all = recorder.findings.all().iter().enumerate();
-        let changed = all.filter(|(index, finding)| recorder.reported_findings.get(*index) != Some(finding));
-        let findings: Vec<_> = changed.map(|(index, finding)| (index, finding.clone())).collect();
-        let finding_count = recorder.findings.all().len();
-        if !findings.is_empty() || finding_count < recorder.reported_findings.len() {
-            recorder.reported_findings = recorder.findings.all().to_vec();
+        let current = recorder.findings.all();
+        let mut findings = Vec::new();
+        for (index, finding) in current.iter().enumerate() {
+            if recorder.reported_findings.get(index) != Some(finding) {
+                findings.push((index, finding.clone()));
+            }
         }
+
+        let finding_count = current.len();
+        let has_withdrawn_finding = finding_count < recorder.reported_findings.len();
+        if !findings.is_empty() || has_withdrawn_finding {
+            recorder.reported_findings = current.to_vec();
+        }
+
         let status = Status {
             end_us,
             faults: (faults != recorder.reported_faults).then(|| faults.clone()),

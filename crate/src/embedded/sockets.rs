@@ -140,7 +140,12 @@ impl Cluster {
     fn set_full(&mut self, id: SocketId, is_full: bool) {
         let now = self.now();
         let Some(socket) = self.sockets.get_mut(&id) else { return };
-        socket.full_since = is_full.then(|| socket.full_since.unwrap_or(now));
+        if is_full {
+            socket.full_since.get_or_insert(now);
+        } else {
+            socket.full_since = None;
+        }
+        // `resume_sockets` checks whether the buffer has room.
         self.resumable.push(id);
     }
 
@@ -164,30 +169,36 @@ impl Cluster {
         socket.active_at = now;
         let had_reservation = socket.has_reservation;
 
-        // Handle every complete request.
-        let socket = loop {
-            // After an invalid frame, the socket is gone.
-            let Some(socket) = self.sockets.get_mut(&id) else { return };
-            match socket.frames.next_with_prefix() {
-                Ok(Some(frame)) => {
-                    socket.has_reservation = false;
-                    self.request(id, frame);
-                }
-                Ok(None) => break socket,
-                Err(_) => self.reject(id, CloseReason::Finished),
-            }
-        };
+        self.handle_complete_requests(id);
 
+        // After an invalid frame, the socket is gone.
+        let Some(socket) = self.sockets.get(&id) else { return };
         if socket.frames.buffered() > 0 {
             self.events.push(Event::Socket(id, socket.forwarded()));
         }
-        if socket.awaits_reservation() || had_reservation != socket.has_reservation {
+
+        let has_released_reservation = had_reservation && !socket.has_reservation;
+        if socket.awaits_reservation() || has_released_reservation {
             self.reserve_requests();
         }
     }
 
+    /// Handles each complete request that the socket has buffered. An invalid frame closes the socket.
+    fn handle_complete_requests(&mut self, id: SocketId) {
+        while let Some(socket) = self.sockets.get_mut(&id) {
+            match socket.frames.next_with_prefix() {
+                Ok(Some(frame)) => {
+                    socket.has_reservation = false;
+                    self.handle_request(id, frame);
+                }
+                Ok(None) => break,
+                Err(_) => self.reject(id, CloseReason::Finished),
+            }
+        }
+    }
+
     /// Matches a complete request against the faults, and passes it to the socket's gateway.
-    fn request(&mut self, id: SocketId, frame: Bytes) {
+    fn handle_request(&mut self, id: SocketId, frame: Bytes) {
         let Some(&Socket { broker, gateway, .. }) = self.sockets.get(&id) else { return };
         let request = without_prefix(&frame);
         if gateway.is_none() {
@@ -216,19 +227,26 @@ impl Cluster {
         let mut client_id = self
             .is_recording()
             .then(|| shown_client_id(request.as_ref().map_or("", RequestFrame::client_id)));
-        if self.gateways.len() >= CLIENT_IDS_MAX && !self.gateways.iter().any(|(known, _)| *known == client_id) {
-            client_id = client_id.map(|_| "(other clients)".to_owned());
+        if self.gateways.len() >= CLIENT_IDS_MAX && self.existing_gateway(&client_id).is_none() {
+            if let Some(client_id) = &mut client_id {
+                "(other clients)".clone_into(client_id);
+            }
             self.mark_findings_incomplete(FindingCause::TooManyClients);
         }
 
-        if let Some((_, process)) = self.gateways.iter().find(|(known, _)| *known == client_id) {
-            return *process;
+        if let Some(process) = self.existing_gateway(&client_id) {
+            return process;
         }
 
         let process = self.next_process();
         self.gateways.push((client_id.clone(), process));
         self.input(HostInput::AddGateway(client_id));
         process
+    }
+
+    fn existing_gateway(&self, client_id: &Option<String>) -> Option<ProcessId> {
+        let (_, process) = self.gateways.iter().find(|(known, _)| known == client_id)?;
+        Some(*process)
     }
 
     fn forward(&mut self, id: SocketId, input: GatewayInput) {

@@ -59,7 +59,7 @@ impl AddressOptions {
         };
 
         let invalid = |why: &str| format!("{advertise_name} {text}: {why}");
-        let (host, ports) = split(text).ok_or_else(|| {
+        let (host, ports) = split_host_and_ports(text).ok_or_else(|| {
             invalid("expected HOST or HOST:PORT[,PORT…], e.g. kafka:19092. An IPv6 address needs brackets")
         })?;
         if host.parse().is_ok_and(|ip: IpAddr| ip.is_unspecified()) {
@@ -103,15 +103,15 @@ impl ClientAddresses {
 
 /// Splits `HOST[:PORT[,PORT…]]` into the host, without brackets, and the ports. `[::1]:19092,29092` gives `::1` with
 /// `19092` and `29092`.
-fn split(text: &str) -> Option<(&str, Vec<&str>)> {
-    let (host, rest) = match text.strip_prefix('[') {
-        Some(rest) => rest
+fn split_host_and_ports(text: &str) -> Option<(&str, Vec<&str>)> {
+    let (host, rest) = if let Some(bracketed) = text.strip_prefix('[') {
+        bracketed
             .split_once(']')
-            .filter(|(host, _)| host.parse::<Ipv6Addr>().is_ok())?,
-        None => text.split_at(
-            text.find(|c: char| !c.is_ascii_alphanumeric() && !"._-".contains(c))
-                .unwrap_or(text.len()),
-        ),
+            .filter(|(host, _)| host.parse::<Ipv6Addr>().is_ok())?
+    } else {
+        let is_in_host = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
+        let host_end = text.find(|c| !is_in_host(c)).unwrap_or(text.len());
+        text.split_at(host_end)
     };
 
     let ports: Vec<&str> = if rest.is_empty() { Vec::new() } else { rest.strip_prefix(':')?.split(',').collect() };
@@ -129,8 +129,9 @@ fn port_for_each(given: &[&str], brokers: u16) -> Option<Vec<u16>> {
         [] => Some(given),
         [first] => (0..brokers).map(|offset| first.checked_add(offset)).collect(),
         _ => {
-            let different = given.iter().collect::<BTreeSet<_>>().len();
-            (different == given.len() && different == usize::from(brokers)).then_some(given)
+            let distinct_count = given.iter().collect::<BTreeSet<_>>().len();
+            let is_one_for_each = given.len() == usize::from(brokers) && distinct_count == given.len();
+            is_one_for_each.then_some(given)
         }
     }
 }

@@ -162,15 +162,21 @@ fn read_action(pairs: &Pairs) -> Result<FrameAction, Message> {
     })?;
 
     let ms = pairs::number(pairs, "ms")?;
-    // Only the kind `error` gives no action here, because it needs a code instead of a delay.
     let action = verb.on_frame(Duration::from_ms(ms.unwrap_or(0).into()));
-    match (action, pairs.get("error")) {
-        (Some(action), None) => Ok(action),
-        (Some(_), Some(_)) => Err(message!("intercept-unexpected-error", kind)),
-        (None, _) if ms.is_some() => Err(message!("intercept-unexpected-delay")),
-        (None, Some(error)) => error_code(error).map(FrameAction::Error),
-        (None, None) => Err(message!("intercept-missing-error")),
+    let error = pairs.get("error");
+    if let Some(action) = action {
+        if error.is_some() {
+            return Err(message!("intercept-unexpected-error", kind));
+        }
+        return Ok(action);
     }
+
+    // Only the kind `error` has no action so far, because it needs a code instead of a delay.
+    if ms.is_some() {
+        return Err(message!("intercept-unexpected-delay"));
+    }
+    let error = error.ok_or_else(|| message!("intercept-missing-error"))?;
+    error_code(error).map(FrameAction::Error)
 }
 
 impl FromStr for RequestFault {

@@ -141,12 +141,16 @@ impl RequestFilter {
         }
 
         // A filter without a topic and a partition also matches a request that has no topics.
-        let has_topic = !selected.is_empty() || (self.topic.is_none() && self.partition.is_none());
-        let has_group = self
+        let needs_topic = self.topic.is_some() || self.partition.is_some();
+        if needs_topic && selected.is_empty() {
+            return None;
+        }
+
+        let matches_group = self
             .group
             .as_ref()
             .is_none_or(|group| resources.groups.contains(group));
-        (has_topic && has_group).then_some(selected)
+        matches_group.then_some(selected)
     }
 }
 

@@ -130,12 +130,16 @@ pub(super) struct RequestLog {
 
 impl RequestLog {
     pub fn push(&mut self, entry: Entry, outcome: RequestOutcome) {
-        let queue = match entry.request.api_key() {
-            _ if entry.fault.is_some() => &mut self.other,
-            _ if entry.is_idle() => &mut self.idle,
-            ApiKey::PRODUCE => &mut self.produce,
-            ApiKey::FETCH | ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE => &mut self.fetch,
-            _ => &mut self.other,
+        let queue = if entry.fault.is_some() {
+            &mut self.other
+        } else if entry.is_idle() {
+            &mut self.idle
+        } else {
+            match entry.request.api_key() {
+                ApiKey::PRODUCE => &mut self.produce,
+                ApiKey::FETCH | ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE => &mut self.fetch,
+                _ => &mut self.other,
+            }
         };
         queue.push(Entry { outcome, ..entry });
     }

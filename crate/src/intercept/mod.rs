@@ -201,13 +201,14 @@ impl Interceptor {
             .collect();
         entries.shared_sort_by_key(|entry| entry.ordinal);
 
-        let decode = |entry| {
+        let mut requests = Vec::new();
+        for entry in entries {
             let resources = Resources::of(entry);
-            filter
-                .select(&resources, topic_names)
-                .map(|_| LoggedRequest::of(entry, resources, topic_names))
-        };
-        entries.into_iter().filter_map(decode).collect()
+            if filter.select(&resources, topic_names).is_some() {
+                requests.push(LoggedRequest::of(entry, resources, topic_names));
+            }
+        }
+        requests
     }
 }
 

@@ -94,8 +94,8 @@ impl Resources {
     /// The resources that the request names, together with those in `topics`.
     fn read(request: &RequestFrame, topics: Partitions) -> Resources {
         let mut resources = Resources { topics, groups: BTreeSet::new() };
-        // A partition index belongs to the topic that was named last. This is that topic's set of partitions.
-        let mut partitions = None;
+        // The partitions of the topic that was named last, to which any following partition index belongs.
+        let mut last_topic_partitions = None;
         // The names of the fields from the root down to the current node, each with its depth.
         let mut path: Vec<(u8, &str)> = Vec::new();
         // The last values of the fields `resource_type` and `key_type`, which say what the names after them refer to.
@@ -107,9 +107,9 @@ impl Resources {
             if let Label::Field(name) = node.label {
                 path.push((node.depth, name));
             }
-            let name_above = |levels| path.iter().nth_back(levels).map_or("", |(_, name)| *name);
-            let parent = name_above(1);
-            let field = name_above(0);
+            let mut names_upwards = path.iter().rev().map(|(_, name)| *name);
+            let field = names_upwards.next().unwrap_or("");
+            let parent = names_upwards.next().unwrap_or("");
 
             match (node.value, ResourceType::of(parent, field, config_type)) {
                 (Leaf::Int(value), _) if field == "resource_type" => config_type = value,
@@ -118,13 +118,13 @@ impl Resources {
                     resources.groups.insert(name);
                 }
                 (Leaf::Text(name), Some(ResourceType::Topic)) if !name.is_empty() => {
-                    partitions = Some(resources.topics.0.entry((Uuid::ZERO, name)).or_default());
+                    last_topic_partitions = Some(resources.topics.0.entry((Uuid::ZERO, name)).or_default());
                 }
                 (Leaf::Uuid(id), Some(ResourceType::Topic)) if !id.is_zero() => {
-                    partitions = Some(resources.topics.0.entry((id, String::new())).or_default());
+                    last_topic_partitions = Some(resources.topics.0.entry((id, String::new())).or_default());
                 }
                 (Leaf::Int(index), Some(ResourceType::Partition)) => {
-                    if let Some(partitions) = &mut partitions {
+                    if let Some(partitions) = &mut last_topic_partitions {
                         partitions.insert(index as i32);
                     }
                 }

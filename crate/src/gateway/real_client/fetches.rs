@@ -3,7 +3,7 @@
 //! A Fetch request does not name its group member. So the first Fetch on a connection is attributed to the member that
 //! is assigned its first partition, and later ones on that connection to the same member.
 
-use super::{Exchange, FrameObserver, batches, for_each_record, kept};
+use super::{Exchange, FrameObserver, batches, for_each_record, kept_prefix};
 use crate::experiment::ClientKind;
 use crate::node::{ConnId, ConsumerRecord, Note, Observation, Outbox, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -17,12 +17,19 @@ const NEWEST_RECORDS: i64 = 32;
 /// The `isolation_level` of a Fetch that reads only committed records.
 const READ_COMMITTED: i8 = 1;
 
-/// What is known about the fetches on one connection.
-#[derive(Clone)]
-pub(super) struct FetchState {
+/// The client to which the fetches on a connection are attributed.
+#[derive(Clone, Copy)]
+struct Fetcher {
+    /// The client's index.
     client: usize,
     /// Whether the client is certain, because no member of another group could have opened the connection.
     is_certain: bool,
+}
+
+/// What is known about the fetches on one connection.
+#[derive(Clone)]
+pub(super) struct FetchState {
+    fetcher: Fetcher,
     /// The latest fetch offsets. An incremental fetch repeats only those that have changed.
     offsets: BTreeMap<TopicPartition, i64>,
 }
@@ -30,32 +37,33 @@ pub(super) struct FetchState {
 impl FrameObserver {
     /// Attributes a Fetch to a client, and returns that client's index.
     pub(super) fn on_fetch(&mut self, conn: ConnId, request: &FetchRequest) -> Option<usize> {
-        let client = self.fetching_client(conn, request)?;
+        let client = self.attribute_connection(conn, request)?;
         self.clients.all[client].has_fetch_session = request.session_epoch > 0;
         Some(client)
     }
 
-    /// The client that fetches on this connection. It is determined at the connection's first Fetch.
-    fn fetching_client(&mut self, conn: ConnId, request: &FetchRequest) -> Option<usize> {
+    /// Returns the client that fetches on this connection. At the connection's first Fetch, it chooses that client.
+    fn attribute_connection(&mut self, conn: ConnId, request: &FetchRequest) -> Option<usize> {
         if let Some(state) = &self.connections.get(&conn)?.fetch {
-            return Some(state.client);
+            return Some(state.fetcher.client);
         }
 
         let topic = request.topics.first()?;
         let partition = self
             .topics
             .partition(&topic.topic, topic.topic_id, topic.partitions.first()?.partition);
-        let (client, is_certain) = self
-            .fetching_member(conn, &partition)
-            .unwrap_or_else(|| (self.clients.standalone_consumer(conn), false));
+        let fetcher = match self.fetching_member(conn, &partition) {
+            Some(member) => member,
+            None => Fetcher { client: self.clients.standalone_consumer(conn), is_certain: false },
+        };
 
-        self.clients.all[client].connect(conn);
-        self.connections.get_mut(&conn)?.fetch = Some(FetchState { client, is_certain, offsets: BTreeMap::new() });
-        Some(client)
+        self.clients.all[fetcher.client].connect(conn);
+        self.connections.get_mut(&conn)?.fetch = Some(FetchState { fetcher, offsets: BTreeMap::new() });
+        Some(fetcher.client)
     }
 
-    /// The group member that sends the first Fetch on `conn`, and whether that is certain.
-    fn fetching_member(&self, conn: ConnId, partition: &TopicPartition) -> Option<(usize, bool)> {
+    /// The group member that sends the first Fetch on `conn`.
+    fn fetching_member(&self, conn: ConnId, partition: &TopicPartition) -> Option<Fetcher> {
         let members = self
             .clients
             .all
@@ -64,20 +72,26 @@ impl FrameObserver {
             .filter(|(_, client)| client.kind == ClientKind::Consumer && client.member_id.is_some());
 
         // A member that has already used this connection for its group's requests is certain.
-        if let Some((index, _)) = members.clone().find(|(_, member)| member.connections.contains(&conn)) {
-            return Some((index, true));
+        if let Some((client, _)) = members.clone().find(|(_, member)| member.connections.contains(&conn)) {
+            return Some(Fetcher { client, is_certain: true });
         }
 
         // Otherwise take an owner of the partition that has no fetch connection to this broker yet. Several groups can
         // own the partition, so that is certain only if there is one owner.
         let owners = members.filter(|(_, member)| !member.has_exited && member.assignment.contains(partition));
         let broker = &self.connections.get(&conn)?.broker;
-        let fetches_here = |index| {
-            let mut to_broker = self.connections.values().filter(|other| other.broker == *broker);
-            to_broker.any(|other| other.fetch.as_ref().is_some_and(|state| state.client == index))
-        };
-        let (index, _) = owners.clone().find(|(index, _)| !fetches_here(*index))?;
-        Some((index, owners.count() == 1))
+        let (client, _) = owners
+            .clone()
+            .find(|(owner, _)| !self.has_fetch_connection(*owner, broker))?;
+        Some(Fetcher { client, is_certain: owners.count() == 1 })
+    }
+
+    fn has_fetch_connection(&self, client: usize, broker: &str) -> bool {
+        self.connections
+            .values()
+            .filter(|connection| connection.broker == broker)
+            .filter_map(|connection| connection.fetch.as_ref())
+            .any(|state| state.fetcher.client == client)
     }
 
     pub(super) fn on_fetch_response(
@@ -87,7 +101,7 @@ impl FrameObserver {
         out: &mut Outbox<'_>,
     ) -> Option<()> {
         let state = self.connections.get_mut(&exchange.conn)?.fetch.as_mut()?;
-        let client = self.clients.all.get_mut(state.client)?;
+        let client = self.clients.all.get_mut(state.fetcher.client)?;
         client.is_read_committed = request.isolation_level == READ_COMMITTED;
 
         for topic in &request.topics {
@@ -107,10 +121,10 @@ impl FrameObserver {
                     .topics
                     .partition(&topic.topic, topic.topic_id, data.partition_index);
                 let Some(&fetch_offset) = state.offsets.get(&partition) else { continue };
-                let Fetched { next_offset, records, newest } = read(&partition, data, fetch_offset);
+                let Fetched { next_offset, records, newest } = read_fetched(&partition, data, fetch_offset);
                 out.note(Note::Observed(Observation::Fetched {
-                    client: state.client,
-                    group: if state.is_certain { client.group.clone() } else { None },
+                    client: state.fetcher.client,
+                    group: if state.fetcher.is_certain { client.group.clone() } else { None },
                     partition,
                     fetch_offset,
                     next_offset,
@@ -179,7 +193,7 @@ struct Fetched {
 }
 
 /// Reads the records from offset `from` on. The first batch may begin before that.
-fn read(partition: &TopicPartition, data: &PartitionData, from: i64) -> Fetched {
+fn read_fetched(partition: &TopicPartition, data: &PartitionData, from: i64) -> Fetched {
     let end = batches(data.records.as_ref())
         .last()
         .map_or(from, |batch| batch.next_offset().max(from));
@@ -212,8 +226,8 @@ fn consumer_record(partition: &TopicPartition, leader_epoch: i32, record: &Recor
         offset: record.offset,
         timestamp: record.timestamp,
         leader_epoch,
-        key: kept(record.key),
-        value: kept(record.value),
+        key: kept_prefix(record.key),
+        value: kept_prefix(record.value),
         headers: Vec::new(),
     }
 }

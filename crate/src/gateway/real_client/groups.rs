@@ -82,14 +82,19 @@ impl FrameObserver {
                 if response.member_epoch < 0 {
                     client.assignment.clear();
                 }
-                self.assign(index, partitions(&self.topics, response.assignment?));
+                if let Some(assignment) = response.assignment {
+                    self.assign(index, partitions(&self.topics, assignment));
+                }
             }
             ApiKey::SHARE_GROUP_HEARTBEAT => {
                 let response: ShareGroupHeartbeatResponse = exchange.response()?;
-                let assigned =
-                    if response.member_epoch < 0 { Vec::new() } else { partitions(&self.topics, response.assignment?) };
-                client.assignment.clear();
-                client.assignment.extend(assigned);
+                // A negative epoch confirms that the member has left.
+                if response.member_epoch < 0 {
+                    client.assignment.clear();
+                } else if let Some(assignment) = response.assignment {
+                    client.assignment.clear();
+                    client.assignment.extend(partitions(&self.topics, assignment));
+                }
             }
             ApiKey::TXN_OFFSET_COMMIT => {
                 for topic in request.read::<TxnOffsetCommitRequest>()?.topics {

@@ -97,26 +97,31 @@ pub(super) struct Clients {
 }
 
 impl Clients {
-    /// The index of the first client of this kind that matches. If none does, a client is added. At [`CLIENTS_MAX`],
-    /// the client with the fewest connections is reused instead.
+    /// The index of the first client of this kind that matches, or else of a new one. The client gets the connection.
     fn find_or_add(&mut self, conn: ConnId, kind: ClientKind, matches: &dyn Fn(&RealClient) -> bool) -> usize {
-        let of_kind = self.all.iter().enumerate().filter(|(_, client)| client.kind == kind);
-        let index = if let Some((index, _)) = of_kind.clone().find(|(_, client)| matches(client)) {
-            index
-        } else if of_kind.clone().count() >= CLIENTS_MAX
-            && let Some((index, reused)) = of_kind.min_by_key(|(_, client)| client.connections.len())
+        let index = match self
+            .all
+            .iter()
+            .position(|client| client.kind == kind && matches(client))
         {
-            self.has_merged |= !reused.connections.is_empty();
-            index
-        } else {
-            self.add(kind)
+            Some(index) => index,
+            None => self.add_or_reuse(kind),
         };
 
         self.all[index].connect(conn);
         index
     }
 
-    fn add(&mut self, kind: ClientKind) -> usize {
+    /// Adds a client, and returns its index. At [`CLIENTS_MAX`], it reuses the client with the fewest connections.
+    fn add_or_reuse(&mut self, kind: ClientKind) -> usize {
+        let of_kind = self.all.iter().enumerate().filter(|(_, client)| client.kind == kind);
+        if of_kind.clone().count() >= CLIENTS_MAX
+            && let Some((index, reused)) = of_kind.min_by_key(|(_, client)| client.connections.len())
+        {
+            self.has_merged |= !reused.connections.is_empty();
+            return index;
+        }
+
         let index = self.all.len();
         let name = if index == 0 { self.client_id.clone() } else { format!("{} #{}", self.client_id, index + 1) };
         self.all.push(RealClient::new(name, kind));
@@ -184,31 +189,34 @@ impl Clients {
         index
     }
 
+    /// Whether the API's requests have a field for a transactional id or a member id. Fields are matched by the end of
+    /// their names, since some have a prefix such as `v3_and_below_`.
+    fn names_sender(api: ApiKey) -> bool {
+        let is_sender_id = |field: &str| field.ends_with("transactional_id") || field.ends_with("member_id");
+        messages::schema(Kind::Request(api.0)).is_some_and(|schema| schema.root.has_field(is_sender_id))
+    }
+
     /// The client that sends a request of a group or a transaction. Other requests have `None`.
     pub fn sender_of(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
-        // Decode the request only if its API has a field that names the sender, because other requests can list
-        // thousands of topics. Fields are matched by the end of their names, since some have a prefix such as
-        // `v3_and_below_`.
-        let names_sender = |field: &str| field.ends_with("transactional_id") || field.ends_with("member_id");
-        let schema = messages::schema(Kind::Request(request.api_key().0))?;
-        if !schema.root.has_field(names_sender) {
+        // Other requests are not decoded, because they can list thousands of topics.
+        if !Self::names_sender(request.api_key()) {
             return None;
         }
 
         let (fields, _) = tree::request(request.bytes());
-        let text = |name: &str| {
+        let text_field = |name: &str| {
             fields.nodes.iter().find_map(|node| match (node.label, &node.value) {
                 (Label::Field(field), Leaf::Text(text)) if field.ends_with(name) => Some(text.clone()),
                 _ => None,
             })
         };
 
-        if let Some(id) = text("transactional_id") {
+        if let Some(id) = text_field("transactional_id") {
             return Some(self.producer(conn, Some(id), None));
         }
 
-        let group = text("group_id")?;
-        let member_id = text("member_id")?;
+        let group = text_field("group_id")?;
+        let member_id = text_field("member_id")?;
         match request.api_key() {
             ApiKey::OFFSET_COMMIT if member_id.is_empty() => {
                 let has_generation = request.read::<OffsetCommitRequest>()?.generation_id_or_member_epoch >= 0;
@@ -221,14 +229,14 @@ impl Clients {
             api => {
                 let index = self.member(conn, ClientKind::Consumer, group, member_id);
                 let member = &mut self.all[index];
-                let is_static = text("instance_id").is_some();
-                let is_streams = api == ApiKey::JOIN_GROUP && text("name").as_deref() == Some(KAFKA_STREAMS);
+                let is_static = text_field("instance_id").is_some();
+                let is_streams = api == ApiKey::JOIN_GROUP && text_field("name").as_deref() == Some(KAFKA_STREAMS);
                 member.stays_in_group |= is_static || is_streams;
 
                 if api == ApiKey::JOIN_GROUP {
                     member.has_poll_timeout = false;
                 } else if api == ApiKey::LEAVE_GROUP {
-                    member.has_poll_timeout = text("reason").as_deref() == Some(POLL_TIMEOUT_REASON);
+                    member.has_poll_timeout = text_field("reason").as_deref() == Some(POLL_TIMEOUT_REASON);
                 }
                 Some(index)
             }

@@ -232,6 +232,6 @@ fn for_each_record(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) -> b
 }
 
 /// A copy of the beginning of a key or value.
-fn kept(bytes: Option<&[u8]>) -> Option<Bytes> {
+fn kept_prefix(bytes: Option<&[u8]>) -> Option<Bytes> {
     bytes.map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))
 }

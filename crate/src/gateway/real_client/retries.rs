@@ -33,7 +33,7 @@ const REQUEST_TIMEOUT_MIN: Duration = Duration::from_ms(100);
 /// How many first attempts are remembered.
 const RECENT_RECORDS: usize = 1_024;
 /// How many of the newest first attempts are compared with a new one, to see if the application sends equal records.
-const COMPARED_RECORDS: u64 = 64;
+const COMPARED_RECORDS: usize = 64;
 
 /// The longest time between two requests that are taken to come from one call of the application.
 const ONE_CALL_MAX: Duration = Duration::from_ms(1_000);
@@ -161,6 +161,84 @@ impl Unacknowledged {
 /// A record's content and its id.
 type RecordKey = (Content, u64);
 
+/// The newest first attempts of records, which show whether the application itself sends equal records.
+#[derive(Clone, Default)]
+struct FirstAttempts {
+    /// The records, newest first.
+    records: VecDeque<(SentRecord, Origin)>,
+    /// How many records have ever been added. A record's *ordinal* is this count just after it was added.
+    added_count: u64,
+    /// For each content in `records`, the ordinal of the newest record that has it.
+    newest_ordinals: BTreeMap<Content, u64>,
+    /// The origin of the record that was evicted last.
+    last_evicted: Option<Origin>,
+    /// The origin of the last evicted record on another connection than that of `last_evicted`. Whatever the
+    /// connection of a failed request, one of the two origins is on another.
+    last_evicted_elsewhere: Option<Origin>,
+}
+
+impl FirstAttempts {
+    fn add(&mut self, record: SentRecord, origin: Origin) {
+        if self.records.len() == RECENT_RECORDS {
+            self.evict_oldest();
+        }
+
+        self.added_count += 1;
+        self.newest_ordinals.insert(record.content, self.added_count);
+        self.records.push_front((record, origin));
+    }
+
+    fn evict_oldest(&mut self) {
+        let Some((record, origin)) = self.records.pop_back() else { return };
+
+        let has_newer_equal = self
+            .position(record.content)
+            .is_some_and(|position| position < self.records.len());
+        if !has_newer_equal {
+            self.newest_ordinals.remove(&record.content);
+        }
+
+        self.last_evicted_elsewhere = self.evicted_origins().find(|other| other.conn != origin.conn);
+        self.last_evicted = Some(origin);
+    }
+
+    fn evicted_origins(&self) -> impl Iterator<Item = Origin> + use<> {
+        [self.last_evicted, self.last_evicted_elsewhere].into_iter().flatten()
+    }
+
+    /// The position in `records` of the newest record with this content.
+    fn position(&self, content: Content) -> Option<usize> {
+        let ordinal = self.newest_ordinals.get(&content)?;
+        Some((self.added_count - ordinal) as usize)
+    }
+
+    /// The newest record with this content.
+    fn find(&self, content: Content) -> Option<&(SentRecord, Origin)> {
+        self.records.get(self.position(content)?)
+    }
+
+    /// Whether one of the newest [`COMPARED_RECORDS`] has this content.
+    fn has_just_sent(&self, content: Content) -> bool {
+        self.position(content)
+            .is_some_and(|position| position < COMPARED_RECORDS)
+    }
+
+    /// Whether one of the newest [`COMPARED_RECORDS`] has this hash of a key and value.
+    fn has_just_sent_payload(&self, payload: u64) -> bool {
+        let mut compared = self.records.iter().take(COMPARED_RECORDS);
+        compared.any(|(record, _)| record.content.payload == payload)
+    }
+
+    /// Whether records may have been evicted that went to another broker at the time of this request.
+    fn has_evicted_parallel_to(&self, request: Origin) -> bool {
+        self.evicted_origins().any(|origin| {
+            // If a record from after the request was evicted, so were those from the time of the request.
+            let sent_at = origin.sent_at.min(request.sent_at);
+            Origin { sent_at, ..origin }.is_parallel_to(request)
+        })
+    }
+}
+
 #[derive(Clone, Default)]
 pub(super) struct Retries {
     unacknowledged: BTreeMap<RecordKey, Unacknowledged>,
@@ -169,15 +247,7 @@ pub(super) struct Retries {
     /// When each new producer id was assigned, if a record was unacknowledged then. Such a producer may replace the one
     /// that failed, and resend its records.
     successors: BTreeMap<i64, Instant>,
-    /// First attempts, newest first.
-    recent: VecDeque<(SentRecord, Origin)>,
-    /// How many records have entered `recent`.
-    remembered_count: u64,
-    /// The value of `remembered_count` after the newest record of each content in `recent`.
-    newest_by_content: BTreeMap<Content, u64>,
-    /// The origin of the last record that was evicted from `recent`, and that of the last evicted record on a different
-    /// connection. Whatever the connection of a failed request, one of the two is on another.
-    forgotten: [Option<Origin>; 2],
+    first_attempts: FirstAttempts,
     /// The last request that failed. It is cleared when a retry goes to the same partition again, which shows that the
     /// producer does not partition its sends anew.
     failure: Option<Origin>,
@@ -199,42 +269,11 @@ impl Retries {
 
     /// Remembers a record's first attempt, and notes whether the application has just sent an equal one.
     pub fn remember(&mut self, record: SentRecord, origin: Origin) {
-        self.remembered_count += 1;
-        let previous_equal_at = self.newest_by_content.insert(record.content, self.remembered_count);
-        let mut compared = self
-            .recent
-            .iter()
-            .take(COMPARED_RECORDS as usize)
-            .map(|(other, _)| other.content.payload);
-        self.has_equal_payloads = self.has_equal_payloads || compared.any(|other| other == record.content.payload);
-        self.has_equal_records |=
-            previous_equal_at.is_some_and(|count| self.remembered_count - count <= COMPARED_RECORDS);
-
-        if self.recent.len() == RECENT_RECORDS
-            && let Some((evicted, evicted_origin)) = self.recent.pop_back()
-        {
-            // The new record is already counted, so the evicted one has the index `RECENT_RECORDS`. If the newest
-            // record with its content has that index, no other has that content.
-            if self.recent_index(evicted.content) == Some(RECENT_RECORDS) {
-                self.newest_by_content.remove(&evicted.content);
-            }
-
-            let on_other_connection = self
-                .forgotten
-                .into_iter()
-                .flatten()
-                .find(|other| other.conn != evicted_origin.conn);
-            self.forgotten = [Some(evicted_origin), on_other_connection];
+        if !self.has_equal_payloads {
+            self.has_equal_payloads = self.first_attempts.has_just_sent_payload(record.content.payload);
         }
-
-        self.recent.push_front((record, origin));
-    }
-
-    /// The position in `recent` of the newest record with this content.
-    fn recent_index(&self, content: Content) -> Option<usize> {
-        self.newest_by_content
-            .get(&content)
-            .map(|count| (self.remembered_count - count) as usize)
+        self.has_equal_records |= self.first_attempts.has_just_sent(record.content);
+        self.first_attempts.add(record, origin);
     }
 
     /// The record with this content that went to another broker at the time of the last failed request. A new record
@@ -246,7 +285,7 @@ impl Retries {
             return None;
         }
 
-        let (record, origin) = self.recent.get(self.recent_index(content)?)?;
+        let (record, origin) = self.first_attempts.find(content)?;
         origin.is_parallel_to(failure).then_some(*record)
     }
 
@@ -259,13 +298,13 @@ impl Retries {
     /// of `new`.
     pub fn repeats(&self, old: &Attempt, new: &Attempt, content: Content) -> bool {
         // Both batches must start with the same record, or with one that differs only in its headers.
-        let is_similar = !self.has_equal_payloads
-            && old.partition.topic == new.partition.topic
-            && old
-                .records
-                .first()
-                .is_some_and(|first| first.content.payload == content.payload);
-        if !old.starts_with(content) && !is_similar {
+        let has_same_payload = old
+            .records
+            .first()
+            .is_some_and(|first| first.content.payload == content.payload);
+        let is_similar = has_same_payload && old.partition.topic == new.partition.topic;
+        let has_same_start = old.starts_with(content) || (is_similar && !self.has_equal_payloads);
+        if !has_same_start {
             return false;
         }
         if old.has_sequence_of(new) {
@@ -295,7 +334,7 @@ impl Retries {
         if earlier.partition == attempt.partition {
             self.failure = None;
         } else if let Some(failure) = self.failure {
-            self.has_forgotten |= self.has_evicted_parallel_records(failure);
+            self.has_forgotten |= self.first_attempts.has_evicted_parallel_to(failure);
         }
         Some(earlier)
     }
@@ -323,15 +362,6 @@ impl Retries {
         let (key, _) =
             similar.find(|(_, old)| old.partition.topic == attempt.partition.topic && self.may_resend(attempt, old))?;
         Some(*key)
-    }
-
-    /// Whether `recent` may have lost records that went to another broker at the time of the failed request.
-    fn has_evicted_parallel_records(&self, failure: Origin) -> bool {
-        self.forgotten.into_iter().flatten().any(|origin| {
-            // If a record from after the failure was evicted, so were those from the time of the failure.
-            let sent_at = origin.sent_at.min(failure.sent_at);
-            Origin { sent_at, ..origin }.is_parallel_to(failure)
-        })
     }
 
     /// Whether the next record of `attempt` can be taken for a retry of the equal record `earlier`, although no

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::retries::{Attempt, Content, Origin, Retries, SentRecord, Sequence, Unacknowledged};
-use super::{Exchange, FrameObserver, ObserverLimit, batches, for_each_record, kept};
+use super::{Exchange, FrameObserver, ObserverLimit, batches, for_each_record, kept_prefix};
 use crate::node::{CallId, ConnId, Instant, Note, Observation, ObservedRecord, Outbox, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::record::Batch;
+use crate::record::{Batch, Record};
 use crate::wire::messages::init_producer_id::InitProducerIdResponse;
 use crate::wire::messages::produce::{ProduceRequest, ProduceResponse};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame};
@@ -31,9 +31,19 @@ pub(crate) struct Sends {
     /// How many batches have been created, which is the next batch's id.
     batch_count: u64,
     /// How many records have been observed, including retries. It is the next record's id.
-    call_count: u64,
+    record_count: u64,
     /// Whether a batch was too large to decompress, so that its records were not observed.
     has_skipped_batch: bool,
+}
+
+/// How a record in a request relates to the records that were sent before it.
+enum Precedent {
+    /// The record retries this failed record.
+    Failed(Unacknowledged),
+    /// The record repeats this one, which went to another broker at the time of a failed request.
+    SentInParallel(SentRecord),
+    /// The record is new.
+    None,
 }
 
 impl FrameObserver {
@@ -70,7 +80,7 @@ impl FrameObserver {
                     sequence: Sequence::of(&records),
                     records: Vec::new(),
                 };
-                attempts.push(self.sends.send(attempt, &records, acks, out));
+                attempts.push(self.sends.observe_batch(attempt, &records, acks, out));
             }
         }
 
@@ -158,17 +168,41 @@ impl Sends {
     fn remove_attempt(&mut self, index: usize) -> Option<Attempt> {
         let attempt = Arc::unwrap_or_clone(self.in_flight.remove(index)?);
 
-        // Decrement the count of its first record's hash. A count of 1 is only removed.
-        if let Some(first) = attempt.records.first()
-            && let Some(count @ 2..) = self.first_payloads.remove(&first.content.payload)
-        {
-            self.first_payloads.insert(first.content.payload, count - 1);
+        if let Some(first) = attempt.records.first() {
+            let payload = first.content.payload;
+            match self.first_payloads.get_mut(&payload) {
+                Some(count) if *count > 1 => *count -= 1,
+                _ => {
+                    self.first_payloads.remove(&payload);
+                }
+            }
         }
         Some(attempt)
     }
 
+    /// Finds the earlier record that the next record of `attempt` repeats. A failed record no longer awaits its retry.
+    fn take_precedent(&mut self, record: &Record<'_>, content: Content, attempt: &Attempt) -> Precedent {
+        if let Some(failed) = self.retries.take(content, attempt) {
+            return Precedent::Failed(failed);
+        }
+
+        // Only a record without a key can move to another partition when a send is partitioned again.
+        if record.key.is_none()
+            && let Some(earlier) = self.retries.sent_in_parallel_with_failure(content, attempt.origin)
+        {
+            return Precedent::SentInParallel(earlier);
+        }
+        Precedent::None
+    }
+
     /// Adds the records of a batch to `attempt`, and decides for each whether it is new or a retry.
-    fn send(&mut self, mut attempt: Attempt, records: &Batch<Bytes>, acks: i16, out: &mut Outbox<'_>) -> Attempt {
+    fn observe_batch(
+        &mut self,
+        mut attempt: Attempt,
+        records: &Batch<Bytes>,
+        acks: i16,
+        out: &mut Outbox<'_>,
+    ) -> Attempt {
         let mut observed = Vec::new();
         // The failed records that are retried in another partition. Their first send is shown as failed.
         let mut moved = Vec::new();
@@ -181,44 +215,42 @@ impl Sends {
                 self.detect_timeout(content, &attempt, out);
             }
 
-            let id = self.call_count;
-            self.call_count += 1;
-            let mut sent = SentRecord { content, id, call: CallId(id) };
+            // The record keeps these fresh ids unless it repeats an earlier one.
+            let fresh_id = self.record_count;
+            self.record_count += 1;
+            let mut sent = SentRecord { content, id: fresh_id, call: CallId(fresh_id) };
             let mut has_other_headers = false;
 
-            // The record either retries a failed one, repeats one that was sent in parallel with a failure, or is new.
-            if let Some(earlier) = self.retries.take(content, &attempt) {
-                // The retry of a batch is noted only once, at its first record.
-                if retried_batch != Some(earlier.batch) {
-                    retried_batch = Some(earlier.batch);
-                    out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
+            match self.take_precedent(&record, content, &attempt) {
+                Precedent::Failed(earlier) => {
+                    // The retry of a batch is noted only once, at its first record.
+                    if retried_batch != Some(earlier.batch) {
+                        retried_batch = Some(earlier.batch);
+                        out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
+                    }
+
+                    sent.id = earlier.record.id;
+                    has_other_headers = earlier.record.content != content;
+                    if earlier.partition == attempt.partition {
+                        sent.call = earlier.record.call;
+                    } else if earlier.is_pending {
+                        moved.push(earlier);
+                    }
                 }
-                sent.id = earlier.record.id;
-                has_other_headers = earlier.record.content != content;
-                if earlier.partition == attempt.partition {
-                    sent.call = earlier.record.call;
-                } else if earlier.is_pending {
-                    moved.push(earlier);
-                }
-            } else if record.key.is_none()
-                && let Some(earlier) = self.retries.sent_in_parallel_with_failure(content, attempt.origin)
-            {
-                // Only a record without a key can move to another partition like this.
-                sent.id = earlier.id;
-            } else {
-                self.retries.remember(sent, attempt.origin);
+                Precedent::SentInParallel(earlier) => sent.id = earlier.id,
+                Precedent::None => self.retries.remember(sent, attempt.origin),
             }
 
             out.note(Note::RecordBatched { call: sent.call, batch: attempt.batch });
             attempt.records.push(sent);
             observed.push(ObservedRecord {
                 id: sent.id,
-                is_retry: sent.id != id,
+                is_retry: sent.id != fresh_id,
                 has_other_headers,
                 payload: content.payload,
                 timestamp: record.timestamp,
-                key: kept(record.key),
-                value: kept(record.value),
+                key: kept_prefix(record.key),
+                value: kept_prefix(record.value),
             });
         });
 

@@ -28,6 +28,13 @@ const UNKNOWN_ERROR: &str = "Unknown error when running consumer: ";
 const POLL_TIMEOUT_MAX: Duration = Duration::from_ms(60_000);
 const CLOSE_TIMEOUT: Duration = Duration::from_ms(30_000);
 
+/// The terminal's confirmation of a write to stdout.
+#[derive(Clone, Copy)]
+enum WriteResult {
+    Written,
+    OutputClosed,
+}
+
 #[derive(Debug, Clone)]
 enum State {
     Ready,
@@ -151,8 +158,12 @@ impl ConsoleConsumer {
     pub fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
         match input {
             Input::Command(_, Command::Console(ConsoleInput::Interrupt)) => self.exit_code = Some(INTERRUPTED),
-            Input::Command(_, Command::Console(ConsoleInput::OutputWritten)) => self.on_written(true, console),
-            Input::Command(_, Command::Console(ConsoleInput::OutputClosed)) => self.on_written(false, console),
+            Input::Command(_, Command::Console(ConsoleInput::OutputWritten)) => {
+                self.on_write_result(WriteResult::Written, console)
+            }
+            Input::Command(_, Command::Console(ConsoleInput::OutputClosed)) => {
+                self.on_write_result(WriteResult::OutputClosed, console)
+            }
             Input::Command(..) => {}
             input => self.client.handle(at, input, out),
         }
@@ -170,7 +181,7 @@ impl ConsoleConsumer {
                     State::Closing(self.client.call(Command::Close { timeout: CLOSE_TIMEOUT }))
                 }
                 (State::Ready, None) => {
-                    let timeout = self.poll_timeout(at.now.mono);
+                    let timeout = self.start_poll_wait(at.now.mono);
                     self.client.call(Command::Poll { timeout });
                     State::Polling
                 }
@@ -179,8 +190,8 @@ impl ConsoleConsumer {
         }
     }
 
-    /// How long the next poll may wait. This also starts the wait for the next record, if none has begun.
-    fn poll_timeout(&mut self, now: Instant) -> Duration {
+    /// Starts the wait for the next record, if none has begun, and returns the timeout of the next poll.
+    fn start_poll_wait(&mut self, now: Instant) -> Duration {
         let idle_since = *self.idle_since.get_or_insert(now);
         let Some(timeout) = self.timeout else { return POLL_TIMEOUT_MAX };
 
@@ -207,14 +218,14 @@ impl ConsoleConsumer {
                     && let Some(since) = self.idle_since
                     && now >= since + timeout
                 {
-                    self.terminate(&Exception::new("TimeoutException", String::new()), console);
+                    self.end_after_failed_poll(&Exception::new("TimeoutException", String::new()), console);
                 }
             }
             (State::Polling, Reply::Polled { records, batches }) => self.print(&records, &batches, &[], console),
             (State::Polling, Reply::Acquired { records, batches, delivery_counts }) => {
                 self.print(&records, &batches, &delivery_counts, console);
             }
-            (State::Polling, Reply::Failed(exception)) => self.terminate(&exception, console),
+            (State::Polling, Reply::Failed(exception)) => self.end_after_failed_poll(&exception, console),
             (State::Ready, Reply::Failed(exception)) => self.fail(exception),
             _ => {}
         }
@@ -248,9 +259,9 @@ impl ConsoleConsumer {
 
         // `--max-messages` or an error may have left records unprinted. Seek back to them, because closing commits the
         // positions.
-        self.call_all(self.rewind(&records[count..]));
+        self.call_all(self.rewind_calls(&records[count..]));
         if self.flow_control && !text.is_empty() {
-            self.state = State::Writing { acknowledgements, rewind: self.rewind(records), count: count as u64 };
+            self.state = State::Writing { acknowledgements, rewind: self.rewind_calls(records), count: count as u64 };
         } else {
             self.call_all(acknowledgements);
         }
@@ -274,31 +285,34 @@ impl ConsoleConsumer {
             return Err(exception);
         }
 
-        let verb = if self.acknowledge_type.is_some() { "rejecting" } else { "skipping" };
+        let is_share_consumer = self.acknowledge_type.is_some();
+        let verb = if is_share_consumer { "rejecting" } else { "skipping" };
         self.log_error(&format!("Error processing message, {verb} this message: "), &exception, console);
-        Ok(self.acknowledge_type.and(Some(AcknowledgeType::Reject)))
+        Ok(is_share_consumer.then_some(AcknowledgeType::Reject))
     }
 
-    /// Handles the terminal's confirmation of a write to stdout.
-    fn on_written(&mut self, succeeded: bool, console: &mut Console) {
+    fn on_write_result(&mut self, result: WriteResult, console: &mut Console) {
         if self.unconfirmed_warnings > 0 {
             self.unconfirmed_warnings -= 1;
             return;
         }
 
         let State::Writing { acknowledgements, rewind, count } = &mut self.state else { return };
-        let calls = std::mem::take(if succeeded { acknowledgements } else { rewind });
-        if !succeeded {
-            self.processed -= *count;
-            console.eprintln("Unable to write to standard out, closing consumer.");
-            self.exit_code.get_or_insert(0);
-        }
+        let calls = match result {
+            WriteResult::Written => std::mem::take(acknowledgements),
+            WriteResult::OutputClosed => {
+                self.processed -= *count;
+                console.eprintln("Unable to write to standard out, closing consumer.");
+                self.exit_code.get_or_insert(0);
+                std::mem::take(rewind)
+            }
+        };
         self.state = State::Ready;
         self.call_all(calls);
     }
 
     /// The calls after which these records are delivered again. A share consumer needs none: closing releases them.
-    fn rewind(&self, records: &[ConsumerRecord]) -> Vec<Command> {
+    fn rewind_calls(&self, records: &[ConsumerRecord]) -> Vec<Command> {
         if self.acknowledge_type.is_some() {
             return Vec::new();
         }
@@ -322,11 +336,12 @@ impl ConsoleConsumer {
     }
 
     /// Ends the tool after a poll has failed. Kafka's tool exits with 0 all the same.
-    fn terminate(&mut self, exception: &Exception, console: &mut Console) {
+    fn end_after_failed_poll(&mut self, exception: &Exception, console: &mut Console) {
         self.log_error("Error processing message, terminating consumer process: ", exception, console);
         self.exit_code.get_or_insert(0);
     }
 
+    /// Ends the tool with the exit code 1. The exception is reported after the client has closed.
     fn fail(&mut self, exception: Exception) {
         self.failure.get_or_insert(exception);
         self.exit_code.get_or_insert(1);

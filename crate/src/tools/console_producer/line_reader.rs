@@ -100,33 +100,41 @@ impl LineReader {
         self.line_number += 1;
         let line = String::from_utf8_lossy(line);
 
-        let mut rest = &*line;
-        // Takes the text before the delimiter `end` from `rest`. Without a delimiter, the line has no such field.
-        let mut take_field = |end: &Option<String>, name: &str| {
-            let Some(end) = end.as_deref() else { return Ok(None) };
-            match rest.split_once(end) {
-                Some((field, after)) => {
-                    rest = after;
-                    Ok(Some(field))
-                }
-                None if self.ignore_error => Ok(None),
-                None => Err(error(format!("No {name} found on line number {}: '{line}'", self.line_number))),
-            }
-        };
-        let headers =
-            take_field(&self.headers_delimiter, "headers delimiter")?.filter(|headers| !self.is_null(headers));
-        let key = take_field(&self.key_separator, "key separator")?;
+        let (headers, rest) = self.split_field(&line, self.headers_delimiter.as_deref(), "headers delimiter", &line)?;
+        let (key, value) = self.split_field(rest, self.key_separator.as_deref(), "key separator", &line)?;
 
-        let headers = headers
-            .into_iter()
-            .flat_map(|headers| headers.split_terminator(&self.headers_separator));
         Ok(ProducerRecord {
             topic: self.topic.clone(),
             key: key.and_then(|key| self.bytes(key)),
-            value: self.bytes(rest),
-            headers: headers.map(|pair| self.header(pair)).collect::<Result<_, _>>()?,
+            value: self.bytes(value),
+            headers: self.headers(headers)?,
             ..ProducerRecord::default()
         })
+    }
+
+    /// Splits `text` into the field before `delimiter` and the rest. Without a delimiter, there is no such field.
+    /// `delimiter_name` and the whole `line` are for the error message.
+    fn split_field<'a>(
+        &self,
+        text: &'a str,
+        delimiter: Option<&str>,
+        delimiter_name: &str,
+        line: &str,
+    ) -> Result<(Option<&'a str>, &'a str), Exception> {
+        let Some(delimiter) = delimiter else { return Ok((None, text)) };
+        match text.split_once(delimiter) {
+            Some((field, rest)) => Ok((Some(field), rest)),
+            None if self.ignore_error => Ok((None, text)),
+            None => Err(error(format!("No {delimiter_name} found on line number {}: '{line}'", self.line_number))),
+        }
+    }
+
+    fn headers(&self, field: Option<&str>) -> Result<Vec<(String, Option<Bytes>)>, Exception> {
+        let Some(field) = field.filter(|field| !self.is_null(field)) else { return Ok(Vec::new()) };
+        field
+            .split_terminator(&self.headers_separator)
+            .map(|pair| self.header(pair))
+            .collect()
     }
 
     fn header(&self, pair: &str) -> Result<(String, Option<Bytes>), Exception> {

@@ -66,6 +66,13 @@ const CONFIG_FLAGS: [(&str, &str, Option<&str>); 9] = [
 /// How long lines entered before Ctrl-C may still wait for metadata or buffer space.
 const INTERRUPT_GRACE: Duration = Duration::from_ms(2000);
 
+/// The sizes of a record's key and value in bytes, for the error message if its send fails. `None` stands for null.
+#[derive(Debug, Clone, Default)]
+struct RecordSizes {
+    key: Option<usize>,
+    value: Option<usize>,
+}
+
 #[derive(Debug, Clone)]
 pub struct ConsoleProducer {
     pub client: Embedded,
@@ -75,8 +82,8 @@ pub struct ConsoleProducer {
     lines: VecDeque<(CallId, Bytes)>,
     /// The send that the next line waits for.
     sending: Option<CallId>,
-    /// The key and value sizes of records that have no result yet.
-    unacknowledged: BTreeMap<CallId, [Option<usize>; 2]>,
+    /// The records that have no result yet.
+    unacknowledged: BTreeMap<CallId, RecordSizes>,
     /// The exit code, which is set once input has ended.
     exit_code: Option<i32>,
     /// When the grace period after Ctrl-C ends, and the remaining lines are dropped.
@@ -141,7 +148,8 @@ impl ConsoleProducer {
 
     /// Sends the next line, or closes the producer after the last.
     fn advance(&mut self, at: At, console: &mut Console, out: &mut Vec<Effect>) {
-        if self.close_at.take_if(|close_at| *close_at <= at.now.mono).is_some() {
+        if self.close_at.is_some_and(|close_at| close_at <= at.now.mono) {
+            self.close_at = None;
             self.lines = VecDeque::new();
             self.sending = None;
         }
@@ -153,7 +161,10 @@ impl ConsoleProducer {
             Outbox::new(at, out).emit(EffectKind::Reply(call, Reply::Returned));
             match self.reader.read(&line) {
                 Ok(record) => {
-                    let sizes = [&record.key, &record.value].map(|bytes| bytes.as_ref().map(Bytes::len));
+                    let sizes = RecordSizes {
+                        key: record.key.as_ref().map(Bytes::len),
+                        value: record.value.as_ref().map(Bytes::len),
+                    };
                     let send = self.client.call(Command::Send(record));
                     self.unacknowledged.insert(send, sizes);
                     self.sending = Some(send);
@@ -186,9 +197,10 @@ impl ConsoleProducer {
             Reply::Threw(exception) => self.fail(&exception, console),
             Reply::Failed(exception) if self.sync => self.fail(&java::execution(exception), console),
             Reply::Failed(exception) => {
-                let [key, value] = sizes
-                    .unwrap_or_default()
-                    .map(|size| size.map_or("null".to_owned(), |size| format!("{size} bytes")));
+                let sizes = sizes.unwrap_or_default();
+                let size_text = |size: Option<usize>| size.map_or("null".to_owned(), |size| format!("{size} bytes"));
+                let key = size_text(sizes.key);
+                let value = size_text(sizes.value);
                 let topic = &self.reader.topic;
                 let message =
                     format!("Error when sending message to topic {topic} with key: {key}, value: {value} with error:");

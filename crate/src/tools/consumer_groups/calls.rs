@@ -97,16 +97,22 @@ pub fn describe_groups(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap<S
             let request = ConsumerGroupDescribeRequest { group_ids: ids.clone(), ..Default::default() };
             let response: Option<ConsumerGroupDescribeResponse> =
                 attempt.send_if_supported(Some(&coordinator), request)?;
+            // The error messages for the groups that ConsumerGroupDescribe has not found, by group id.
             let mut not_found = BTreeMap::new();
             for group in response.unwrap_or_default().groups {
                 retry_if_possible(group.error_code)?;
-                if ErrorCode(group.error_code) == ErrorCode::GROUP_ID_NOT_FOUND {
-                    if let Some(message) = group.error_message {
-                        not_found.insert(group.group_id, message);
+                match ErrorCode(group.error_code) {
+                    // In these two cases, DescribeGroups is tried below.
+                    ErrorCode::UNSUPPORTED_VERSION => {}
+                    ErrorCode::GROUP_ID_NOT_FOUND => {
+                        if let Some(message) = group.error_message {
+                            not_found.insert(group.group_id, message);
+                        }
                     }
-                } else if ErrorCode(group.error_code) != ErrorCode::UNSUPPORTED_VERSION {
-                    let result = result(group.error_code, group.error_message.as_deref());
-                    groups.insert(group.group_id.clone(), result.map(|()| consumer_group(&coordinator, group)));
+                    _ => {
+                        let result = result(group.error_code, group.error_message.as_deref());
+                        groups.insert(group.group_id.clone(), result.map(|()| consumer_group(&coordinator, group)));
+                    }
                 }
             }
 

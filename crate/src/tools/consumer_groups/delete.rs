@@ -101,6 +101,12 @@ pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         }
     }
 
+    print_deleted_offsets(results, admin);
+    Ok(())
+}
+
+/// Prints a table with the result for each partition.
+fn print_deleted_offsets(results: PartitionResults<()>, admin: &mut Admin<'_>) {
     let mut rows = Vec::new();
     for (TopicPartition { topic, partition }, result) in results {
         let status = match result {
@@ -119,7 +125,6 @@ pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     rows.shared_sort_by_key(|row| row[..2].concat());
     let columns = [("TOPIC", Width::AtLeast(15)), ("PARTITION", Width::Fixed(10)), ("STATUS", Width::Fixed(15))];
     admin.console.println(format!("\n{}", spaced(&columns, &rows)));
-    Ok(())
 }
 
 fn offset_delete(

@@ -48,14 +48,17 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     Ok(())
 }
 
-/// Prints a remark about any state but Stable. Returns whether the group exists.
-fn report_state(id: &str, group: &Group, console: &mut Console) -> bool {
+/// Prints a remark about any state but Stable.
+fn report_state(id: &str, group: &Group, console: &mut Console) {
     match group.state.as_str() {
         "Dead" => print_error(console, &format!("Consumer group '{id}' does not exist.")),
         "Empty" => console.eprintln(format!("\nConsumer group '{id}' has no active members.")),
         "Stable" => {}
         _ => console.eprintln(format!("\nWarning: Consumer group '{id}' is rebalancing.")),
     }
+}
+
+fn exists(group: &Group) -> bool {
     group.state != "Dead"
 }
 
@@ -66,8 +69,11 @@ pub fn cell(value: Option<impl ToString>) -> String {
 /// Formats a table. Each column has its header, its width, and whether it is shown.
 pub fn table(columns: &[(&str, Width, bool)], mut rows: Vec<Vec<String>>) -> String {
     for row in &mut rows {
-        let mut shown = columns.iter().map(|(.., shown)| *shown);
-        row.retain(|_| shown.next() == Some(true));
+        let cells = std::mem::take(row).into_iter().zip(columns);
+        *row = cells
+            .filter(|(_, (.., is_shown))| *is_shown)
+            .map(|(cell, _)| cell)
+            .collect();
     }
 
     let shown: Vec<_> = columns
@@ -126,7 +132,8 @@ fn print_offsets(
         ("HOST", AtLeast(15), true),
         ("CLIENT-ID", Fixed(0), true),
     ];
-    if report_state(id, group, console) && !rows.is_empty() {
+    report_state(id, group, console);
+    if exists(group) && !rows.is_empty() {
         console.println(table(&columns, rows));
     }
 }
@@ -193,7 +200,8 @@ fn print_state(id: &str, group: &Group, verbose: bool, console: &mut Console) {
     let assignor = cell(Some(&group.assignor).filter(|assignor| !assignor.is_empty()));
     let row =
         row![id, coordinator, assignor, group.state, cell(group.epoch), cell(group.target_epoch), group.members.len()];
-    if report_state(id, group, console) {
+    report_state(id, group, console);
+    if exists(group) {
         console.println(table(&columns, vec![row]));
     }
 }

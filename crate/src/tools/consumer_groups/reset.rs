@@ -18,6 +18,10 @@ pub const SCENARIOS: [&str; 8] =
     ["to-offset", "to-datetime", "by-duration", "to-earliest", "to-latest", "to-current", "shift-by", "from-file"];
 pub const BOTH_MODES: &str = "Option [reset-offsets] only accepts one of [execute] and [dry-run]";
 
+const NO_LEADER: i32 = -1;
+/// The result of ListOffsets if no record has the timestamp or a later one.
+const NO_OFFSET: i64 = -1;
+
 /// The new offset of each partition.
 pub type Plan = BTreeMap<TopicPartition, i64>;
 
@@ -29,16 +33,19 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
     let mut rows = Vec::new();
     for (id, group) in hash_order(groups, |(id, _)| id) {
-        match group.map(|group| group.state) {
-            Ok(state) if state != "Empty" && state != "Dead" => {
-                let message = format!(
-                    "Assignments can only be reset if the group '{id}' is inactive, but the current state is {state}."
-                );
-                print_error(admin.console, &message);
-                continue;
-            }
-            Err(exception) if exception.class != "GroupIdNotFoundException" => return Err(unchecked(exception)),
-            _ => {}
+        let state = match group {
+            Ok(group) => group.state,
+            // A group that does not exist yet can be given offsets, like one in the state Dead.
+            Err(exception) if exception.class == "GroupIdNotFoundException" => "Dead".to_owned(),
+            Err(exception) => return Err(unchecked(exception)),
+        };
+        let is_inactive = state == "Empty" || state == "Dead";
+        if !is_inactive {
+            let message = format!(
+                "Assignments can only be reset if the group '{id}' is inactive, but the current state is {state}."
+            );
+            print_error(admin.console, &message);
+            continue;
         }
 
         let plan = plan(invocation, scenario, &id, admin)?;
@@ -228,18 +235,22 @@ pub fn scope(
         }
     }
 
-    // A partition that does not exist has no entry in `leaders`, and one without a leader has −1.
-    for (leader, class, problem) in [
-        (None, "UnknownTopicOrPartitionException", "do not exist"),
-        (Some(&-1), "LeaderNotAvailableException", "have no leader"),
-    ] {
-        let affected = partitions.iter().filter(|partition| leaders.get(partition) == leader);
-        let affected = join(affected.map(display), ",");
-        if !affected.is_empty() {
-            return Err(Exception::new(class, format!("The partitions \"{affected}\" {problem}")).into());
-        }
-    }
+    let missing = partitions.iter().filter(|partition| !leaders.contains_key(partition));
+    reject_partitions(missing.collect(), "UnknownTopicOrPartitionException", "do not exist")?;
+    let leaderless = partitions
+        .iter()
+        .filter(|partition| leaders.get(partition) == Some(&NO_LEADER));
+    reject_partitions(leaderless.collect(), "LeaderNotAvailableException", "have no leader")?;
     Ok(partitions.into_iter().collect())
+}
+
+/// Fails with an exception of this class that lists the partitions, unless there are none.
+fn reject_partitions(partitions: Vec<&TopicPartition>, class: &'static str, problem: &str) -> Step<()> {
+    if partitions.is_empty() {
+        return Ok(());
+    }
+    let names = join(partitions.into_iter().map(display), ",");
+    Err(Exception::new(class, format!("The partitions \"{names}\" {problem}")).into())
 }
 
 fn offsets(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
@@ -253,7 +264,9 @@ fn offsets(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>)
 /// The offset of each partition's first record from `timestamp` on, or else its log end offset.
 fn at_time(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
     let mut plan = offsets(partitions, timestamp, admin)?;
-    let without_record = partitions.iter().filter(|partition| plan.get(partition) == Some(&-1));
+    let without_record = partitions
+        .iter()
+        .filter(|partition| plan.get(partition) == Some(&NO_OFFSET));
     let without_record = hash_order(without_record.cloned(), |partition| partition);
 
     for TopicPartition { topic, partition } in &without_record {

@@ -96,26 +96,31 @@ fn metadata_record(value: &Bytes) -> Result<String, WireError> {
 
 /// The record's key and payload as JSON. As in Kafka, an error takes the place of the key.
 fn coordinator_record(coordinator: Coordinator, record: &Record<'_>) -> (String, Option<String>) {
-    let offset = record.offset;
-    let key = bytes(record.key);
-    let decoded = read_prefix(&key).and_then(|id| {
-        let Some(mut record_type) = coordinator.record_type(id) else {
-            return Ok((format!("Unknown record type {id} at offset {offset}, skipping."), None));
-        };
-        if (coordinator, id) == (Coordinator::Group, GROUP_METADATA) {
-            record_type.value = group_metadata;
-        }
+    decode_coordinator_record(coordinator, record)
+        .unwrap_or_else(|error| (format!("Error at offset {}, skipping. {error}", record.offset), None))
+}
 
-        let key = format!(r#"{{"type":"{id}","data":{}}}"#, (record_type.key)(&key)?);
-        let payload = match record.value.map(Bytes::copy_from_slice) {
-            Some(value) => {
-                format!(r#"{{"version":"{}","data":{}}}"#, read_prefix(&value)?, (record_type.value)(&value)?)
-            }
-            None => "<DELETE>".to_owned(),
-        };
-        Ok((key, Some(payload)))
-    });
-    decoded.unwrap_or_else(|error| (format!("Error at offset {offset}, skipping. {error}"), None))
+fn decode_coordinator_record(
+    coordinator: Coordinator,
+    record: &Record<'_>,
+) -> Result<(String, Option<String>), WireError> {
+    let key = bytes(record.key);
+    let id = read_prefix(&key)?;
+    let Some(mut record_type) = coordinator.record_type(id) else {
+        return Ok((format!("Unknown record type {id} at offset {}, skipping.", record.offset), None));
+    };
+    if (coordinator, id) == (Coordinator::Group, GROUP_METADATA) {
+        record_type.value = group_metadata;
+    }
+
+    let key = format!(r#"{{"type":"{id}","data":{}}}"#, (record_type.key)(&key)?);
+    let payload = match record.value.map(Bytes::copy_from_slice) {
+        Some(value) => {
+            format!(r#"{{"version":"{}","data":{}}}"#, read_prefix(&value)?, (record_type.value)(&value)?)
+        }
+        None => "<DELETE>".to_owned(),
+    };
+    Ok((key, Some(payload)))
 }
 
 /// A classic group, with the subscriptions and assignments of consumers decoded in place of their base64.
