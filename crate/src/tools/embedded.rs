@@ -67,22 +67,23 @@ impl Embedded {
     }
 
     pub fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
-        let note = |note, out: &mut Vec<Effect>| Outbox::new(at, out).note(Note::Tool(Box::new(note)));
+        let emit_note = |note, out: &mut Vec<Effect>| Outbox::new(at, out).note(Note::Tool(Box::new(note)));
 
         if let Some(creation) = self.creation.take() {
-            note(creation, out);
+            emit_note(creation, out);
         }
         if let Input::Command(call, Command::Send(record)) = &input {
             let ProducerRecord { topic, key, value, partition, .. } = ProducerRecord::clone(record);
-            note(ToolNote::Sent { call: *call, topic, key, value, partition }, out);
+            emit_note(ToolNote::Sent { call: *call, topic, key, value, partition }, out);
         }
 
-        let first = out.len();
+        let first_new_effect = out.len();
         self.client.handle(at, input, out);
 
+        // Move the client's replies from `out` to the tool's queue.
         let mut polled = 0;
         let mut notes = Vec::new();
-        for effect in out.extract_if(first.., |effect| matches!(effect.kind, EffectKind::Reply(..))) {
+        for effect in out.extract_if(first_new_effect.., |effect| matches!(effect.kind, EffectKind::Reply(..))) {
             let EffectKind::Reply(call, reply) = effect.kind else { continue };
             match &reply {
                 Reply::Polled { records, .. } | Reply::Acquired { records, .. } if !records.is_empty() => {
@@ -103,8 +104,8 @@ impl Embedded {
             self.received += u64::from(polled);
             Outbox::new(at, out).emit(EffectKind::Note(Note::RecordsPolled { records: polled }));
         }
-        for tool_note in notes {
-            note(tool_note, out);
+        for note in notes {
+            emit_note(note, out);
         }
     }
 

@@ -30,8 +30,13 @@ pub const USAGE: Usage = Usage {
 const TIMES: [&str; 6] =
     ["latest", "earliest", "max-timestamp", "earliest-local", "latest-tiered", "earliest-pending-upload"];
 
+const ALL_PARTITIONS: Range<i32> = 0..i32::MAX;
+
 /// Selects a range of partitions in the topics that match.
-type Rule = (TopicFilter, Range<i32>);
+struct Rule {
+    topics: TopicFilter,
+    partitions: Range<i32>,
+}
 
 fn error(message: &str) -> Stop {
     Stop::error(format!("Error occurred: {message}"))
@@ -52,12 +57,12 @@ fn print_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             continue;
         }
 
-        let matching: Vec<_> = rules
-            .iter()
-            .filter(|(filter, _)| filter.matches(&topic.name))
-            .collect();
+        let matching: Vec<_> = rules.iter().filter(|rule| rule.topics.matches(&topic.name)).collect();
         for partition in topic.topic_partitions() {
-            if matching.iter().any(|(_, range)| range.contains(&partition.partition)) {
+            if matching
+                .iter()
+                .any(|rule| rule.partitions.contains(&partition.partition))
+            {
                 partitions.push(partition);
             }
         }
@@ -104,36 +109,43 @@ fn timestamp(options: &Options) -> Step<i64> {
 
 fn rules(options: &Options) -> Step<Vec<Rule>> {
     let topic = options.value("topic");
-    match (options.value("topic-partitions"), options.value("partitions")) {
-        (Some(rules), None) if topic.is_none() => rules.split(',').map(rule).collect(),
-        (Some(_), _) => Err(error("--topic-partitions cannot be used with --topic or --partitions")),
-        (None, None | Some("")) => Ok(vec![(TopicFilter::new(topic)?, 0..i32::MAX)]),
-        (None, Some(list)) => {
-            let invalid = || {
-                error(&format!(
-                    "--partitions expects a comma separated list of numeric partition ids, but received: {list}"
-                ))
-            };
-            list.split(',')
-                .map(|index| Ok((TopicFilter::new(topic)?, single(index).ok_or_else(invalid)?)))
-                .collect()
+    let partitions = options.value("partitions");
+    if let Some(list) = options.value("topic-partitions") {
+        if topic.is_some() || partitions.is_some() {
+            return Err(error("--topic-partitions cannot be used with --topic or --partitions"));
         }
+        return list.split(',').map(parse_rule).collect();
     }
+
+    let list = partitions.unwrap_or_default();
+    if list.is_empty() {
+        return Ok(vec![Rule { topics: TopicFilter::new(topic)?, partitions: ALL_PARTITIONS }]);
+    }
+
+    let invalid = || {
+        error(&format!("--partitions expects a comma separated list of numeric partition ids, but received: {list}"))
+    };
+    let mut rules = Vec::new();
+    for index in list.split(',') {
+        rules.push(Rule { topics: TopicFilter::new(topic)?, partitions: single_partition(index).ok_or_else(invalid)? });
+    }
+    Ok(rules)
 }
 
-fn single(index: &str) -> Option<Range<i32>> {
+fn single_partition(index: &str) -> Option<Range<i32>> {
     index.parse().ok().map(|index: i32| index..index.saturating_add(1))
 }
 
 /// Parses `TOPIC`, `TOPIC:N` or `TOPIC:FROM-TO`. Each part may be empty, and `TO` is exclusive.
-fn rule(text: &str) -> Step<Rule> {
+fn parse_rule(text: &str) -> Step<Rule> {
     let (topic, partitions) = text.split_once(':').unwrap_or((text, ""));
     let bound = |text: &str, default| if text.is_empty() { Some(default) } else { text.parse().ok() };
     let range = match partitions.split_once('-') {
         Some((from, to)) => bound(from, 0).zip(bound(to, i32::MAX)).map(|(from, to)| from..to),
-        None if partitions.is_empty() => Some(0..i32::MAX),
-        None => single(partitions),
+        None if partitions.is_empty() => Some(ALL_PARTITIONS),
+        None => single_partition(partitions),
     };
     let range = range.ok_or_else(|| error(&format!("Invalid rule specification: {text}")))?;
-    Ok((TopicFilter::new(Some(topic).filter(|topic| !topic.is_empty()))?, range))
+    let topics = TopicFilter::new(Some(topic).filter(|topic| !topic.is_empty()))?;
+    Ok(Rule { topics, partitions: range })
 }

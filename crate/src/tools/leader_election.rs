@@ -9,7 +9,7 @@ use super::table::join;
 use crate::client::topics::display;
 use crate::node::TopicPartition;
 use crate::wire::ErrorCode;
-use crate::wire::messages::elect_leaders::ElectLeadersResponse;
+use crate::wire::messages::elect_leaders::{ElectLeadersResponse, PartitionResult};
 
 pub const USAGE: Usage = Usage {
     name: "leader-election",
@@ -68,9 +68,16 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         Ok(results)
     })?;
 
+    report(&results, &type_name, admin)
+}
+
+/// Prints the results: first the successes, then the failures. Fails if there is a failure.
+fn report(results: &[(TopicPartition, PartitionResult)], type_name: &str, admin: &mut Admin<'_>) -> Step<()> {
     let results_with = |test: &dyn Fn(ErrorCode) -> bool| {
-        hash_order(results.iter().filter(|(_, entry)| test(ErrorCode(entry.error_code))), |(partition, _)| partition)
+        let matching = results.iter().filter(|(_, entry)| test(ErrorCode(entry.error_code)));
+        hash_order(matching, |(partition, _)| partition)
     };
+
     let elected = format!("Successfully completed leader election ({type_name})");
     let successes = [(ErrorCode::NONE, &*elected), (ErrorCode::ELECTION_NOT_NEEDED, "Valid replica already elected")];
     for (code, text) in successes {

@@ -1,12 +1,12 @@
 //! kafka-log-dirs (LogDirsCommand).
 
-use super::admin::{Admin, result};
+use super::admin::{self, Admin};
 use super::console::{Invocation, Step, Stop};
 use super::java::{self, hash_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Usage};
 use super::partitions_json::quoted;
 use super::table::join;
-use crate::client::topics::display;
+use crate::client::topics::display as partition_name;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeSet;
 use crate::wire::messages::administration::log_dirs::DescribeLogDirsResult;
@@ -88,14 +88,14 @@ fn directory_json(directory: &DescribeLogDirsResult, topics: &[&str]) -> String 
         .map(|(partition, log)| {
             format!(
                 r#"{{"partition":{},"size":{},"offsetLag":{},"isFuture":{}}}"#,
-                quoted(&display(&partition)),
+                quoted(&partition_name(&partition)),
                 log.partition_size,
                 log.offset_lag,
                 log.is_future_key
             )
         });
 
-    let error = match result(directory.error_code, None) {
+    let error = match admin::result(directory.error_code, None) {
         Ok(()) => "null".to_owned(),
         Err(exception) => quoted(&java::class_name(&exception)),
     };

@@ -23,16 +23,16 @@ pub const USAGE: Usage = Usage {
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     options.subcommand.ok_or("Missing command: describe")?;
-    // `among` returns the given flags in the order of its argument, on which these patterns rely.
-    match options.among(&["status", "replication", "human-readable"])[..] {
-        [] | ["human-readable"] => {
-            return Err("One of --status or --replication must be specified with describe sub-command".into());
-        }
-        ["status", "replication", ..] => {
-            return Err("Only one of --status or --replication should be specified with describe sub-command".into());
-        }
-        ["status", _] => return Err("The option --human-readable is only supported along with --replication".into()),
-        _ => {}
+    let shows_status = options.has("status");
+    let shows_replication = options.has("replication");
+    if !shows_status && !shows_replication {
+        return Err("One of --status or --replication must be specified with describe sub-command".into());
+    }
+    if shows_status && shows_replication {
+        return Err("Only one of --status or --replication should be specified with describe sub-command".into());
+    }
+    if shows_status && options.has("human-readable") {
+        return Err("The option --human-readable is only supported along with --replication".into());
     }
 
     let (cluster_id, response) = admin.call("describeMetadataQuorum", |attempt| {
@@ -59,7 +59,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         .zip(leader)
         .ok_or_else(|| Stop::error("The quorum has no leader.".to_owned()))?;
 
-    let text = if options.has("status") {
+    let text = if shows_status {
         status(&cluster_id, quorum, leader, &response.nodes)
     } else {
         replication(quorum, leader, options.has("human-readable").then_some(admin.console.wall_ms))
@@ -75,12 +75,7 @@ fn status(cluster_id: &str, quorum: &PartitionData, leader: &ReplicaState, nodes
         .min_by_key(|voter| voter.log_end_offset)
         .unwrap_or(leader);
     let lag = leader.log_end_offset.saturating_sub(slowest.log_end_offset);
-    let lag_ms = match (leader.last_caught_up_timestamp, slowest.last_caught_up_timestamp) {
-        _ if slowest.replica_id == leader.replica_id => 0,
-        // A timestamp of −1 is unknown.
-        (-1, _) | (_, -1) => -1,
-        (leader, slowest) => leader.saturating_sub(slowest),
-    };
+    let lag_ms = lag_ms(leader, slowest);
 
     let replicas = |replicas: &[ReplicaState]| {
         format!("[{}]", join(replicas.iter().map(|replica| replica_json(replica, nodes)), ", "))
@@ -96,6 +91,21 @@ fn status(cluster_id: &str, quorum: &PartitionData, leader: &ReplicaState, nodes
         ("CurrentObservers:", replicas(&quorum.observers)),
     ];
     join(lines.map(|(label, value)| format!("{label:24}{value}")), "\n")
+}
+
+/// How long before the leader the voter was last caught up.
+fn lag_ms(leader: &ReplicaState, voter: &ReplicaState) -> i64 {
+    const UNKNOWN: i64 = -1;
+
+    if voter.replica_id == leader.replica_id {
+        0
+    } else if leader.last_caught_up_timestamp == UNKNOWN || voter.last_caught_up_timestamp == UNKNOWN {
+        UNKNOWN
+    } else {
+        leader
+            .last_caught_up_timestamp
+            .saturating_sub(voter.last_caught_up_timestamp)
+    }
 }
 
 fn replica_json(replica: &ReplicaState, nodes: &[Node]) -> String {

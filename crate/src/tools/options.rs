@@ -30,6 +30,18 @@ impl Flag {
     pub fn placeholder(&self) -> &'static str {
         self.1
     }
+
+    fn is_switch(&self) -> bool {
+        self.placeholder().is_empty()
+    }
+
+    fn has_optional_value(&self) -> bool {
+        self.placeholder().starts_with('[')
+    }
+
+    fn is_repeatable(&self) -> bool {
+        self.placeholder().ends_with("...")
+    }
 }
 
 pub const BOOTSTRAP_SERVER: Flag = Flag("bootstrap-server", "HOST:PORT", "The brokers to connect to. Required.");
@@ -170,24 +182,32 @@ impl Options {
                 Some((name, value)) => (name, Some(value)),
                 None => (word, None),
             };
-            let flag @ Flag(name, placeholder, _) = usage.find(name)?;
-            let value = match (attached, *placeholder) {
-                (Some(_), "") => return Err(Message::verbatim(format!("Option {name} does not take an argument"))),
-                (Some(value), _) => Some(value.to_owned()),
-                (None, "") => None,
-                (None, optional) if optional.starts_with('[') => args.next_if(|next| !next.starts_with('-')).cloned(),
-                (None, _) if let Some(next) = args.next() => Some(next.clone()),
-                (None, _) => return Err(Message::verbatim(format!("Option {name} requires an argument"))),
+            let flag = usage.find(name)?;
+            let name = flag.name();
+            let value = if flag.is_switch() {
+                if attached.is_some() {
+                    return Err(Message::verbatim(format!("Option {name} does not take an argument")));
+                }
+                None
+            } else if let Some(attached) = attached {
+                Some(attached.to_owned())
+            } else if flag.has_optional_value() {
+                args.next_if(|next| !next.starts_with('-')).cloned()
+            } else {
+                let next = args
+                    .next()
+                    .ok_or_else(|| Message::verbatim(format!("Option {name} requires an argument")))?;
+                Some(next.clone())
             };
 
-            if value.is_some() && options.has(name) && !placeholder.ends_with("...") {
+            if value.is_some() && options.has(name) && !flag.is_repeatable() {
                 return Err(Message::verbatim(format!(
                     "Found multiple arguments for option {name}, but you asked for only one"
                 )));
             }
             options.given.push((flag, value));
 
-            while *placeholder == PAIRS
+            while flag.placeholder() == PAIRS
                 && let Some(pair) = args.next_if(|next| !next.starts_with('-'))
             {
                 options.given.push((flag, Some(pair.clone())));

@@ -44,7 +44,7 @@ pub struct Tool {
     interrupted: bool,
     activity: Box<ToolActivity>,
     /// A note on pasted characters in the arguments or files. It is printed if the tool fails.
-    note: Option<Message>,
+    pasted_note: Option<Message>,
     /// The remarks of the latest input, each with the index of its output.
     remarks: Vec<(usize, Remark)>,
     connecting: BTreeMap<ConnectToken, Address>,
@@ -54,14 +54,14 @@ pub struct Tool {
 impl Tool {
     /// Creates the tool without checking the arguments. Errors in them are printed when it starts.
     pub fn new(kind: ToolKind, args: &[String], environment: Environment) -> Tool {
-        let note = note_on_arguments(args).or_else(|| note_on_files(&environment));
+        let pasted_note = note_on_arguments(args).or_else(|| note_on_files(&environment));
         let state = State::New { args: args.to_vec(), environment };
         Tool {
             kind,
             state,
             interrupted: false,
             activity: Box::default(),
-            note,
+            pasted_note,
             remarks: Vec::new(),
             connecting: BTreeMap::new(),
             connections: BTreeSet::new(),
@@ -105,7 +105,7 @@ impl Tool {
         }
     }
 
-    /// Its producer or consumer.
+    /// The tool's producer or consumer.
     pub(crate) fn client(&self) -> Option<&Client> {
         Some(&self.embedded()?.client)
     }
@@ -233,33 +233,38 @@ impl Tool {
 
     /// Keeps track of the connections, and warns of a failed one. `unreachable` is the result of `track_input`.
     fn track_effect(&mut self, effect: &EffectKind, unreachable: Option<&Address>, console: &mut Console) {
-        match (effect, unreachable) {
-            (EffectKind::Connect { token, address }, _) => {
+        match effect {
+            EffectKind::Connect { token, address } => {
                 self.connecting.insert(*token, address.clone());
             }
-            (EffectKind::Close(conn), _) => {
+            EffectKind::Close(conn) => {
                 self.connections.remove(conn);
             }
-            (EffectKind::Note(Note::ConnectionFailed { .. }), Some(Address { host, port }))
-                if self.kind == ToolKind::Kcat =>
-            {
-                console.eprintln(format!("% ERROR: Local: Broker transport failure: Connect to {host}:{port} failed"));
-            }
-            (EffectKind::Note(Note::ConnectionFailed { node_id, .. }), Some(Address { host, port })) => {
-                let client = match self.kind {
-                    ToolKind::ConsoleProducer | ToolKind::ProducerPerfTest => "Producer",
-                    ToolKind::ConsoleConsumer | ToolKind::ConsumerPerfTest => "Consumer",
-                    ToolKind::ConsoleShareConsumer => "ShareConsumer",
-                    _ => "AdminClient",
-                };
-                let message = format!(
-                    "[{client}] Connection to node {node_id} ({host}:{port}) could not be established. Node may not be \
-                     available."
-                );
-                console.log("WARN", "clients.NetworkClient", message);
+            EffectKind::Note(Note::ConnectionFailed { node_id, .. }) => {
+                if let Some(address) = unreachable {
+                    self.warn_of_failed_connection(*node_id, address, console);
+                }
             }
             _ => {}
         }
+    }
+
+    fn warn_of_failed_connection(&self, node_id: i32, Address { host, port }: &Address, console: &mut Console) {
+        if self.kind == ToolKind::Kcat {
+            console.eprintln(format!("% ERROR: Local: Broker transport failure: Connect to {host}:{port} failed"));
+            return;
+        }
+
+        let client = match self.kind {
+            ToolKind::ConsoleProducer | ToolKind::ProducerPerfTest => "Producer",
+            ToolKind::ConsoleConsumer | ToolKind::ConsumerPerfTest => "Consumer",
+            ToolKind::ConsoleShareConsumer => "ShareConsumer",
+            _ => "AdminClient",
+        };
+        let message = format!(
+            "[{client}] Connection to node {node_id} ({host}:{port}) could not be established. Node may not be available."
+        );
+        console.log("WARN", "clients.NetworkClient", message);
     }
 }
 
@@ -324,7 +329,7 @@ impl Node for Tool {
         if let Some(code) = console.take_exit() {
             // The exit was taken out of the output, so the note on pasted characters can be printed before it.
             if code == 1
-                && let Some(note) = self.note.take()
+                && let Some(note) = self.pasted_note.take()
             {
                 console.remark(Remark::Error(note));
             }

@@ -168,7 +168,7 @@ struct FirstAttempts {
     records: VecDeque<(SentRecord, Origin)>,
     /// How many records have ever been added. A record's *ordinal* is this count just after it was added.
     added_count: u64,
-    /// For each content in `records`, the ordinal of the newest record that has it.
+    /// The ordinal of the newest record with each content that occurs in `records`.
     newest_ordinals: BTreeMap<Content, u64>,
     /// The origin of the record that was evicted last.
     last_evicted: Option<Origin>,

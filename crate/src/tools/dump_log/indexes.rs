@@ -14,6 +14,21 @@ const OFFSET_ENTRY_BYTES: usize = 8;
 const TIME_ENTRY_BYTES: usize = 12;
 const TXN_ENTRY_BYTES: usize = 34;
 
+/// Where the relative offset is in an entry of the offset index, and in one of the time index.
+const OFFSET_ENTRY_OFFSET_AT: usize = 0;
+const TIME_ENTRY_OFFSET_AT: usize = 8;
+
+/// The batch of the segment that an entry of the time index is compared with.
+struct IndexedBatch {
+    last_offset: i64,
+    /// The largest timestamp of its records.
+    max_timestamp: i64,
+}
+
+impl IndexedBatch {
+    const NOT_FOUND: IndexedBatch = IndexedBatch { last_offset: -1, max_timestamp: NO_TIMESTAMP };
+}
+
 /// An offset or time index, with the segment that its entries are checked against.
 pub(super) struct Index {
     pub file: Input,
@@ -65,7 +80,7 @@ impl Index {
             return out.line(format_args!("{} is empty.", self.file.path));
         }
         if options.index_sanity_check {
-            return self.check_sanity::<OFFSET_ENTRY_BYTES>(0, out);
+            return self.check_sanity::<OFFSET_ENTRY_BYTES>(OFFSET_ENTRY_OFFSET_AT, out);
         }
         if self.is_unused::<OFFSET_ENTRY_BYTES>()? {
             return out.line(format_args!("{} is empty.", self.file.path));
@@ -73,7 +88,7 @@ impl Index {
 
         for slot in 0.. {
             let Some(entry) = self.file.entry::<OFFSET_ENTRY_BYTES>(slot)? else { break };
-            let offset = self.offset(&entry, 0);
+            let offset = self.offset(&entry, OFFSET_ENTRY_OFFSET_AT);
             let position = u32::from_be_bytes(field(&entry, 4));
             // The index of an active segment is preallocated with zeros, so a later entry with the base offset is its
             // end.
@@ -98,7 +113,7 @@ impl Index {
 
     pub fn dump_timestamps(mut self, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
         if options.index_sanity_check {
-            return self.check_sanity::<TIME_ENTRY_BYTES>(8, out);
+            return self.check_sanity::<TIME_ENTRY_BYTES>(TIME_ENTRY_OFFSET_AT, out);
         }
         if self.is_unused::<TIME_ENTRY_BYTES>()? {
             return out.line(format_args!("{} is empty.", self.file.path));
@@ -111,7 +126,7 @@ impl Index {
         for slot in 0.. {
             let Some(entry) = self.file.entry::<TIME_ENTRY_BYTES>(slot)? else { break };
             let timestamp = i64::from_be_bytes(field(&entry, 0));
-            let offset = self.offset(&entry, 8);
+            let offset = self.offset(&entry, TIME_ENTRY_OFFSET_AT);
             // The preallocated zeros begin here, as in the offset index.
             if offset == self.base_offset && slot > 0 {
                 break;
@@ -121,7 +136,8 @@ impl Index {
             if offset < previous_offset {
                 position = 0;
             }
-            let (log_offset, log_timestamp) = self.find(offset, &mut position)?;
+            let IndexedBatch { last_offset: log_offset, max_timestamp: log_timestamp } =
+                self.advance_to(offset, &mut position)?;
             if log_offset != offset {
                 let line = format!("Indexed offset: {offset}, found log offset: {log_offset}");
                 out.note(Finding::IndexedOffsetNotFound, &path, line)?;
@@ -146,9 +162,8 @@ impl Index {
         Ok(())
     }
 
-    /// Advances to the first batch that reaches `offset`. Returns its last offset and the largest timestamp of its
-    /// records, or -1 for both.
-    fn find(&mut self, offset: i64, position: &mut u64) -> Result<(i64, i64), Failure> {
+    /// Advances `position` to the first batch that reaches `offset`.
+    fn advance_to(&mut self, offset: i64, position: &mut u64) -> Result<IndexedBatch, Failure> {
         let path = self.log.path.clone();
         while let Some(batch) = self.log.batch(*position)? {
             if batch.last_offset() >= offset {
@@ -157,11 +172,11 @@ impl Index {
                     largest = largest.max(record.timestamp);
                     Ok(())
                 })?;
-                return Ok((batch.last_offset(), largest));
+                return Ok(IndexedBatch { last_offset: batch.last_offset(), max_timestamp: largest });
             }
             *position += batch.size_in_bytes();
         }
-        Ok((-1, NO_TIMESTAMP))
+        Ok(IndexedBatch::NOT_FOUND)
     }
 }
 

@@ -97,7 +97,7 @@ fn dump_file(path: &str, options: &Options, files: &mut dyn Files, out: &mut Out
     let name = file_name(stem);
     let base_offset = name.split('.').next().and_then(|digits| digits.parse::<i64>().ok());
 
-    let index = |files: &mut dyn Files| {
+    let open_index = |files: &mut dyn Files| {
         let misnamed =
             || Failure::Error(format!("{path}: an index must be named after the base offset of its segment"));
         let file = Input::open(files, path)?;
@@ -123,8 +123,8 @@ fn dump_file(path: &str, options: &Options, files: &mut dyn Files, out: &mut Out
             }
             batches::dump(file, options, out)
         }
-        "index" => index(files)?.dump_offsets(options, out),
-        "timeindex" => index(files)?.dump_timestamps(options, out),
+        "index" => open_index(files)?.dump_offsets(options, out),
+        "timeindex" => open_index(files)?.dump_timestamps(options, out),
         "txnindex" => indexes::dump_aborted_transactions(Input::open(files, path)?, out),
         "snapshot" => indexes::dump_producer_snapshot(Input::open(files, path)?, out),
         "deleted" | "cleaned" | "swap" => {

@@ -50,22 +50,24 @@ impl Arguments {
         let mut parsed = Arguments::default();
         let mut args = args.iter();
         while let Some(arg) = args.next() {
-            // One leading dash is removed here, so the first two arms are for `--help` and `--`.
-            let mut letters = match arg.strip_prefix('-') {
-                Some("-help") => "h".chars(),
-                Some("-") => {
-                    parsed.operands.extend(args.by_ref().cloned());
-                    break;
-                }
-                Some(long) if long.starts_with('-') => return Err(unknown(message!("kcat-no-long-option", arg))),
-                Some(letters) if !letters.is_empty() => letters.chars(),
-                _ => {
-                    parsed.operands.push(arg.clone());
-                    continue;
-                }
+            if arg == "--" {
+                parsed.operands.extend(args.by_ref().cloned());
+                break;
+            }
+            if arg == "--help" {
+                parsed.options.push(('h', String::new()));
+                continue;
+            }
+            if arg.starts_with("--") {
+                return Err(unknown(message!("kcat-no-long-option", arg)));
+            }
+            let Some(letters) = arg.strip_prefix('-').filter(|letters| !letters.is_empty()) else {
+                parsed.operands.push(arg.clone());
+                continue;
             };
 
             // Options can be joined, and a value can be attached: `-Cqtorders` is `-C -q -t orders`.
+            let mut letters = letters.chars();
             while let Some(letter) = letters.next() {
                 if WITH_VALUE.contains(letter) {
                     let attached = letters.as_str();

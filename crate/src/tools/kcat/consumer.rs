@@ -4,6 +4,8 @@
 //! subscribes, gets the end offsets, seeks as -o says, and polls. The calls between two polls are kept on a stack,
 //! `planned`.
 
+use std::ops::RangeInclusive;
+
 use super::arguments::{Arguments, Mode};
 use super::config::set_default;
 use super::{error, format, metadata};
@@ -221,26 +223,10 @@ impl Consumer {
                 .inform(console, "Waiting for group rebalance".to_owned());
         }
 
-        let wanted = self.arguments.partition()?;
         let mut partitions = Vec::new();
+        let wanted = self.arguments.partition()?;
         for topic in &self.topics {
-            let last = self.partitions_of(topic).len() as i32 - 1;
-            let is_missing = last < 0;
-            if is_missing {
-                let why = metadata::error_text(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
-                return Err(error(match self.group {
-                    Some(_) => format!("Topic {topic} [0] error: Subscribed topic not available: {topic}: {why}"),
-                    None => format!("Topic {topic} error: {why}"),
-                }));
-            }
-
-            if let Some(index) = wanted.filter(|index| !(0..=last).contains(index)) {
-                return Err(error(format!(
-                    "Topic {topic} (with partitions 0..{last}): partition {index} does not exist"
-                )));
-            }
-            // The partition of -p, or else all.
-            for partition in wanted.unwrap_or(0)..=wanted.unwrap_or(last) {
+            for partition in self.selected_partitions(topic, wanted)? {
                 partitions.push(TopicPartition { topic: topic.clone(), partition });
             }
         }
@@ -256,7 +242,30 @@ impl Consumer {
         Ok(())
     }
 
+    /// The partition of -p, which is `wanted`, or else all of the topic's. Fails if the topic or the partition does not
+    /// exist.
+    fn selected_partitions(&self, topic: &str, wanted: Option<i32>) -> Step<RangeInclusive<i32>> {
+        let count = self.partitions_of(topic).len() as i32;
+        if count == 0 {
+            let why = metadata::error_text(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
+            return Err(error(match self.group {
+                Some(_) => format!("Topic {topic} [0] error: Subscribed topic not available: {topic}: {why}"),
+                None => format!("Topic {topic} error: {why}"),
+            }));
+        }
+
+        let last = count - 1;
+        match wanted {
+            None => Ok(0..=last),
+            Some(index) if (0..=last).contains(&index) => Ok(index..=index),
+            Some(index) => {
+                Err(error(format!("Topic {topic} (with partitions 0..{last}): partition {index} does not exist")))
+            }
+        }
+    }
+
     fn on_reply(&mut self, call: CallId, reply: Reply, console: &mut Console) -> Step<()> {
+        // The planned command that this is the reply to. A poll or the closing call has none.
         let command = self
             .current
             .take_if(|(current, _)| *current == call)
@@ -276,18 +285,8 @@ impl Consumer {
                 self.is_polling = false;
                 self.print(&records, &batches, console)?;
             }
-            (Some(Command::EndOffsets { .. }), Reply::Offsets(ends)) => self.on_assigned(ends),
-            // The reply to BeginningOffsets or OffsetsForTimes.
-            (_, Reply::Offsets(offsets)) => {
-                for (partition, mut offset) in offsets {
-                    let assigned = self.assigned.iter().find(|assigned| assigned.partition == partition);
-                    if let (Start::BeforeEnd(count), Some(assigned)) = (self.start, assigned) {
-                        offset = offset.max(assigned.end.saturating_sub(count));
-                    }
-                    self.planned
-                        .push(Command::Seek { partition, to: SeekTo::Offset(offset) });
-                }
-            }
+            (Some(Command::EndOffsets { .. }), Reply::Offsets(ends)) => self.on_end_offsets(ends),
+            (_, Reply::Offsets(starts)) => self.on_start_offsets(starts),
             (Some(Command::Position { partition }), Reply::Offset(offset)) => {
                 self.report_end(&partition, offset, console)
             }
@@ -313,30 +312,46 @@ impl Consumer {
         self.planned.push(Command::GroupMetadata);
     }
 
-    /// Plans the seeks for -o.
-    fn on_assigned(&mut self, ends: Vec<(TopicPartition, i64)>) {
+    /// Plans the seeks that have waited for the reply to BeginningOffsets or OffsetsForTimes.
+    fn on_start_offsets(&mut self, starts: Vec<(TopicPartition, i64)>) {
+        for (partition, mut offset) in starts {
+            if let Start::BeforeEnd(count) = self.start
+                && let Some(assigned) = self.assigned.iter().find(|assigned| assigned.partition == partition)
+            {
+                offset = offset.max(assigned.end.saturating_sub(count));
+            }
+            self.planned
+                .push(Command::Seek { partition, to: SeekTo::Offset(offset) });
+        }
+    }
+
+    /// Records the assigned partitions with their end offsets, and plans the seeks for -o.
+    fn on_end_offsets(&mut self, ends: Vec<(TopicPartition, i64)>) {
         for (partition, end) in ends {
             self.assigned
                 .push(Assigned { partition: partition.clone(), end, reported: None, has_records: false });
-            let to = match self.start {
-                Start::Stored => continue,
-                Start::Beginning => SeekTo::Beginning,
-                Start::Offset(offset) => SeekTo::Offset(offset),
-                Start::BeforeEnd(0) => SeekTo::Offset(end),
-                // The seek follows the reply, so that it does not go before the start of the log.
-                Start::BeforeEnd(_) => {
-                    self.planned
-                        .push(Command::BeginningOffsets { partitions: vec![partition] });
-                    continue;
-                }
-                Start::Time(time) => {
-                    // The seek to the end runs first. It stands if no record is as recent as `time`.
-                    self.planned
-                        .push(Command::OffsetsForTimes { timestamps: vec![(partition.clone(), time)] });
-                    SeekTo::Offset(end)
-                }
-            };
-            self.planned.push(Command::Seek { partition, to });
+            self.plan_seek(partition, end);
+        }
+    }
+
+    /// Plans the calls that move a partition's position to where -o says. `end` is the partition's end offset.
+    fn plan_seek(&mut self, partition: TopicPartition, end: i64) {
+        let seek = |to| Command::Seek { partition: partition.clone(), to };
+        match self.start {
+            Start::Stored => {}
+            Start::Beginning => self.planned.push(seek(SeekTo::Beginning)),
+            Start::Offset(offset) => self.planned.push(seek(SeekTo::Offset(offset))),
+            Start::BeforeEnd(0) => self.planned.push(seek(SeekTo::Offset(end))),
+            // The seek waits for the reply, so that it does not go before the start of the log.
+            Start::BeforeEnd(_) => self
+                .planned
+                .push(Command::BeginningOffsets { partitions: vec![partition] }),
+            Start::Time(time) => {
+                // The seek to the end is made first. It remains in effect if no record is as recent as `time`.
+                self.planned
+                    .push(Command::OffsetsForTimes { timestamps: vec![(partition.clone(), time)] });
+                self.planned.push(seek(SeekTo::Offset(end)));
+            }
         }
     }
 

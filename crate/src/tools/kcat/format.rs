@@ -15,8 +15,14 @@ pub fn text(arguments: &Arguments, record: &ConsumerRecord) -> Step<Vec<u8>> {
     let value = record.value.as_deref();
 
     let Some(mut format) = arguments.value('f') else {
-        let key = arguments.bytes('K').map(|delimiter| [shown(key), delimiter].concat());
-        return Ok([key.unwrap_or_default(), shown(value), delimiter(arguments)].concat());
+        let mut line = Vec::new();
+        if let Some(key_delimiter) = arguments.bytes('K') {
+            line.extend(shown(key));
+            line.extend(key_delimiter);
+        }
+        line.extend(shown(value));
+        line.extend(delimiter(arguments));
+        return Ok(line);
     };
 
     let number = |number: i64| number.to_string().into_bytes();

@@ -27,7 +27,7 @@ pub struct Producer {
     has_input_ended: bool,
     records_left: u64,
     /// The topic's partition count, once it is known.
-    partitions: Option<i32>,
+    partition_count: Option<i32>,
     /// The call that the next one waits for.
     waiting: Option<CallId>,
     is_closing: bool,
@@ -80,7 +80,7 @@ impl Producer {
             input: input.map(|text| copy(text)).unwrap_or_default(),
             has_input_ended: input.is_some(),
             records_left: arguments.count()?,
-            partitions: None,
+            partition_count: None,
             waiting: None,
             is_closing: false,
             exit_code: 0,
@@ -104,23 +104,29 @@ impl Producer {
         }
 
         loop {
-            if self.waiting.is_none() {
-                self.waiting = self.next_command(console).map(|command| self.client.call(command));
+            if self.waiting.is_none()
+                && let Some(command) = self.next_command(console)
+            {
+                self.waiting = Some(self.client.call(command));
             }
+
             let Some((call, reply)) = self.client.next_reply(at, out) else { return };
-            let was_awaited = self.waiting.take_if(|waiting| *waiting == call).is_some();
+            let was_awaited = self.waiting == Some(call);
+            if was_awaited {
+                self.waiting = None;
+            }
             if was_awaited && self.is_closing {
                 console.exit(self.exit_code);
                 return;
             }
 
             match reply {
-                Reply::Partitions(count) => self.partitions = Some(count),
+                Reply::Partitions(count) => self.partition_count = Some(count),
                 Reply::Failed(exception) | Reply::Threw(exception) => {
                     let is_timeout = exception.class == "TimeoutException";
                     self.fail(if is_timeout { "Local: Message timed out" } else { &exception.message }, console);
                     // If even the lookup of the partition count has failed, no record can be sent.
-                    if self.partitions.is_none() {
+                    if self.partition_count.is_none() {
                         self.records_left = 0;
                     }
                 }
@@ -133,7 +139,7 @@ impl Producer {
     /// input.
     fn next_command(&mut self, console: &mut Console) -> Option<Command> {
         while self.records_left > 0 && !self.input.is_empty() {
-            let Some(count) = self.partitions else {
+            let Some(count) = self.partition_count else {
                 return Some(Command::PartitionsFor { topic: self.template.topic.clone() });
             };
             let (message, rest) = match split(&self.input, &self.delimiter) {
@@ -161,7 +167,7 @@ impl Producer {
         self.is_closing.then_some(Command::Shutdown)
     }
 
-    fn record(&self, message: Bytes, partitions: i32) -> ProducerRecord {
+    fn record(&self, message: Bytes, partition_count: i32) -> ProducerRecord {
         let mut record = self.template.clone();
         let unless_null = |bytes: Bytes| if bytes.is_empty() && self.empty_is_null { None } else { Some(bytes) };
         if let Some(delimiter) = &self.key_delimiter
@@ -177,7 +183,7 @@ impl Producer {
             && let Some(key) = &record.key
             && !key.is_empty()
         {
-            let hashed = crc32(key).checked_rem(partitions.unsigned_abs());
+            let hashed = crc32(key).checked_rem(partition_count.unsigned_abs());
             record.partition = record.partition.or(hashed.map(u32::cast_signed));
         }
         record

@@ -205,7 +205,12 @@ impl ConsumerPerfTest {
             return;
         }
 
-        if !is_complete {
+        self.finish(now, console);
+    }
+
+    /// Prints the summary, and closes the consumer.
+    fn finish(&mut self, now: Now, console: &mut Console) {
+        if self.total.records < self.records_wanted {
             console.println(format!(
                 "WARNING: Exiting before consuming the expected number of records: timeout ({} ms) exceeded. You can \
                  use the --timeout option to increase the timeout.",

@@ -176,17 +176,21 @@ pub fn start(moves: &[Move], timeout_ms: Option<u64>, admin: &mut Admin<'_>) -> 
     Ok(())
 }
 
-/// Requests the moves, which all belong to one broker.
-fn alter_log_dirs(moves: &[Move], attempt: &mut Attempt<'_>) -> Attempted<()> {
-    let broker = attempt.broker(moves[0].broker)?;
+/// The request for the moves, grouped by directory and then by topic. The moves must be sorted by partition.
+fn alter_request(moves: &[Move]) -> AlterReplicaLogDirsRequest {
     let mut request = AlterReplicaLogDirsRequest::default();
     for Move { partition, log_dir, .. } in moves {
-        if request.dirs.iter().all(|dir| dir.path != *log_dir) {
-            request
-                .dirs
-                .push(AlterReplicaLogDir { path: log_dir.clone(), ..Default::default() });
-        }
-        let Some(dir) = request.dirs.iter_mut().find(|dir| dir.path == *log_dir) else { continue };
+        let index = match request.dirs.iter().position(|dir| dir.path == *log_dir) {
+            Some(index) => index,
+            None => {
+                request
+                    .dirs
+                    .push(AlterReplicaLogDir { path: log_dir.clone(), ..Default::default() });
+                request.dirs.len() - 1
+            }
+        };
+
+        let dir = &mut request.dirs[index];
         match dir.topics.last_mut() {
             Some(topic) if topic.name == partition.topic => topic.partitions.push(partition.partition),
             _ => dir.topics.push(AlterReplicaLogDirTopic {
@@ -196,8 +200,14 @@ fn alter_log_dirs(moves: &[Move], attempt: &mut Attempt<'_>) -> Attempted<()> {
             }),
         }
     }
+    request
+}
 
-    let response: AlterReplicaLogDirsResponse = attempt.send(Some(&broker), request)?;
+/// Requests the moves, which all belong to one broker.
+fn alter_log_dirs(moves: &[Move], attempt: &mut Attempt<'_>) -> Attempted<()> {
+    let broker = attempt.broker(moves[0].broker)?;
+    let response: AlterReplicaLogDirsResponse = attempt.send(Some(&broker), alter_request(moves))?;
+
     for topic in &response.results {
         for entry in &topic.partitions {
             if ErrorCode(entry.error_code) == ErrorCode::REPLICA_NOT_AVAILABLE {

@@ -82,10 +82,10 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     rethrow(outcome, |exception| {
         // Kafka's tool throws exceptions with these prefixes itself. Any other comes from the admin client through a
         // future, and so is wrapped in an ExecutionException.
-        let is_from_call = !["Admin", "NumberFormat", "InvalidReplicationFactor"]
+        let is_thrown_by_tool = ["Admin", "NumberFormat", "InvalidReplicationFactor"]
             .iter()
             .any(|prefix| exception.class.starts_with(prefix));
-        let exception = if is_from_call { java::execution(exception) } else { exception };
+        let exception = if is_thrown_by_tool { exception } else { java::execution(exception) };
         fail(format!("Error: {}\n{}\n", exception.message, java::stack_trace(&exception)), admin)
     })
 }

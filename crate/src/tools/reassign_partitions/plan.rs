@@ -106,7 +106,8 @@ pub fn duplicates(items: Vec<String>) -> Vec<String> {
     let mut seen = BTreeSet::new();
     let mut repeated = Vec::new();
     for item in items {
-        if !seen.insert(item.clone()) && !repeated.contains(&item) {
+        let is_first = seen.insert(item.clone());
+        if !is_first && !repeated.contains(&item) {
             repeated.push(item);
         }
     }

@@ -24,14 +24,8 @@ struct Transfer<'a> {
     replicas: &'a [i32],
 }
 
-/// Throttles the plan together with the active reassignments. `current` has the plan's partitions, in its order.
-pub fn set_between_brokers(
-    rate: i64,
-    plan: &[Assignment],
-    current: &[Assignment],
-    active: &Reassignments,
-    admin: &mut Admin<'_>,
-) -> Step<()> {
+/// The transfers of the active reassignments, and then those of the plan's other partitions.
+fn transfers<'a>(plan: &'a [Assignment], current: &[Assignment], active: &'a Reassignments) -> Vec<Transfer<'a>> {
     let mut transfers = Vec::new();
     // For an active reassignment, the plan may name new target replicas.
     for ((topic, partition), entry) in active {
@@ -51,6 +45,18 @@ pub fn set_between_brokers(
             transfers.push(Transfer { topic: &partition.topic, partition: partition.partition, sources, replicas });
         }
     }
+    transfers
+}
+
+/// Throttles the plan together with the active reassignments. `current` has the plan's partitions, in its order.
+pub fn set_between_brokers(
+    rate: i64,
+    plan: &[Assignment],
+    current: &[Assignment],
+    active: &Reassignments,
+    admin: &mut Admin<'_>,
+) -> Step<()> {
+    let transfers = transfers(plan, current, active);
 
     // Each topic lists its throttled replicas as `PARTITION:BROKER`: the sources as leaders, and the new ones as
     // followers.

@@ -134,15 +134,17 @@ fn delete_groups(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let mut ids = Vec::new();
     let mut refused = Vec::new();
     for id in selected {
-        let refusal = match groups.iter().find(|group| group.group_id == id) {
-            Some(group) if group.group_state == "Empty" => {
-                ids.push(id);
-                continue;
+        match groups.iter().find(|group| group.group_id == id) {
+            Some(group) if group.group_state == "Empty" => ids.push(id),
+            Some(_) => {
+                let refusal = Exception::new("GroupNotEmptyException", format!("Share group '{id}' is not EMPTY."));
+                refused.push((id, Some(refusal)));
             }
-            Some(_) => Exception::new("GroupNotEmptyException", format!("Share group '{id}' is not EMPTY.")),
-            None => Exception::new("IllegalArgumentException", format!("Group '{id}' is not a share group.")),
-        };
-        refused.push((id, Some(refusal)));
+            None => {
+                let refusal = Exception::new("IllegalArgumentException", format!("Group '{id}' is not a share group."));
+                refused.push((id, Some(refusal)));
+            }
+        }
     }
 
     delete::delete_groups(GroupKind::Share, &ids, refused, admin)

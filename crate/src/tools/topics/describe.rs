@@ -59,8 +59,8 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         };
 
         let overrides = overrides_text(&config);
-        let is_hidden = only_overrides && overrides.is_empty();
-        if filters.is_empty() && !is_hidden {
+        let has_topic_line = filters.is_empty() && (!only_overrides || !overrides.is_empty());
+        if has_topic_line {
             admin.console.println(format!(
                 "Topic: {name}\tTopicId: {}\tPartitionCount: {}\tReplicationFactor: {}\tConfigs: {overrides}",
                 topic.id,
@@ -72,10 +72,7 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             continue;
         }
 
-        let min_isr = config.iter().find(|entry| entry.name == "min.insync.replicas");
-        let min_isr: usize = min_isr
-            .and_then(|entry| entry.value.as_ref()?.parse().ok())
-            .unwrap_or(1);
+        let min_isr = min_isr(&config);
         for partition in &partitions {
             let has_leader = brokers.contains_key(&partition.leader_id);
             let isr = partition.isr_nodes.len();
@@ -93,6 +90,13 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         }
     }
     Ok(())
+}
+
+fn min_isr(config: &[DescribeConfigsResourceResult]) -> usize {
+    let entry = config.iter().find(|entry| entry.name == "min.insync.replicas");
+    entry
+        .and_then(|entry| entry.value.as_ref()?.parse().ok())
+        .unwrap_or(1)
 }
 
 /// Sorts a topic's configuration into the order of Kafka's HashMap.

@@ -184,7 +184,7 @@ fn topic_configs(options: &Options) -> Result<Vec<(String, String)>, Exception> 
 
 /// Checks the controller's result for a topic. Only NOT_CONTROLLER is retried. Any other error is final even if it is
 /// retriable, because the controller may have carried out the request.
-fn decision(error_code: i16, message: Option<&str>) -> Attempted<()> {
+fn check_topic_result(error_code: i16, message: Option<&str>) -> Attempted<()> {
     if ErrorCode(error_code) == ErrorCode::NOT_CONTROLLER {
         retry_if_possible(error_code)?;
     }
@@ -221,7 +221,7 @@ fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         response
             .topics
             .iter()
-            .try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
+            .try_for_each(|topic| check_topic_result(topic.error_code, topic.error_message.as_deref()))
     });
 
     match catch(created)? {
@@ -254,7 +254,7 @@ fn alter(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         response
             .results
             .iter()
-            .try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
+            .try_for_each(|topic| check_topic_result(topic.error_code, topic.error_message.as_deref()))
     })
 }
 
@@ -272,6 +272,6 @@ fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         response
             .responses
             .iter()
-            .try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
+            .try_for_each(|topic| check_topic_result(topic.error_code, topic.error_message.as_deref()))
     })
 }

@@ -186,6 +186,28 @@ fn search_scope(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
     Ok(hosted.map(|(partition, _)| partition).collect())
 }
 
+/// Removes the open transactions whose coordinator has their partition in the transaction.
+fn remove_known_transactions(open: &mut Vec<(TopicPartition, ProducerState)>, admin: &mut Admin<'_>) -> Step<()> {
+    if open.is_empty() {
+        return Ok(());
+    }
+
+    let producer_id_filters = open.iter().map(|(_, state)| state.producer_id).collect();
+    let request = ListTransactionsRequest { producer_id_filters, ..Default::default() };
+    for (_coordinator, listed) in list_transactions(&request, admin)? {
+        let described = describe_transaction(&listed.transactional_id, admin);
+        let described = rethrow(described, |cause| failed_to("describe transactions", &cause))?;
+        let Some((_coordinator, transaction)) = described else { continue };
+
+        let known = partitions(&transaction);
+        open.retain(|(partition, state)| {
+            let is_known = state.producer_id == listed.producer_id && known.contains(partition);
+            !is_known
+        });
+    }
+    Ok(())
+}
+
 /// Lists the hanging transactions: those that are open on a partition, although their coordinator does not have that
 /// partition in the transaction.
 fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -> Step<()> {
@@ -197,18 +219,7 @@ fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
     let age_ms = |state: &ProducerState| now_ms.saturating_sub(state.last_timestamp);
     open.retain(|(_, state)| state.current_txn_start_offset >= 0 && age_ms(state) > min_age_ms);
 
-    // Drop the open transactions that their coordinator knows. The remaining ones hang.
-    if !open.is_empty() {
-        let producer_id_filters = open.iter().map(|(_, state)| state.producer_id).collect();
-        let request = ListTransactionsRequest { producer_id_filters, ..Default::default() };
-        for (_, listed) in list_transactions(&request, admin)? {
-            let described = rethrow(describe_transaction(&listed.transactional_id, admin), |cause| {
-                failed_to("describe transactions", &cause)
-            })?;
-            let known = described.map(|(_, state)| partitions(&state)).unwrap_or_default();
-            open.retain(|(partition, state)| !(state.producer_id == listed.producer_id && known.contains(partition)));
-        }
-    }
+    remove_known_transactions(&mut open, admin)?;
 
     let rows = open.iter().map(|(TopicPartition { topic, partition }, state)| {
         let ProducerState {

@@ -109,7 +109,8 @@ impl ProducerPerfTest {
         }
         self.wake_at = None;
 
-        if self.deadline.take_if(|deadline| *deadline <= now).is_some() {
+        if self.deadline.is_some_and(|deadline| deadline <= now) {
+            self.deadline = None;
             console.note_reduced_test(message!("tool-perf-time-limit"));
             self.print_summary(now, console);
             console.exit(0);
@@ -144,22 +145,23 @@ impl ProducerPerfTest {
     /// bytes that counts towards the slice.
     fn call_next(&mut self, now: Instant) -> usize {
         let is_done = self.sent_records == self.workload.records;
-        let command = match (self.workload.transaction_duration, self.transaction_start) {
-            (Some(duration), Some(start)) if is_done || now >= start + duration => {
-                self.transaction_start = None;
-                TransactionCommand::Commit
-            }
-            _ if is_done => {
-                self.closing = Some(self.client.call(Command::Shutdown));
-                return 0;
-            }
-            (Some(_), None) => {
-                self.transaction_start = Some(now);
-                TransactionCommand::Begin
-            }
-            _ => return self.send(now) + RECORD_COST_BYTES,
-        };
-        self.blocked_on = Some(self.client.call(Command::Transaction(command)));
+        let is_commit_due = self
+            .transaction_start
+            .zip(self.workload.transaction_duration)
+            .is_some_and(|(start, duration)| is_done || now >= start + duration);
+        let needs_transaction = self.workload.transaction_duration.is_some() && self.transaction_start.is_none();
+
+        if is_commit_due {
+            self.transaction_start = None;
+            self.blocked_on = Some(self.client.call(Command::Transaction(TransactionCommand::Commit)));
+        } else if is_done {
+            self.closing = Some(self.client.call(Command::Shutdown));
+        } else if needs_transaction {
+            self.transaction_start = Some(now);
+            self.blocked_on = Some(self.client.call(Command::Transaction(TransactionCommand::Begin)));
+        } else {
+            return self.send(now) + RECORD_COST_BYTES;
+        }
         0
     }
 
@@ -203,7 +205,7 @@ impl ProducerPerfTest {
             }
             (Reply::Acked(_), Some(index)) => {
                 self.in_flight[index].is_complete = true;
-                self.record(self.in_flight[index].clone(), now, console);
+                self.record_latency(self.in_flight[index].clone(), now, console);
             }
             (Reply::Failed(exception), Some(index)) => {
                 self.in_flight[index].is_complete = true;
@@ -219,7 +221,7 @@ impl ProducerPerfTest {
         }
     }
 
-    fn record(&mut self, sent: Sent, now: Instant, console: &mut Console) {
+    fn record_latency(&mut self, sent: Sent, now: Instant, console: &mut Console) {
         let latency_ms = now.since(sent.at).as_ms();
         self.total.record(latency_ms, sent.bytes);
 
