@@ -207,8 +207,8 @@ words! {
         /// SIGSTOP: its threads and its clients are paused.
         Pause = "pause",
         Resume = "resume",
-/// The program's next call of `handle`, or its next write or commit of `db`, throws an exception. Retries of
-/// that call also throw, for a while.
+        /// The program's next call of `handle`, or its next write or commit of `db`, throws an exception. Retries of
+        /// that call also throw, for a while.
         Throw = "throw",
         ThrowOnce = "throw-once",
         /// From now on, also after a restart, its threads wait for random times between lines, as on a busy machine.
@@ -257,7 +257,7 @@ words! {
         Accept = "accept",
         Release = "release",
         Reject = "reject",
-/// The consumer acknowledges nothing itself. Its next poll accepts all records of the previous one.
+        /// The consumer acknowledges nothing itself. Its next poll accepts all records of the previous one.
         Implicit = "implicit",
     }
 }

@@ -41,28 +41,29 @@ pub(crate) struct DataSet {
 impl Lesson {
     /// The data sets of the exercise in `variant`, or none if it has no exercise. Other knobs keep their values.
     pub(crate) fn data_sets(&self, variant: &Variant) -> Vec<DataSet> {
-        let data_set = |variant: &Variant, choice| {
-            Some(DataSet {
-                experiment: variant.experiment.clone(),
-                exercise: variant.presentation.exercise.clone()?,
-                choice,
-            })
-        };
         let Some(knob) = self.knobs.iter().find(|knob| variant.selects_data_set(&knob.name)) else {
-            return Vec::from_iter(data_set(variant, None));
+            return Vec::from_iter(variant.data_set(None));
         };
 
-        let data_set_for = |value: &KnobValue| {
+        let mut data_sets = Vec::new();
+        for value in &knob.values {
             let mut choices = variant.choices.clone();
             choices.insert(knob.name.clone(), value.value.clone());
-            let chosen = self.variant(&choices).ok()?;
-            data_set(chosen, Some((knob.name.clone(), value.clone())))
-        };
-        knob.values.iter().filter_map(data_set_for).collect()
+            if let Ok(chosen) = self.variant(&choices) {
+                data_sets.extend(chosen.data_set(Some((knob.name.clone(), value.clone()))));
+            }
+        }
+        data_sets
     }
 }
 
 impl Variant {
+    /// This variant as a data set that `choice` selects. `None` if it has no exercise.
+    fn data_set(&self, choice: Option<(String, KnobValue)>) -> Option<DataSet> {
+        let exercise = self.presentation.exercise.clone()?;
+        Some(DataSet { experiment: self.experiment.clone(), exercise, choice })
+    }
+
     pub(crate) fn selects_data_set(&self, knob: &str) -> bool {
         self.presentation
             .exercise

@@ -335,13 +335,17 @@ impl Lesson {
         for (name, value) in choices {
             check_choice(&self.knobs, name, value)?;
         }
-        let is_chosen = |variant: &&Variant| {
-            let chosen = |knob: &Knob| choices.get(&knob.name).unwrap_or(&knob.default).clone();
-            self.knobs
-                .iter()
-                .all(|knob| variant.choices.get(&knob.name) == Some(&chosen(knob)))
+
+        let is_chosen = |variant: &Variant| {
+            self.knobs.iter().all(|knob| {
+                let chosen = choices.get(&knob.name).unwrap_or(&knob.default);
+                variant.choices.get(&knob.name) == Some(chosen)
+            })
         };
-        self.variants.iter().find(is_chosen).ok_or(UnknownChoice::Combination)
+        self.variants
+            .iter()
+            .find(|variant| is_chosen(variant))
+            .ok_or(UnknownChoice::Combination)
     }
 
     /// Whether any variant needs the compression codecs.
@@ -356,11 +360,13 @@ impl Lesson {
     }
 
     pub(crate) fn translated_warnings(&self) -> Vec<ReadError> {
-        let translate = |(index, FileError { file, line, column, message }): (usize, FileError)| {
+        let mut translated = Vec::new();
+        for (index, warning) in self.warnings.iter().enumerate() {
+            let FileError { file, line, column, message } = warning.clone();
             let chinese = self.chinese_warnings.get(index).unwrap_or(&message).clone();
-            ReadError { file, line, column, message: Message::translated(message, chinese) }
-        };
-        self.warnings.iter().cloned().enumerate().map(translate).collect()
+            translated.push(ReadError { file, line, column, message: Message::translated(message, chinese) });
+        }
+        translated
     }
 
     /// Each warning as `file:line:column: message`.

@@ -523,12 +523,15 @@ impl Value {
 
         // Ranges are used only for a strictly ascending list without negative numbers.
         let has_ranges = list.len() > WRITTEN_OUT_MAX && list.is_sorted_by(|a, b| 0 <= *a && a < b);
-        let item = |run: &[i64]| match run {
+        if !has_ranges {
+            return Some(list.iter().map(i64::to_string).collect());
+        }
+
+        let range = |consecutive: &[i64]| match consecutive {
             [first, .., last] => format!("{first}-{last}"),
-            _ => run[0].to_string(),
+            _ => consecutive[0].to_string(),
         };
-        // Consecutive numbers form one run. Without ranges, each number is a run by itself.
-        Some(list.chunk_by(|a, b| has_ranges && a + 1 == *b).map(item).collect())
+        Some(list.chunk_by(|a, b| a + 1 == *b).map(range).collect())
     }
 }
 

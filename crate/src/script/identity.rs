@@ -26,7 +26,7 @@ pub(super) struct DrainedIds {
 type Content<'a> = (&'a str, &'a str);
 
 /// A drained record that could come from several sends.
-struct Found {
+struct RecordCopy {
     partition: i32,
     offset: i64,
     timestamp: i64,
@@ -90,42 +90,47 @@ pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, A
     }
 
     // The positions of each repeated content among the drained records.
-    let mut indexes: BTreeMap<Content<'_>, Vec<usize>> = BTreeMap::new();
-    for (index, id) in drained.ids.iter().enumerate() {
+    let mut positions_by_content: BTreeMap<Content<'_>, Vec<usize>> = BTreeMap::new();
+    for (position, id) in drained.ids.iter().enumerate() {
         if let Some(sent) = send(sends, *id)
             && groups.contains_key(&content(sent))
         {
-            indexes.entry(content(sent)).or_default().push(index);
+            positions_by_content.entry(content(sent)).or_default().push(position);
         }
     }
 
-    let mut copies_by_group = copies(drained, &groups);
+    let mut copies_by_first_send = copies_by_first_send(drained, &groups);
     for (content, group) in &groups {
-        let (Some(indexes), Some(&first_send)) = (indexes.get(content), group.first()) else { continue };
-        // The copies in the batches must correspond one to one to the drained records with this content.
-        let copies = copies_by_group
-            .remove(&first_send)
-            .filter(|copies| copies.len() == indexes.len());
-        let copies = copies.ok_or(Ambiguous { first_send })?;
-        let writers = writers(sends, group, &copies).ok_or(Ambiguous { first_send })?;
+        let Some(positions) = positions_by_content.get(content) else { continue };
+        let Some(&first_send) = group.first() else { continue };
+        let ambiguous = Ambiguous { first_send };
 
-        // For each key, the earliest send that wrote a copy.
-        let mut originals = BTreeMap::new();
-        for (copy, writer) in copies.iter().zip(&writers) {
-            let original = originals.entry(&copy.key).or_insert(*writer);
-            *original = (*original).min(*writer);
+        // The copies in the batches must correspond one to one to the drained records with this content.
+        let copies = copies_by_first_send.remove(&first_send).ok_or(ambiguous)?;
+        if copies.len() != positions.len() {
+            return Err(ambiguous);
         }
-        for ((index, copy), writer) in indexes.iter().zip(&copies).zip(writers) {
-            ids.sends[*index] = writer as i64;
-            ids.originals[*index] = originals[&copy.key] as i64;
+        let writers = writers(sends, group, &copies).ok_or(ambiguous)?;
+
+        let mut earliest_writer_by_key = BTreeMap::new();
+        for (copy, writer) in copies.iter().zip(&writers) {
+            let earliest = earliest_writer_by_key.entry(&copy.key).or_insert(*writer);
+            *earliest = (*earliest).min(*writer);
+        }
+        for ((position, copy), writer) in positions.iter().zip(&copies).zip(writers) {
+            ids.sends[*position] = writer as i64;
+            ids.originals[*position] = earliest_writer_by_key[&copy.key] as i64;
         }
     }
     Ok(ids)
 }
 
 /// The copies of each group in the drained batches. A group is identified by the id of its first send.
-fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTreeMap<usize, Vec<Found>> {
-    let mut copies: BTreeMap<usize, Vec<Found>> = BTreeMap::new();
+fn copies_by_first_send(
+    drained: &Drained,
+    groups: &BTreeMap<Content<'_>, Vec<usize>>,
+) -> BTreeMap<usize, Vec<RecordCopy>> {
+    let mut copies: BTreeMap<usize, Vec<RecordCopy>> = BTreeMap::new();
     for fetched in &drained.batches {
         let Ok(batch) = Batch::new(&fetched.bytes) else { continue };
         if batch.is_control_batch() {
@@ -137,7 +142,7 @@ fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTre
             let value = identifying_value("", record.key, record.value);
             let group = groups.get(&(fetched.partition.topic.as_str(), value.as_str()));
             let Some(first_send) = group.and_then(|group| group.first()) else { continue };
-            copies.entry(*first_send).or_default().push(Found {
+            copies.entry(*first_send).or_default().push(RecordCopy {
                 partition: fetched.partition.partition,
                 offset: record.offset,
                 timestamp: record.timestamp,
@@ -149,7 +154,7 @@ fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTre
 }
 
 /// The send of `group` that wrote each copy. `None` if the acknowledgements do not decide that.
-fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usize>> {
+fn writers(sends: &[Sent], group: &[usize], copies: &[RecordCopy]) -> Option<Vec<usize>> {
     // The acknowledged sends by partition, offset and timestamp.
     let mut at_offset = BTreeMap::new();
     // The sends by partition and timestamp. With acks=0, an acknowledgement has those but no offset.
@@ -173,20 +178,20 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usiz
     }
 
     let mut writers = vec![0; copies.len()];
-    // A copy at an acknowledged offset belongs to that send. These are the other copies, by partition and timestamp.
-    let mut others: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
+    // A copy at an acknowledged offset belongs to that send. The other copies are grouped by partition and timestamp.
+    let mut unmatched: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
     for (index, copy) in copies.iter().enumerate() {
         match at_offset.get(&(copy.partition, copy.offset, copy.timestamp)) {
             Some(id) => writers[index] = *id,
-            None => others
+            None => unmatched
                 .entry((copy.partition, copy.timestamp))
                 .or_default()
                 .push(index),
         }
     }
 
-    for (time, indexes) in others {
-        let candidates = match (at_time.get(&time), unacknowledged.as_slice()) {
+    for (partition_and_time, indexes) in unmatched {
+        let candidates = match (at_time.get(&partition_and_time), unacknowledged.as_slice()) {
             // The copies belong to the sends with this timestamp, in turn: a partition keeps the order of sends, and
             // a retry writes all of them again. So the sends a and b explain the copies a, b, a, b.
             (Some(ids), []) if indexes.len().is_multiple_of(ids.len()) => ids,

@@ -144,6 +144,29 @@ pub struct Failure {
     pub what: String,
 }
 
+/// A list of ids, divided into the first occurrence of each id and all later ones. Both keep the list's order.
+#[derive(Default)]
+struct Occurrences {
+    first: Vec<i64>,
+    repeated: Vec<i64>,
+}
+
+impl Occurrences {
+    fn of(ids: Vec<i64>) -> Occurrences {
+        let mut occurrences = Occurrences::default();
+        let mut seen = BTreeSet::new();
+        for id in ids {
+            let is_first = seen.insert(id);
+            if is_first {
+                occurrences.first.push(id);
+            } else {
+                occurrences.repeated.push(id);
+            }
+        }
+        occurrences
+    }
+}
+
 impl Measures {
     pub(crate) fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
         Some(match ids {
@@ -152,19 +175,8 @@ impl Measures {
             }
             Ids::Polled => identity::polled(self).ok()?,
             Ids::Log => self.drained_ids()?.sends,
-            Ids::Landed => {
-                let mut seen = BTreeSet::new();
-                let mut landed = self.drained_ids()?.sends;
-                landed.retain(|id| seen.insert(*id));
-                landed
-            }
-            Ids::LandedTwice => {
-                let mut seen = BTreeSet::new();
-                let mut repeated = self.drained_ids()?.originals;
-                // Keeps every occurrence of an id but the first.
-                repeated.retain(|id| !seen.insert(*id));
-                repeated
-            }
+            Ids::Landed => Occurrences::of(self.drained_ids()?.sends).first,
+            Ids::LandedTwice => Occurrences::of(self.drained_ids()?.originals).repeated,
             Ids::Lost => {
                 let landed = self.landed_set()?;
                 let mut acknowledged = self.ids(Ids::Ok)?;

@@ -74,40 +74,49 @@ impl Experiment {
             new.arguments.clone_from(&old.arguments);
         }
 
-        let code = executable(&files, &config, &config)
+        let compiled = executable(&files, &config, &config)
             .map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n"))?;
-        if !can_be_drawn_as(code.kind, client.kind) {
-            return Err(message!("file-java-kind", kind = client.kind.name(), found = code.kind.name()));
+        if !can_be_drawn_as(compiled.kind, client.kind) {
+            return Err(message!("file-java-kind", kind = client.kind.name(), found = compiled.kind.name()));
         }
 
         // A program that does not use the supplied `props` gets only the fixed settings. So the client's settings
         // become fixed, except for the keys that the program sets itself, which are dropped.
-        if !code.customs.takes_config {
+        if !compiled.customs.takes_config {
             java.fixed
-                .extend(config.into_iter().filter(|(key, _)| !code.own_keys.contains(key)));
-            for client in &mut self.clients {
-                let belongs_to_program = client.name == *name || Some(&client.name) == java.producer.as_ref();
-                if belongs_to_program {
-                    client.config.retain(|key, _| java.fixed.contains_key(key));
-                }
-            }
+                .extend(config.into_iter().filter(|(key, _)| !compiled.own_keys.contains(key)));
+            self.keep_only_fixed_settings(name, &java);
         }
 
-        if code.kind.is_consumer() && !java.is_endless {
-            java.stop_at
-                .get_or_insert(Duration(java.start_at.0.saturating_add(CONSUMER_RUN.0)));
+        if compiled.kind.is_consumer() && !java.is_endless && java.stop_at.is_none() {
+            java.stop_at = Some(Duration(java.start_at.0.saturating_add(CONSUMER_RUN.0)));
         }
 
-        // The results that `handle` adds records to keep their names. If there are none, the default name is used.
-        let mut kept = self.results_of(name).to_vec();
-        kept.retain(|(_, kind)| *kind == QueryKind::Records);
-        if kept.is_empty() {
-            kept.push((HANDLED.to_owned(), QueryKind::Records));
-        }
-
+        let kept = self.handled_results(name);
         self.programs.retain(|program| program.client != *name);
         self.programs
             .push(Program { kept, ..JavaProgram { files, ..java }.into_program(name) });
         Ok(())
+    }
+
+    /// Removes the settings that are not fixed in `java` from the client `name`, and from the producer that it uses.
+    fn keep_only_fixed_settings(&mut self, name: &str, java: &JavaProgram) {
+        for client in &mut self.clients {
+            let belongs_to_program = client.name == name || Some(&client.name) == java.producer.as_ref();
+            if belongs_to_program {
+                client.config.retain(|key, _| java.fixed.contains_key(key));
+            }
+        }
+    }
+
+    /// The results to which a listing's `handle` adds records: the lists of records that the client's present program
+    /// keeps, or else the default result.
+    fn handled_results(&self, client: &str) -> Vec<(String, QueryKind)> {
+        let mut results = self.results_of(client).to_vec();
+        results.retain(|(_, kind)| *kind == QueryKind::Records);
+        if results.is_empty() {
+            results.push((HANDLED.to_owned(), QueryKind::Records));
+        }
+        results
     }
 }

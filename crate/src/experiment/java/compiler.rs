@@ -30,7 +30,7 @@ const KINDS: [ClientKind; 3] = [ClientKind::Consumer, ClientKind::ShareConsumer,
 type Compiled = Result<Arc<Compilation>, Vec<CompileError>>;
 
 thread_local! {
-/// Recent compilations, the newest first.
+    /// Recent compilations, the newest first.
     static CACHE: RefCell<VecDeque<(Arc<Input>, Compiled)>> = const { RefCell::new(VecDeque::new()) };
 }
 

@@ -53,7 +53,8 @@ pub struct JavaCheck {
 impl JavaCheck {
     /// The first source is the program, and the others have only classes for it.
     pub fn of(sources: Vec<Source>) -> JavaCheck {
-        JavaCheck::in_text(sources, Some(0))
+        let earlier_listings = 0;
+        JavaCheck::in_text(sources, Some(earlier_listings))
     }
 
     /// Checks a listing of a text. The first source is the program. `earlier` is the number of sources after it that
@@ -63,9 +64,12 @@ impl JavaCheck {
     /// number, even 0, other names that it lacks are supplied too.
     pub(crate) fn in_text(mut all: Vec<Source>, earlier: Option<usize>) -> JavaCheck {
         // Code that an earlier check supplied is removed, and supplied anew. Classes in that code become sources.
-        let previous = Vec::from_iter(all.iter_mut().flat_map(|source| std::mem::take(&mut source.supplied)));
-        let adopted = previous.iter().filter(|code| is_only_classes(code));
-        all.extend(adopted.map(|code| Source::new("Listing.java".into(), code, "")));
+        let mut previous = Vec::new();
+        for source in &mut all {
+            previous.append(&mut source.supplied);
+        }
+        let classes = previous.iter().filter(|code| is_only_classes(code));
+        all.extend(classes.map(|code| Source::new("Listing.java".into(), code, "")));
 
         let mut check = JavaCheck { sources: needed(&mut all), ..JavaCheck::default() };
         let mut compiled = compile(&check.sources, &Config::new());

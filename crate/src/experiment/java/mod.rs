@@ -68,11 +68,16 @@ impl Experiment {
         let producer = self
             .java_program(client)
             .and_then(|program| program.producer.as_deref());
-        let clients = producer
-            .into_iter()
-            .chain([client])
-            .filter_map(|name| self.client(name));
-        clients.flat_map(|client| client.config.clone()).collect()
+
+        let mut config = BTreeMap::new();
+        if let Some(producer) = producer.and_then(|name| self.client(name)) {
+            config.extend(producer.config.clone());
+        }
+        // The client's own settings override those of its producer.
+        if let Some(client) = self.client(client) {
+            config.extend(client.config.clone());
+        }
+        config
     }
 
     /// A client's Java program as files that javac accepts. `None` unless it is written in Java.
@@ -131,11 +136,13 @@ impl Experiment {
     /// Replaces the text of a client's Java program.
     pub(crate) fn replace_java(&mut self, client: &str, text: &str) -> Result<(), Vec<CompileError>> {
         let config = self.java_config(client);
-        let program = self.programs.iter_mut().find(|program| program.client == client);
-        let Some((mut java, program)) = program.and_then(|program| Some((program.source().java()?.clone(), program)))
-        else {
-            return Err(CompileError::at_start(message!("control-not-java", name = client)));
-        };
+        let not_java = || CompileError::at_start(message!("control-not-java", name = client));
+        let program = self
+            .programs
+            .iter_mut()
+            .find(|program| program.client == client)
+            .ok_or_else(not_java)?;
+        let mut java = program.source().java().ok_or_else(not_java)?.clone();
 
         text.clone_into(&mut java.files[0].text);
         // If the new text does not use the supplied `props`, the declared settings no longer reach its clients.

@@ -12,6 +12,7 @@ use crate::java::{Reference, Source, last_argument};
 use crate::message::{Message, message};
 use crate::spelling::nearest_within;
 
+/// The most settings that are shown for one listing.
 const SHOWN_MAX: usize = 40;
 
 #[derive(Debug, Clone, Serialize)]
@@ -126,8 +127,10 @@ pub(super) fn listed_settings(
     let in_listing = references
         .iter()
         .filter(|call| call.source == 0 && call.at.line <= last_line);
-    let puts = in_listing.clone().filter_map(|call| Some((set_key(call)?, call)));
-    let mut puts = Vec::from_iter(puts.take(SHOWN_MAX));
+    let all_puts = in_listing
+        .clone()
+        .filter_map(|call| Some(Put { key: set_key(call)?, call }));
+    let mut puts = Vec::from_iter(all_puts.take(SHOWN_MAX));
     if puts.is_empty() || in_listing.clone().any(has_visible_effect) {
         return Vec::new();
     }
@@ -135,28 +138,45 @@ pub(super) fn listed_settings(
     // Only `props`, and maps with at least one client key, count. Another map may hold a topic's configuration, or
     // data.
     let keys = ClientKeys::new();
-    let client_maps = Vec::from_iter(
-        puts.iter()
-            .filter(|(key, _)| keys.is_known(key))
-            .map(|&(_, call)| &call.receiver),
-    );
-    puts.retain(|(_, call)| call.receiver.as_deref() == Some("props") || client_maps.contains(&&call.receiver));
-
-    // Only the first map is validated.
-    let mut config = Config::new();
-    let first_map = puts.first().map(|(_, call)| &call.receiver);
-    for (key, call) in &puts {
-        if Some(&call.receiver) == first_map
-            && let Some(Some(value)) = call.arguments.last()
-        {
-            config.insert(key.to_string(), value.clone());
+    let mut client_maps = vec![Some("props")];
+    for put in &puts {
+        if keys.is_known(put.key) {
+            client_maps.push(put.map_name());
         }
     }
-    mistakes.extend(keys.rejection(config));
+    puts.retain(|put| client_maps.contains(&put.map_name()));
 
+    mistakes.extend(keys.rejection(constants_of_first_map(&puts)));
     puts.iter()
-        .filter_map(|(key, call)| listed_setting(source, key, call, &keys))
+        .filter_map(|put| listed_setting(source, put.key, put.call, &keys))
         .collect()
+}
+
+/// A call that puts a constant key in a map.
+struct Put<'a> {
+    key: &'a str,
+    call: &'a Reference,
+}
+
+impl<'a> Put<'a> {
+    /// The variable on which the call is made, if it is made on one.
+    fn map_name(&self) -> Option<&'a str> {
+        self.call.receiver.as_deref()
+    }
+}
+
+/// The settings with constant values in the map that is filled first. Only that map is validated.
+fn constants_of_first_map(puts: &[Put<'_>]) -> Config {
+    let mut config = Config::new();
+    let Some(first) = puts.first() else { return config };
+    for put in puts {
+        if put.map_name() == first.map_name()
+            && let Some(Some(value)) = put.call.arguments.last()
+        {
+            config.insert(put.key.to_string(), value.clone());
+        }
+    }
+    config
 }
 
 /// Whether the call prints, or does more with a client than to prepare or close it.

@@ -62,21 +62,22 @@ impl<'a> Reader<'a> {
         nodes: &mut Vec<ServerNode>,
         settings: &mut Settings,
     ) {
-        let next = nodes.iter().map(|node| node.id.saturating_add(1)).max().unwrap_or(1);
+        let next_free_id = nodes.iter().map(|node| node.id.saturating_add(1)).max().unwrap_or(1);
         let mut id = section
             .given("id", |section, key| section.int(key, None))
-            .map_or(next, |id| id.value);
+            .map_or(next_free_id, |id| id.value);
         if id < 0 || nodes.iter().any(|node| node.id == id) {
             self.source
                 .report_at(section.byte_of("id"), message!("file-invalid-node-id"));
-            id = next;
+            id = next_free_id;
         }
 
         let mut roles = section.given("roles", |section, key| section.words(key, &ROLES));
         // An empty list is an error. Reading then continues with the default roles.
-        if roles.take_if(|roles| roles.is_empty()).is_some() {
+        if roles.as_ref().is_some_and(Vec::is_empty) {
             self.source
                 .report_at(section.byte_of("roles"), message!("file-no-roles"));
+            roles = None;
         }
         let roles = roles.unwrap_or_else(|| ROLES.map(|(_, role)| role).into());
 
@@ -116,7 +117,7 @@ impl<'a> Reader<'a> {
 
         let mut topics = Vec::new();
         let mut names = BTreeSet::new();
-        let mut total = 0;
+        let mut total_partitions = 0;
         for mut section in root.sections("topic", "[[topic]]") {
             let name = section.checked("name", Section::text);
             let assignment = section.given("assignment", |section, _| self.assignment(section, &brokers));
@@ -132,12 +133,12 @@ impl<'a> Reader<'a> {
                 let message = message!("file-too-few-brokers", replication_factor, brokers = brokers.len());
                 self.source.report_at(section.byte_of("replication_factor"), message);
             }
-            total += i64::from(partitions);
-            if total > PARTITIONS_MAX {
-                let message = message!("file-too-many-partitions", total, max = PARTITIONS_MAX);
+            total_partitions += i64::from(partitions);
+            if total_partitions > PARTITIONS_MAX {
+                let message = message!("file-too-many-partitions", total = total_partitions, max = PARTITIONS_MAX);
                 self.source.report_at(section.byte_of("partitions"), message);
                 // Counting starts again, so that the error is not repeated for every later topic.
-                total = 0;
+                total_partitions = 0;
             }
 
             let config = At { value: section.config("config"), byte: section.byte };
@@ -165,13 +166,14 @@ impl<'a> Reader<'a> {
         let Some(given) = section.given(key, |section, key| section.int::<i32>(key, None)) else {
             return implied.unwrap_or(1);
         };
-        match implied {
-            Some(implied) if implied != given.value => {
-                self.source
-                    .report_at(given.byte, message!("file-assignment-differs", implied, key));
-            }
-            _ if given.value < 1 => self.source.report_at(given.byte, message!("file-at-least-one", key)),
-            _ => {}
+
+        if let Some(implied) = implied
+            && implied != given.value
+        {
+            self.source
+                .report_at(given.byte, message!("file-assignment-differs", implied, key));
+        } else if given.value < 1 {
+            self.source.report_at(given.byte, message!("file-at-least-one", key));
         }
         implied.unwrap_or(given.value.max(1))
     }

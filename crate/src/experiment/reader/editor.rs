@@ -131,22 +131,22 @@ pub(crate) fn span(text: &str, error: &ReadError) -> Range<usize> {
     }
 
     let line = rest.lines().next().unwrap_or("");
-    let column = line
+    let token_offset = line
         .char_indices()
         .nth((error.column as usize).saturating_sub(1))
         .map_or(line.len(), |(at, _)| at);
 
-    let from_token = &line[column..];
+    let from_token = &line[token_offset..];
     let after_token = match split_string(from_token) {
         Some((_, after)) => after,
         None if from_token.starts_with(is_bare) => from_token.trim_start_matches(is_bare),
         // The header of a table takes the whole line.
-        None if from_token.starts_with('[') && column == 0 => "",
+        None if from_token.starts_with('[') && token_offset == 0 => "",
         // Any other character is a token by itself.
         None => from_token.strip_prefix(|_| true).unwrap_or(""),
     };
 
     let line_start = text.len() - rest.len();
-    let start = line_start + column;
+    let start = line_start + token_offset;
     start..start + from_token.len() - after_token.len()
 }

@@ -135,15 +135,7 @@ fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requir
     let condition = read_condition(&mut section, experiment)?;
     let text = section.localized("text")?;
     let unless_error = section.boolean("unless_error", false)?;
-    // `without_faults` is a list of faults, or a boolean. `true` stands for all faults.
-    let without_faults = match section.value("without_faults") {
-        None => Vec::new(),
-        Some(value) => match value.get_ref().as_bool() {
-            Some(true) => ExerciseFault::ALL.map(|(_, fault)| fault).to_vec(),
-            Some(false) => Vec::new(),
-            None => section.words("without_faults", &ExerciseFault::ALL)?,
-        },
-    };
+    let without_faults = without_faults(&mut section)?;
 
     if let Some(found) = unknown_placeholder(&text.en).or_else(|| unknown_placeholder(&text.zh)) {
         section
@@ -152,6 +144,16 @@ fn requirement(mut section: Section<'_>, experiment: &Experiment) -> Read<Requir
     }
     section.finish();
     Ok(Requirement { condition, text, without_faults, unless_error })
+}
+
+/// Reads `without_faults`, which is a list of faults or a boolean. `true` stands for all faults.
+fn without_faults(section: &mut Section<'_>) -> Read<Vec<ExerciseFault>> {
+    let Some(value) = section.value("without_faults") else { return Ok(Vec::new()) };
+    match value.get_ref().as_bool() {
+        Some(true) => Ok(ExerciseFault::ALL.map(|(_, fault)| fault).to_vec()),
+        Some(false) => Ok(Vec::new()),
+        None => section.words("without_faults", &ExerciseFault::ALL),
+    }
 }
 
 /// Reads a table of item sources, such as `{ topic = "orders" }`. It must name at least one source.

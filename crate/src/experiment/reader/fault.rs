@@ -73,12 +73,16 @@ impl<'a> Reader<'a> {
             }
             Kind::Down(read_stop_mode) => {
                 let node = self.node_selector(&mut section, names)?;
-                let begins = self.when(&mut section, None, names).inspect_err(|_| {
-                    // The start is invalid. The restart is still read, with placeholder values, so that an error in
-                    // its keys is reported too.
-                    let restart = self.restart(&mut section, &When::At(Duration::ZERO), &StopMode::Shutdown, names);
-                    self.source.recover(restart);
-                })?;
+                let begins = match self.when(&mut section, None, names) {
+                    Ok(begins) => begins,
+                    Err(error) => {
+                        // The restart is still read, with placeholder values, so that an error in its keys is
+                        // reported too.
+                        let restart = self.restart(&mut section, &When::At(Duration::ZERO), &StopMode::Shutdown, names);
+                        self.source.recover(restart);
+                        return Err(error);
+                    }
+                };
                 let how = read_stop_mode(&mut section)?;
                 let restart = self.restart(&mut section, &begins, &how, names)?;
                 (begins, FaultKind::Down { node, how, restart })
@@ -118,6 +122,7 @@ impl<'a> Reader<'a> {
 
         // A restart is timed from the kill, which comes `delay` after the fault's start.
         let killed = if let When::At(at) = begins { &When::At(at + delay) } else { &begins };
+        // `restart` uses the stop mode only for the time that stopping takes. `Shutdown` has none, like this kill.
         let restart = self
             .restart(section, killed, &StopMode::Shutdown, names)?
             .map(|restart| restart.when);
@@ -212,13 +217,13 @@ impl<'a> Reader<'a> {
 
         // `start_at` is converted to a delay after the fault's start, so it is valid only if that start is a fixed
         // time.
-        let at = if let When::At(at) = begins { read_delay("start_at", *at)? } else { None };
-        let later = read_delay("start_after", Duration::ZERO)?;
-        let once = section
+        let start_at = if let When::At(at) = begins { read_delay("start_at", *at)? } else { None };
+        let start_after = read_delay("start_after", Duration::ZERO)?;
+        let start_when = section
             .optional("start_when", |section, key| self.condition(section, key, names))?
             .map(Until::Once);
 
-        let mut starts = [at, later, once].into_iter().flatten();
+        let mut starts = [start_at, start_after, start_when].into_iter().flatten();
         match (starts.next(), starts.next()) {
             (Some(when), None) => Ok(Some(Restart { when, boot: boot.value })),
             (Some(_), Some(_)) => Err(section.error(message!("file-several-restarts"))),

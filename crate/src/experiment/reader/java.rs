@@ -53,8 +53,8 @@ impl Listing<'_> {
     fn report(&self, section: &Section<'_>, program: &java::Source, error: CompileError) {
         let CompileError { source: file, line, column, message, .. } = error;
         // File 0 is the program with its set-up, and the files of `classes` follow it.
-        let located = if file > 0 {
-            self.classes.get(file - 1).map(|class| (*class, line))
+        let located = if let Some(class_index) = file.checked_sub(1) {
+            self.classes.get(class_index).map(|class| (*class, line))
         } else if let (Some(setup), Some(line)) = (self.setup, program.line_in_setup(line)) {
             Some((setup, line))
         } else {
@@ -104,15 +104,17 @@ pub(super) fn read<'a>(
     // A knob switches `use` off with the empty name.
     let producer = producer.filter(|name| !name.is_empty());
 
-    // A listed client without a program in the file gets its program later, from a listing outside the file.
-    let awaits_listing = !section.has("java")
-        && !section.has("program")
-        && client.is_some_and(|client| source.listed.contains(&client.name));
-    if !section.has("java") && !awaits_listing {
+    // A client in `source.listed` may have no program in the file. It gets one later, from a listing outside the file.
+    let has_java = section.has("java");
+    let has_script = section.has("program");
+    let is_listed = client.is_some_and(|client| source.listed.contains(&client.name));
+    let awaits_listing = is_listed && !has_java && !has_script;
+    let is_java_client = has_java || awaits_listing;
+    if !is_java_client {
         for key in DEPENDENT_KEYS.into_iter().filter(|key| section.has(key)) {
             source.report_at(section.byte_of(key), message!("file-needs-java", key));
         }
-    } else if section.has("program") {
+    } else if has_script {
         source.report_at(section.byte_of("java"), message!("file-java-and-program"));
     } else if stop_at.is_some_and(|stop_at| stop_at <= start_at) {
         source.report_at(section.byte_of("stop_at"), message!("file-java-stops-early"));

@@ -281,17 +281,17 @@ fn read_values(section: &mut Section<'_>) -> Read<Vec<KnobValue>> {
     let mut values: Vec<KnobValue> = Vec::new();
     for node in nodes {
         let value = read_value(section.source, node)?;
-        let problem = if value.is_empty() || !value.chars().all(is_bare) {
-            message!("file-invalid-knob-value")
-        } else if [SWITCH_KEY, ELSE_KEY].contains(&value.as_str()) {
-            message!("file-reserved-knob-value")
-        } else if values.iter().any(|known| known.value == value) {
-            message!("file-duplicate-knob-value")
-        } else {
-            values.push(KnobValue { value, label: None });
-            continue;
-        };
-        return Err(section.source.error_at(node.span().start, problem));
+        let error = |message| section.source.error_at(node.span().start, message);
+        if value.is_empty() || !value.chars().all(is_bare) {
+            return Err(error(message!("file-invalid-knob-value")));
+        }
+        if [SWITCH_KEY, ELSE_KEY].contains(&value.as_str()) {
+            return Err(error(message!("file-reserved-knob-value")));
+        }
+        if values.iter().any(|known| known.value == value) {
+            return Err(error(message!("file-duplicate-knob-value")));
+        }
+        values.push(KnobValue { value, label: None });
     }
 
     if values.len() < 2 {

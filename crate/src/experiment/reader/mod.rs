@@ -3,10 +3,10 @@
 //!
 //! The file is parsed once. For each combination of knob values, [`switch`] resolves the TOML tree, then [`scenario`]
 //! reads the [`Experiment`] from it and [`presentation`] the rest. An error is recorded in the [`Source`], and reading
+//! continues with the next key or table.
 //!
 //! A switch is a value that depends on a knob. A twin is another scenario, which a knob value selects in place of the
 //! file's own. It is a `[twin.NAME]` table or a built-in experiment.
-//! continues with the next key or table.
 
 mod cluster;
 mod console;
@@ -229,6 +229,7 @@ impl<'a> Document<'a> {
             if !self.knobs.names_twin(name) {
                 return Err(self.source.error_at(byte, message!("file-unused-twin", name)));
             }
+            // A twin declares knobs of its own.
             for key in LESSON_KEYS.into_iter().filter(|key| *key != "knob") {
                 if let Some(node) = table.get(key) {
                     return Err(self
@@ -266,18 +267,18 @@ impl<'a> Document<'a> {
     /// Every variant, if none has an error.
     fn variants(&self) -> Option<Vec<(Variant, FullSize)>> {
         // Each variant's errors are collected apart from the others.
-        let earlier = self.source.errors.take();
+        let errors_so_far = self.source.errors.take();
         let combinations = self.knobs.combinations();
         let mut variants = Vec::new();
-        let mut errors = Vec::new();
+        let mut errors_by_variant = Vec::new();
         for choices in &combinations {
             variants.push(self.source.recover(self.variant(choices)));
-            errors.push(self.source.errors.take());
+            errors_by_variant.push(self.source.errors.take());
         }
-        self.source.errors.replace(earlier);
+        self.source.errors.replace(errors_so_far);
 
-        if errors.iter().any(|errors| !errors.is_empty()) {
-            self.report_once(&combinations, &errors);
+        if errors_by_variant.iter().any(|errors| !errors.is_empty()) {
+            self.report_once(&combinations, &errors_by_variant);
             return None;
         }
         variants.into_iter().collect()

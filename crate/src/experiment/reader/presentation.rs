@@ -257,18 +257,19 @@ impl Reader<'_> {
             let byte = section.byte;
             let is_last = index + 1 == count;
             let Some(step) = self.source.recover(self.step(section)) else { continue };
-            let has_question = steps.iter().any(|step| step.question.is_some());
+
+            let has_earlier_question = steps.iter().any(|step| step.question.is_some());
             let problem = match (&step.when, &step.question) {
-                (Anchor::Start, _) if index > 0 => message!("file-start-not-first"),
-                (Anchor::End, _) if !is_last => message!("file-end-not-last"),
-                (_, Some(_)) if is_last => message!("file-question-in-last-step"),
-                (_, Some(_)) if has_question => message!("file-several-questions"),
-                _ => {
-                    steps.push(step);
-                    continue;
-                }
+                (Anchor::Start, _) if index > 0 => Some(message!("file-start-not-first")),
+                (Anchor::End, _) if !is_last => Some(message!("file-end-not-last")),
+                (_, Some(_)) if is_last => Some(message!("file-question-in-last-step")),
+                (_, Some(_)) if has_earlier_question => Some(message!("file-several-questions")),
+                _ => None,
             };
-            self.source.report_at(byte, problem);
+            match problem {
+                Some(problem) => self.source.report_at(byte, problem),
+                None => steps.push(step),
+            }
         }
         steps
     }
@@ -331,19 +332,21 @@ impl Reader<'_> {
         };
 
         let count = |keys: &[&str]| keys.iter().filter(|key| section.has(key)).count();
-        let problem = if count(&["file", "batch", "offset", "timestamp", "compaction"]) > 1 {
-            message!("file-several-file-targets")
-        } else if section.has("field") && count(&["file", "batch"]) == 0 {
-            message!("file-field-without-file")
-        } else if section.has("steps") && count(&["offset", "timestamp"]) == 0 {
-            message!("file-steps-without-lookup")
-        } else if focus.broker.is_some_and(|broker| !self.names.nodes.contains(&broker)) {
-            message!("file-invalid-broker")
-        } else {
-            section.finish();
-            return Ok(focus);
-        };
-        Err(section.error(problem))
+        if count(&["file", "batch", "offset", "timestamp", "compaction"]) > 1 {
+            return Err(section.error(message!("file-several-file-targets")));
+        }
+        if section.has("field") && count(&["file", "batch"]) == 0 {
+            return Err(section.error(message!("file-field-without-file")));
+        }
+        if section.has("steps") && count(&["offset", "timestamp"]) == 0 {
+            return Err(section.error(message!("file-steps-without-lookup")));
+        }
+        if focus.broker.is_some_and(|broker| !self.names.nodes.contains(&broker)) {
+            return Err(section.error(message!("file-invalid-broker")));
+        }
+
+        section.finish();
+        Ok(focus)
     }
 
     fn frame(&self, mut section: Section<'_>) -> Read<FrameFocus> {

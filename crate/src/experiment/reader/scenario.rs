@@ -70,11 +70,11 @@ struct Clients<'a> {
     names: Vec<&'a str>,
     labels: Vec<(String, Text)>,
     scripts: Vec<Script<'a>>,
-    java: Vec<Program>,
+    java_programs: Vec<Program>,
     /// The names in the `handle_as` of the Java programs.
     java_results: Vec<At<&'a str>>,
-    /// The `use` of each Java program that has one.
-    used: Vec<At<&'a str>>,
+    /// The producers that Java programs name in their `use`.
+    used_producers: Vec<At<&'a str>>,
 }
 
 /// The `program` of a client.
@@ -141,7 +141,7 @@ impl<'a> Reader<'a> {
 
         let fault_sections = root.sections("fault", "[[fault]]");
         let mut names = clients.declared_names(&topics, &cluster.nodes, fault_sections.len());
-        let (mut programs, texts) = self.programs(&clients, &names);
+        let (mut programs, script_texts) = self.parse_scripts(&clients, &names);
         for name in &clients.java_results {
             java::check_result(self.source, *name, &names);
         }
@@ -149,7 +149,7 @@ impl<'a> Reader<'a> {
         // Faults and facts can also name what the programs produce. The scripts' results are in `names` already, so
         // only those of the Java programs are added.
         let script_count = programs.len();
-        programs.extend(clients.java);
+        programs.extend(clients.java_programs);
         for (name, kind) in programs[script_count..].iter().flat_map(|program| &program.kept) {
             names.kept.push((name, *kind));
         }
@@ -165,7 +165,8 @@ impl<'a> Reader<'a> {
         let faults = self.faults(fault_sections, &names, &cluster.nodes, &programs);
         let (facts, unjudged) = self.facts(&mut root, &names);
 
-        let (places, left_out) = self.run_modes(&mut root, !cluster.rules_off.is_empty());
+        let disables_rules = !cluster.rules_off.is_empty();
+        let (places, left_out) = self.run_modes(&mut root, disables_rules);
         let mut experiment = Experiment {
             name: name.to_string(),
             title,
@@ -194,8 +195,8 @@ impl<'a> Reader<'a> {
         }
 
         settings.check(self.source, &experiment);
-        self.check_programs(&experiment, &texts);
-        for name in clients.used {
+        self.check_scripts(&experiment, &script_texts);
+        for name in clients.used_producers {
             if let Some(why) = references::check_producer(&experiment, name.value) {
                 self.source.report_at(name.byte, why);
             }
@@ -275,12 +276,12 @@ impl<'a> Reader<'a> {
         let client =
             name_and_kind.map(|(name, kind)| Client { name: name.into(), kind, config: without_positions(&config) });
         if let Some(program) = java::read(self.source, &mut section, client.as_ref(), &mut clients.java_results) {
-            clients.java.push(program);
+            clients.java_programs.push(program);
         }
         if let Ok(Some(producer)) = section.optional("use", Section::text)
             && !producer.value.is_empty()
         {
-            clients.used.push(producer);
+            clients.used_producers.push(producer);
         }
 
         if let Some(client) = client {
@@ -291,7 +292,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses the scripts. Returns the programs of the valid clients, and the text of each.
-    fn programs(&self, clients: &Clients<'a>, names: &Names<'_>) -> (Vec<Program>, Vec<At<&'a str>>) {
+    fn parse_scripts(&self, clients: &Clients<'a>, names: &Names<'_>) -> (Vec<Program>, Vec<At<&'a str>>) {
         let mut programs = Vec::new();
         let mut texts = Vec::new();
         for &Script { client, text } in &clients.scripts {
@@ -319,25 +320,26 @@ impl<'a> Reader<'a> {
     }
 
     /// Makes the checks of the scripts that need the whole experiment. The scripts are the first of its programs.
-    fn check_programs(&self, experiment: &Experiment, texts: &[At<&str>]) {
+    fn check_scripts(&self, experiment: &Experiment, texts: &[At<&str>]) {
         let programs = || experiment.programs.iter().zip(texts);
         for (program, text) in programs() {
             for error in references::check(experiment, program) {
                 self.source.report(self.source.error_in_string(*text, &error));
             }
             for step in &program.steps {
+                let Some(condition) = step.what.condition() else { continue };
                 // A constant condition, as in `repeat until false`, is intentional, and gets no warning.
-                let condition = step
-                    .what
-                    .condition()
-                    .filter(|condition| !matches!(condition, Expr::Value(_)));
-                if let Some(warning) = condition.and_then(|condition| condition.never_holds(&experiment.programs)) {
+                if matches!(condition, Expr::Value(_)) {
+                    continue;
+                }
+                if let Some(warning) = condition.never_holds(&experiment.programs) {
                     self.source
                         .warn(self.source.error_in_string(*text, &program.error_at(step, warning)));
                 }
             }
         }
 
+        // The limit on data is for all scripts together. Only the first script that exceeds it is reported.
         let mut bytes = 0;
         for (program, text) in programs() {
             if let Err(error) = limits::add_data(experiment, program, &mut bytes) {

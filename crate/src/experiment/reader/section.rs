@@ -285,7 +285,8 @@ impl<'a> Section<'a> {
 
     /// An integer. Without a `default`, the key is required.
     pub fn int<T: TryFrom<i64>>(&mut self, key: &'static str, default: Option<T>) -> Read<At<T>> {
-        if let (None, Some(value)) = (self.value(key), default) {
+        let is_absent = self.value(key).is_none();
+        if is_absent && let Some(value) = default {
             return Ok(At { value, byte: self.byte });
         }
 
@@ -298,7 +299,8 @@ impl<'a> Section<'a> {
 
     /// A duration such as `"20 ms"` or `"6.5 s"`. Without a `default`, the key is required.
     pub fn duration(&mut self, key: &'static str, default: Option<Duration>) -> Read<At<Duration>> {
-        if let (None, Some(value)) = (self.value(key), default) {
+        let is_absent = self.value(key).is_none();
+        if is_absent && let Some(value) = default {
             return Ok(At { value, byte: self.byte });
         }
 
@@ -386,40 +388,50 @@ impl<'a> Section<'a> {
     fn add_settings(&self, prefix: &str, table: &DeTable<'a>, config: &mut Config) {
         for (part, value) in table {
             let name = format!("{prefix}{}", part.get_ref());
-            // An error should point at the start of the key. But in the parsed tree, `linger.ms` and `linger.x` share
-            // one position for `linger`, and only the last part has a position of its own. So start from the last
-            // part, and step back over the prefix if it is written right before it.
-            let part_byte = part.span().start;
-            let byte = match part_byte.checked_sub(prefix.len()) {
-                Some(start) if self.source.text.get(start..part_byte) == Some(prefix) => start,
-                _ => part_byte,
-            };
-
-            // A nested table continues the key. A list becomes its items with commas between, as Kafka reads it.
-            let text = match value.get_ref() {
-                DeValue::Table(inner) if !inner.is_empty() => {
-                    self.add_settings(&format!("{name}."), inner, config);
-                    continue;
-                }
-                DeValue::Float(float) => Some(float.as_str().to_string()),
-                DeValue::Array(items) if !items.is_empty() => items
-                    .iter()
-                    .map(scalar_text)
-                    .collect::<Option<Vec<_>>>()
-                    .map(|items| items.join(",")),
-                _ => scalar_text(value),
-            };
-
-            match text {
-                Some(_) if config.contains_key(&name) => self.source.report_at(byte, message!("file-set-twice", name)),
-                Some(value) => {
-                    config.insert(name, At { value, byte });
-                }
-                None => self
-                    .source
-                    .report(self.type_error(&name, value, &message!("file-a-setting-value"))),
+            // A nested table continues the key.
+            if let DeValue::Table(inner) = value.get_ref()
+                && !inner.is_empty()
+            {
+                self.add_settings(&format!("{name}."), inner, config);
+                continue;
             }
+
+            let Some(text) = setting_text(value) else {
+                self.source
+                    .report(self.type_error(&name, value, &message!("file-a-setting-value")));
+                continue;
+            };
+
+            let byte = self.start_of_dotted_key(prefix, part.span().start);
+            if config.contains_key(&name) {
+                self.source.report_at(byte, message!("file-set-twice", name));
+                continue;
+            }
+            config.insert(name, At { value: text, byte });
         }
+    }
+
+    /// Where a key such as `linger.ms` begins, given its `prefix` and the position of its last part.
+    ///
+    /// In the parsed tree, `linger.ms` and `linger.x` share one position for `linger`, and only the last part has a
+    /// position of its own. So this steps back over the prefix, if that is written right before the last part.
+    fn start_of_dotted_key(&self, prefix: &str, last_part: usize) -> usize {
+        match last_part.checked_sub(prefix.len()) {
+            Some(start) if self.source.text.get(start..last_part) == Some(prefix) => start,
+            _ => last_part,
+        }
+    }
+}
+
+/// The value of a Kafka setting as text. A list becomes its items with commas between, as Kafka reads it.
+fn setting_text(value: &Node<'_>) -> Option<String> {
+    match value.get_ref() {
+        DeValue::Float(float) => Some(float.as_str().to_string()),
+        DeValue::Array(items) if !items.is_empty() => {
+            let items: Vec<String> = items.iter().map(scalar_text).collect::<Option<_>>()?;
+            Some(items.join(","))
+        }
+        _ => scalar_text(value),
     }
 }
 

@@ -34,6 +34,7 @@ impl Settings {
 
         // Topics are checked against the configuration of the first valid controller.
         let mut controller = None;
+        // A cluster without a controller has been reported already. Its nodes are not checked.
         if nodes.iter().any(is_controller) {
             for (node, config) in nodes.iter().zip(&self.nodes) {
                 let server =
@@ -82,7 +83,8 @@ impl Checker<'_> {
 
             let setting = error.keys.iter().find_map(|key| remaining.remove(key));
             let byte = setting.as_ref().map_or(config.byte, |setting| setting.byte);
-            if self.reported.insert(byte) {
+            let is_first_report = self.reported.insert(byte);
+            if is_first_report {
                 let mut message = error.message;
                 if let (Some(key), Some(setting)) = (error.keys.first(), &setting)
                     && is_small_segment(key, &setting.value)

@@ -95,26 +95,38 @@ fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
     // TOML drops a newline right after the opening quotes.
     rest = rest.strip_prefix('\n').unwrap_or(rest);
 
-    let mut characters_left = characters;
-    loop {
-        let escape = if has_escapes { rest.strip_prefix('\\') } else { None };
-        let length = match escape.and_then(|escape| escape.chars().next()) {
-            // A backslash at the end of a line removes the whitespace after it.
-            Some(c) if c.is_whitespace() => {
-                rest = rest[1..].trim_start();
-                continue;
-            }
-            _ if characters_left == 0 => return Some(written.len() - rest.len()),
-            // The lengths of `\UXXXXXXXX`, `\uXXXX`, `\xXX` and the other escapes.
-            Some('U') => 10,
-            Some('u') => 6,
-            Some('x') => 4,
-            Some(_) => 2,
-            None => rest.chars().next()?.len_utf8(),
-        };
-        rest = rest.get(length..)?;
-        characters_left -= 1;
+    for _ in 0..characters {
+        if has_escapes {
+            rest = skip_line_continuations(rest);
+        }
+        rest = rest.get(written_length(rest, has_escapes)?..)?;
     }
+    if has_escapes {
+        rest = skip_line_continuations(rest);
+    }
+    Some(written.len() - rest.len())
+}
+
+/// Skips each backslash that ends a line, with the whitespace after it. They are not part of the string's value.
+fn skip_line_continuations(mut rest: &str) -> &str {
+    while let Some(after) = rest.strip_prefix('\\')
+        && after.starts_with(char::is_whitespace)
+    {
+        rest = after.trim_start();
+    }
+    rest
+}
+
+/// The number of bytes in which the first character of a string's value is written. `None` at the end of the file.
+fn written_length(rest: &str, has_escapes: bool) -> Option<usize> {
+    let escape = if has_escapes { rest.strip_prefix('\\') } else { None };
+    Some(match escape.and_then(|escape| escape.chars().next()) {
+        Some('U') => r"\UXXXXXXXX".len(),
+        Some('u') => r"\uXXXX".len(),
+        Some('x') => r"\xXX".len(),
+        Some(_) => r"\n".len(),
+        None => rest.chars().next()?.len_utf8(),
+    })
 }
 
 /// The line and the column of a byte offset. Both count from 1.

@@ -57,34 +57,50 @@ fn name_in<T: PartialEq>(table: &[(&'static str, T)], wanted: &T) -> &'static st
         .map_or("", |(name, _)| name)
 }
 
-/// An operator's spelling, and its precedence: higher binds tighter.
-fn operator(operator: Operator) -> (&'static str, u8) {
+/// How tightly an operator binds. A later variant binds tighter.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+enum Precedence {
+    Or,
+    And,
+    Not,
+    Comparison,
+    Sum,
+    Product,
+    /// An expression without an operator.
+    Atom,
+}
+
+/// An operator's spelling and precedence.
+fn operator(operator: Operator) -> (&'static str, Precedence) {
     match operator {
-        Operator::Or => ("or", 1),
-        Operator::And => ("and", 2),
-        Operator::Equal => ("==", 4),
-        Operator::NotEqual => ("!=", 4),
-        Operator::Less => ("<", 4),
-        Operator::LessOrEqual => ("<=", 4),
-        Operator::Greater => (">", 4),
-        Operator::GreaterOrEqual => (">=", 4),
-        Operator::Add => ("+", 5),
-        Operator::Subtract => ("-", 5),
-        Operator::Multiply => ("*", 6),
-        Operator::DivideDown => ("//", 6),
+        Operator::Or => ("or", Precedence::Or),
+        Operator::And => ("and", Precedence::And),
+        Operator::Equal => ("==", Precedence::Comparison),
+        Operator::NotEqual => ("!=", Precedence::Comparison),
+        Operator::Less => ("<", Precedence::Comparison),
+        Operator::LessOrEqual => ("<=", Precedence::Comparison),
+        Operator::Greater => (">", Precedence::Comparison),
+        Operator::GreaterOrEqual => (">=", Precedence::Comparison),
+        Operator::Add => ("+", Precedence::Sum),
+        Operator::Subtract => ("-", Precedence::Sum),
+        Operator::Multiply => ("*", Precedence::Product),
+        Operator::DivideDown => ("//", Precedence::Product),
     }
 }
 
-const NOT_PRECEDENCE: u8 = 3;
+fn precedence_of(expr: &Expr) -> Precedence {
+    match expr {
+        Expr::Not(_) => Precedence::Not,
+        Expr::Binary(binary, ..) => {
+            let (_, precedence) = operator(*binary);
+            precedence
+        }
+        _ => Precedence::Atom,
+    }
+}
 
-/// Writes an operand, in parentheses if its precedence is below `minimum`.
-fn operand(expr: &Expr, minimum: u8) -> String {
-    let precedence = match expr {
-        Expr::Not(_) => NOT_PRECEDENCE,
-        Expr::Binary(binary, ..) => operator(*binary).1,
-        _ => u8::MAX,
-    };
-    if precedence < minimum { format!("({})", expression(expr)) } else { expression(expr) }
+fn operand(expr: &Expr, needs_parentheses: bool) -> String {
+    if needs_parentheses { format!("({})", expression(expr)) } else { expression(expr) }
 }
 
 /// Writes an expression of a fact or a fault.
@@ -125,11 +141,13 @@ pub(crate) fn expression(expr: &Expr) -> String {
                 .map_or("", |(name, ..)| *name);
             format!("{name}({})", arguments.iter().map(expression).collect::<Vec<_>>().join(", "))
         }
-        Expr::Not(negated) => format!("not {}", operand(negated, NOT_PRECEDENCE)),
+        Expr::Not(negated) => format!("not {}", operand(negated, precedence_of(negated) < Precedence::Not)),
         Expr::Binary(binary, left, right) => {
             let (spelling, precedence) = operator(*binary);
+            let left = operand(left, precedence_of(left) < precedence);
             // Operators associate to the left, so a right operand of equal precedence needs parentheses: `a - (b - c)`.
-            format!("{} {spelling} {}", operand(left, precedence), operand(right, precedence + 1))
+            let right = operand(right, precedence_of(right) <= precedence);
+            format!("{left} {spelling} {right}")
         }
         Expr::Asked(..) | Expr::Observed(..) | Expr::Record(_) | Expr::Null | Expr::Joined(_) => String::new(),
     }

@@ -17,8 +17,15 @@ use crate::script::program::{HANDLED, JavaProgram, Program, ProgramSource};
 use crate::sim::FrameAction;
 use crate::wire::ApiKey;
 
+#[derive(Clone, Copy, PartialEq)]
+enum StringKind {
+    SingleLine,
+    Multiline,
+}
+
 /// The text between the quotes of a TOML string.
-fn escaped(text: &str, is_multiline: bool) -> String {
+fn escaped(text: &str, kind: StringKind) -> String {
+    let is_multiline = kind == StringKind::Multiline;
     let mut escaped = String::new();
     for c in text.chars() {
         match c {
@@ -36,11 +43,11 @@ fn escaped(text: &str, is_multiline: bool) -> String {
 }
 
 fn string(text: &str) -> String {
-    format!("\"{}\"", escaped(text, false))
+    format!("\"{}\"", escaped(text, StringKind::SingleLine))
 }
 
 fn multiline(text: &str) -> String {
-    format!("\"\"\"\n{}\n\"\"\"", escaped(text, true))
+    format!("\"\"\"\n{}\n\"\"\"", escaped(text, StringKind::Multiline))
 }
 
 fn list<T: Display>(items: impl IntoIterator<Item = T>) -> String {
@@ -363,8 +370,14 @@ impl Writer {
             Expected::Value(value) => self.value("expected", literal(value, string)),
             Expected::Range { min: None, max: None } => {}
             Expected::Range { min, max } => {
-                let ends = [("min", min), ("max", max)].map(|(key, end)| end.map(|end| format!("{key} = {end}")));
-                self.value("expected", format_args!("{{ {} }}", Vec::from_iter(ends.into_iter().flatten()).join(", ")));
+                let mut ends = Vec::new();
+                if let Some(min) = min {
+                    ends.push(format!("min = {min}"));
+                }
+                if let Some(max) = max {
+                    ends.push(format!("max = {max}"));
+                }
+                self.value("expected", format_args!("{{ {} }}", ends.join(", ")));
             }
         }
 

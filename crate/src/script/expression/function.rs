@@ -115,16 +115,18 @@ pub(super) fn call(function: Function, arguments: &[Expr], context: &dyn Context
 
 /// Evaluates a function whose first argument is a list of numbers. Some functions take those as ids of sends.
 fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: &Measures) -> Option<Value> {
-    let number = || match second {
+    let second_number = || match second {
         Some(Value::Int(number)) => Some(number),
         _ => None,
     };
+
+    // The sends whose ids are in the list, and three ways to get one value from each.
     let sends = || {
         list.iter()
             .filter_map(|id| measures.sends.get(usize::try_from(*id).ok()?))
     };
     let acked_field = |what: fn(&Acked) -> i64| Value::List(sends().filter_map(Sent::acked).map(what).collect());
-    let thrown = || sends().filter_map(Sent::thrown);
+    let exceptions = || sends().filter_map(Sent::thrown);
     let times = |when: fn(&Sent) -> Option<crate::node::Duration>| {
         Value::List(sends().filter_map(when).map(whole_ms).collect())
     };
@@ -133,20 +135,20 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         Function::Count => Value::Int(i64::try_from(list.len()).ok()?),
         Function::First => Value::Int(*list.first()?),
         Function::Last => Value::Int(*list.last()?),
-        Function::At => Value::Int(*list.get(usize::try_from(number()?).ok()?)?),
+        Function::At => Value::Int(*list.get(usize::try_from(second_number()?).ok()?)?),
         Function::Min => Value::Int(*list.iter().min()?),
         Function::Max => Value::Int(*list.iter().max()?),
         Function::Sorted => Value::Bool(list.is_sorted()),
         Function::Descents => {
-            let descents = list.windows(2).filter(|pair| pair.first() > pair.last()).count();
+            let descents = list.windows(2).filter(|pair| pair[0] > pair[1]).count();
             Value::Int(i64::try_from(descents).ok()?)
         }
         Function::Before => {
-            let limit = number()?;
+            let limit = second_number()?;
             Value::List(list.into_iter().filter(|id| *id < limit).collect())
         }
         Function::Tail => {
-            let n = usize::try_from(number()?).unwrap_or(0);
+            let n = usize::try_from(second_number()?).unwrap_or(0);
             Value::List(list.get(list.len().saturating_sub(n)..)?.to_vec())
         }
         Function::AllButLast => Value::List(list.split_last().map_or_else(Vec::new, |(_, rest)| rest.to_vec())),
@@ -167,7 +169,7 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         Function::Partitions => acked_field(|acked| acked.partition.into()),
         Function::Timestamps => acked_field(|acked| acked.timestamp),
         Function::InPartition => {
-            let partition = number()?;
+            let partition = second_number()?;
             let fits = |id: &i64| {
                 measures
                     .acked(*id)
@@ -175,8 +177,8 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
             };
             Value::List(list.iter().copied().filter(fits).collect())
         }
-        Function::Classes => Value::Texts(thrown().map(|thrown| thrown.class.clone()).collect()),
-        Function::Messages => Value::Texts(thrown().map(|thrown| thrown.message.clone()).collect()),
+        Function::Classes => Value::Texts(exceptions().map(|thrown| thrown.class.clone()).collect()),
+        Function::Messages => Value::Texts(exceptions().map(|thrown| thrown.message.clone()).collect()),
         Function::Blocked => times(Sent::blocked),
         Function::Waited => times(Sent::waited),
         Function::SentAt => times(|sent| Some(sent.sent_at)),

@@ -190,8 +190,8 @@ impl<'t, 'n> Parser<'t, 'n> {
         Parser { cursor, names, depth: 0, operators: 0, scope }
     }
 
-    /// Whether the functions of narration are allowed.
-    fn observes(&self) -> bool {
+    /// Whether the expression may call the functions that read the simulator directly.
+    fn may_read_simulator(&self) -> bool {
         matches!(self.scope, Scope::Narration | Scope::Challenge)
     }
 
@@ -296,9 +296,17 @@ impl<'t, 'n> Parser<'t, 'n> {
 
     /// Takes one of these operators, if it comes next.
     fn operator(&mut self, operators: &[(&'static str, Operator)]) -> Option<(&'static str, Operator)> {
-        operators.iter().copied().find(|(spelt, _)| {
-            if spelt.starts_with(is_word) { self.cursor.take_word(spelt) } else { self.cursor.take(spelt) }
-        })
+        for &(spelling, operator) in operators {
+            let is_taken = if spelling.starts_with(is_word) {
+                self.cursor.take_word(spelling)
+            } else {
+                self.cursor.take(spelling)
+            };
+            if is_taken {
+                return Some((spelling, operator));
+            }
+        }
+        None
     }
 
     fn expect(&self, place: usize, found: Type, wanted: Type, subject: Subject<'_>) -> Result<(), ParseError> {
@@ -358,8 +366,13 @@ impl<'t, 'n> Parser<'t, 'n> {
             "false" => Ok((Expr::Value(Value::Bool(false)), Type::Truth)),
             name if name.starts_with("batch.") => self.batches(place, name),
             name if self.is_of_record(name) => self.record_field(place, name),
-            name if self.cursor.take("(") => self.function(place, name),
-            name => self.measure(place, name),
+            name => {
+                if self.cursor.take("(") {
+                    self.function(place, name)
+                } else {
+                    self.measure(place, name)
+                }
+            }
         }
     }
 
@@ -412,6 +425,11 @@ impl<'t, 'n> Parser<'t, 'n> {
         }
     }
 
+    /// Whether this token comes next. It is not taken.
+    fn is_next(&self, token: &str) -> bool {
+        self.cursor.clone().take(token)
+    }
+
     /// Takes a token that must come next.
     fn require(&mut self, token: &str) -> Result<(), ParseError> {
         if !self.cursor.take(token) {
@@ -423,7 +441,7 @@ impl<'t, 'n> Parser<'t, 'n> {
     /// Reads a call, after its opening parenthesis. `place` is the position of its name.
     fn function(&mut self, place: usize, name: &str) -> Result<Typed, ParseError> {
         let typed = match name {
-            name if self.is_observation(name) => self.observed(name)?,
+            name if self.is_observation_call(name) => self.observation_call(name)?,
             "said" => self.said()?,
             "ended" => (Expr::Ended(self.client()?), Type::Number),
             "reached" => (Expr::Reached(self.label()?), Type::Truth),
@@ -472,9 +490,8 @@ impl<'t, 'n> Parser<'t, 'n> {
                 // A function without overloads gets the ordinary type error below.
                 None if overloads.count() == 1 => first,
                 None => {
-                    return Err(self
-                        .cursor
-                        .parse_error_at(place, message!("type-not-a-list", found, name)));
+                    let message = message!("type-not-a-list", found, name);
+                    return Err(self.cursor.parse_error_at(place, message));
                 }
             };
         self.expect(place, found, parameters[0], Subject::Argument { number: 1, function: name })?;
@@ -491,7 +508,7 @@ impl<'t, 'n> Parser<'t, 'n> {
     fn unknown_function(&self, name: &str) -> Message {
         let mut known: Vec<&str> = FUNCTIONS.iter().map(|(spelt, ..)| *spelt).collect();
         known.extend(SPECIAL_FUNCTIONS);
-        if self.observes() {
+        if self.may_read_simulator() {
             known.extend(signatures().map(|(spelt, ..)| spelt));
         }
         message!("expression-unknown-function", name).suggesting(name, known)

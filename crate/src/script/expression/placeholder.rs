@@ -16,7 +16,9 @@ pub const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
 /// Any other brace, as in `{"id": 1}` or `{}`, is literal.
 pub fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
     let inside = text.strip_prefix('{')?;
-    if let Some((word, after)) = braced(text).filter(|(word, _)| header_name(word).is_some()) {
+    if let Some((word, after)) = braced(text)
+        && header_name(word).is_some()
+    {
         return Some((word, Some(after)));
     }
 
@@ -75,20 +77,23 @@ impl Cursor<'_> {
 
         let mut parts = Vec::new();
         let mut rest = quoted.text;
-        while let Some((c, after)) = quoted.next_character(rest) {
-            if let Some((word, Some(after))) = placeholder(rest).filter(|(word, _)| *word != ANY_NUMBER) {
+        while let Some((c, after_character)) = quoted.next_character(rest) {
+            if let Some((word, Some(after_placeholder))) = placeholder(rest)
+                && word != ANY_NUMBER
+            {
                 if let Some(field) = resolve(word) {
                     parts.push(Expr::Record(field));
-                    rest = after;
+                    rest = after_placeholder;
                     continue;
                 }
                 self.warn_of_literal(place, word);
             }
+
             match parts.last_mut() {
                 Some(Expr::Value(Value::Text(text))) => text.push(c),
                 _ => parts.push(Expr::Value(Value::Text(c.to_string()))),
             }
-            rest = after;
+            rest = after_character;
         }
         Ok(Some(parts))
     }

@@ -29,13 +29,13 @@ const TRANSACTION_STATES: &[&str] =
 impl Expr {
     /// A warning, if this condition cannot become true in an experiment with these programs.
     pub(crate) fn never_holds(&self, programs: &[Program]) -> Option<Message> {
-        if let Some(reason) = (Analysis { has_sends: true }).excludes(self, true) {
+        if let Some(reason) = (Analysis { has_sends: true }).why_impossible(self, true) {
             return Some(message!("never-true", reason));
         }
 
         // A condition that sends could make true is still impossible if no program sends.
         let has_sends = programs.iter().any(Program::has_measured_send);
-        let needs_sends = Analysis { has_sends }.excludes(self, true).is_some();
+        let needs_sends = Analysis { has_sends }.why_impossible(self, true).is_some();
         needs_sends.then(|| message!("never-true", reason = message!("never-any-sends")))
     }
 }
@@ -43,13 +43,15 @@ impl Expr {
 impl Program {
     /// Whether the program may send outside `repeat forever`. Any Java program may.
     fn has_measured_send(&self) -> bool {
-        let mut sends = self
-            .steps
+        if self.source().java().is_some() {
+            return true;
+        }
+
+        let repeats_forever = |index| self.blocks_around(index).any(|(_, head)| head.is_endless());
+        self.steps
             .iter()
             .enumerate()
-            .filter(|(_, step)| matches!(step.what, StatementKind::Send(_)));
-        self.source().java().is_some()
-            || sends.any(|(index, _)| !self.blocks_around(index).any(|(_, head)| head.is_endless()))
+            .any(|(index, step)| matches!(step.what, StatementKind::Send(_)) && !repeats_forever(index))
     }
 }
 
@@ -61,14 +63,14 @@ struct Analysis {
 
 impl Analysis {
     /// The reason why `condition` can never evaluate to `wanted`, or `None` if it may.
-    fn excludes(self, condition: &Expr, wanted: bool) -> Option<Message> {
+    fn why_impossible(self, condition: &Expr, wanted: bool) -> Option<Message> {
         match condition {
             Expr::Value(Value::Bool(constant)) => (*constant != wanted).then(|| message!("never-constant")),
-            Expr::Not(operand) => self.excludes(operand, !wanted),
+            Expr::Not(operand) => self.why_impossible(operand, !wanted),
             Expr::Fate(..) => (wanted && !self.has_sends).then(|| message!("never-any-sends")),
             Expr::Binary(operator @ (Operator::And | Operator::Or), a, b) => {
-                let a = self.excludes(a, wanted);
-                let b = self.excludes(b, wanted);
+                let a = self.why_impossible(a, wanted);
+                let b = self.why_impossible(b, wanted);
                 // A true `and`, or a false `or`, needs both operands to be `wanted`, so one impossible operand rules it
                 // out. In the other two cases, both operands must be impossible.
                 let needs_both = (*operator == Operator::And) == wanted;

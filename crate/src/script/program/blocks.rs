@@ -109,10 +109,12 @@ impl Program {
     /// The next `restart` in the block of `step` or in an enclosing one. A `restart` inside a block that begins later
     /// does not count.
     pub(crate) fn restart_after(&self, step: usize) -> Option<usize> {
-        let later = self.steps.iter().enumerate().skip(step);
-        let mut restarts = later
-            .filter(|(_, later)| matches!(later.what, StatementKind::Restart { .. }))
-            .map(|(index, _)| index);
-        restarts.find(|index| self.blocks_around(*index).all(|(head, _)| head < step))
+        for (index, candidate) in self.steps.iter().enumerate().skip(step) {
+            let is_restart = matches!(candidate.what, StatementKind::Restart { .. });
+            if is_restart && self.blocks_around(index).all(|(head, _)| head < step) {
+                return Some(index);
+            }
+        }
+        None
     }
 }

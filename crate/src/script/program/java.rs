@@ -120,16 +120,16 @@ impl Surroundings<'_> {
 ///
 /// If the script's line has no Java in the listing, the next line that has some is used, or else the listing's last.
 fn highlighted(listing: &[Line], line: u32) -> usize {
-    let next = listing
-        .iter()
-        .filter_map(|java| java.of)
-        .filter(|of| *of >= line)
-        .min();
+    let lines_with_java = listing.iter().filter_map(|java| java.of);
+    let Some(script_line) = lines_with_java.filter(|of| *of >= line).min() else {
+        return listing.len().saturating_sub(1);
+    };
 
-    let Some(next) = next else { return listing.len().saturating_sub(1) };
-    let candidates = listing.iter().enumerate().filter(|(_, java)| java.of == Some(next));
-    // `false` sorts first, so this is the first line that is not a preamble, if there is one.
-    candidates
-        .min_by_key(|(_, java)| java.is_preamble)
-        .map_or(0, |(index, _)| index)
+    // Among the Java lines for that line, the first that is not a preamble is preferred.
+    let translates_line = |java: &Line| java.of == Some(script_line);
+    listing
+        .iter()
+        .position(|java| translates_line(java) && !java.is_preamble)
+        .or_else(|| listing.iter().position(translates_line))
+        .unwrap_or(0)
 }

@@ -85,6 +85,13 @@ struct Opening<'a> {
     part: usize,
 }
 
+/// The settings from which a client's factory starts, before it applies those of its caller.
+#[derive(Clone, Copy)]
+enum BaseSettings {
+    Defaults,
+    Empty,
+}
+
 impl<'a> Client<'a> {
     /// Returns `None` if the client is never used, or if its type is not one that can be supplied.
     fn new(name: &'a str, type_name: &'a str, uses: Vec<&'a Reference>, part: Option<usize>) -> Option<Client<'a>> {
@@ -154,11 +161,8 @@ impl<'a> Fragment<'a> {
                 customs.notes.extend(self.late_setting(client, variable, opening));
             }
 
-            // A factory normally applies the given settings on top of the defaults. That would restore a key that
-            // the fragment has removed from `props`.
-            let removes_keys =
-                opening.is_some_and(|opening| opening.variable == "props") && self.removes_supplied_keys();
-            context.members.push(self.factory(client, &clients, removes_keys));
+            let base = self.base_settings(opening);
+            context.members.push(self.factory(client, &clients, base));
             match opening {
                 Some(opening) => self.declare_in_main(client, opening, context),
                 None => self.declare_as_field(client, context),
@@ -180,10 +184,17 @@ impl<'a> Fragment<'a> {
         self.is_prepared(variable, part).then_some(Opening { variable, part })
     }
 
-    /// Whether the fragment removes a key from the supplied `props`.
-    fn removes_supplied_keys(&self) -> bool {
+    /// A factory normally starts from the default settings. It must not if it gets the supplied `props`, and the
+    /// fragment removes a key from them: the defaults would restore that key.
+    fn base_settings(&self, opening: Option<Opening<'_>>) -> BaseSettings {
+        let gets_props = opening.is_some_and(|opening| opening.variable == "props");
+        let are_props_supplied = self.declaring_part("props").is_none();
         let is_removal = |call: &&Reference| call.calls("remove") && call.receiver.as_deref() == Some("props");
-        self.declaring_part("props").is_none() && self.references.iter().any(is_removal)
+        if gets_props && are_props_supplied && self.references.iter().any(is_removal) {
+            BaseSettings::Empty
+        } else {
+            BaseSettings::Defaults
+        }
     }
 
     /// A note for the reader if the fragment sets one of the client's keys too late, after the client is created.
@@ -320,12 +331,19 @@ impl<'a> Fragment<'a> {
             is_user[outline.part_at(method.at)] = false;
         }
 
-        let mut users = outline.parts.iter().enumerate().filter(|(index, _)| is_user[*index]);
-        if users.clone().any(|(_, part)| part.kind == PartKind::Member) {
-            return None;
+        let mut first_statement = None;
+        for (index, part) in outline.parts.iter().enumerate() {
+            if !is_user[index] {
+                continue;
+            }
+            if part.kind == PartKind::Member {
+                return None;
+            }
+            if part.is_statement() && first_statement.is_none() {
+                first_statement = Some(index);
+            }
         }
-        let first = users.find(|(_, part)| part.is_statement());
-        Some(first.map_or(outline.parts.len(), |(index, _)| index))
+        Some(first_statement.unwrap_or(outline.parts.len()))
     }
 
     /// For each part, whether it uses the client, directly or through what other parts declare.
@@ -336,7 +354,9 @@ impl<'a> Fragment<'a> {
             if !reference.is_to_context()
                 && let Some(declared_at) = reference.declared_at
             {
-                dependencies.push((outline.part_at(declared_at), outline.part_at(reference.at)));
+                let declaration = outline.part_at(declared_at);
+                let user = outline.part_at(reference.at);
+                dependencies.push((declaration, user));
             }
         }
 
@@ -381,12 +401,12 @@ impl<'a> Fragment<'a> {
         }
 
         // If the fragment creates a client itself, the `props` that it declares are for that client.
-        let has_own_props = created.is_empty() && self.declaring_part("props").is_some();
+        let declares_spare_props = created.is_empty() && self.declaring_part("props").is_some();
         let uses_supplied_props = self
             .references
             .iter()
             .any(|reference| reference.is_to_context() && reference.name == "props");
-        if has_own_props || uses_supplied_props {
+        if declares_spare_props || uses_supplied_props {
             return Some("props");
         }
 
@@ -410,13 +430,10 @@ impl<'a> Fragment<'a> {
             .filter(|name| **name == variable)
             .count();
 
-        let mut client_keys = calls
-            .iter()
-            .filter_map(|call| set_key(call))
-            .filter(|key| keys.is_known(key))
-            .peekable();
+        let put_keys = calls.iter().filter_map(|call| set_key(call));
+        let client_keys = Vec::from_iter(put_keys.filter(|key| keys.is_known(key)));
         let has_only_keys_of_kind =
-            client_keys.peek().is_some() && client_keys.all(|key| keys.find(kind, key).is_some());
+            !client_keys.is_empty() && client_keys.iter().all(|key| keys.find(kind, key).is_some());
         let is_only_receiver = calls.len() == mentions;
         has_only_keys_of_kind && is_only_receiver
     }
@@ -437,7 +454,7 @@ impl<'a> Fragment<'a> {
     /// Whether the fragment may call one of these methods on the client.
     ///
     /// A call on a parameter or any other variable counts, unless that variable is another supplied client.
-    fn calls(&self, client: &Client<'_>, all: &[Client<'_>], methods: &str) -> bool {
+    fn may_call(&self, client: &Client<'_>, all: &[Client<'_>], methods: &str) -> bool {
         let is_on_other_client = |call: &Reference| {
             let mut others = all
                 .iter()
@@ -450,7 +467,7 @@ impl<'a> Fragment<'a> {
     }
 
     fn needs_subscription(&self, client: &Client<'_>, all: &[Client<'_>]) -> bool {
-        client.kind == ClientKind::Consumer && !self.calls(client, all, "subscribe assign")
+        client.kind == ClientKind::Consumer && !self.may_call(client, all, "subscribe assign")
     }
 
     /// Whether a top-level statement calls `seek` or a similar method, which needs an assigned partition, before the
@@ -471,16 +488,17 @@ impl<'a> Fragment<'a> {
     /// The Java method that creates the client, with the settings and the first call that the fragment relies on.
     ///
     /// For example, a producer that begins transactions gets a `transactional.id` and a call of `initTransactions`.
-    /// With `removes_keys`, the method does not start from the default settings.
-    fn factory(&self, client: &Client<'_>, all: &[Client<'_>], removes_keys: bool) -> String {
+    fn factory(&self, client: &Client<'_>, all: &[Client<'_>], base: BaseSettings) -> String {
         let Client { name, type_name, kind, creation, .. } = client;
-        let calls = |methods| self.calls(client, all, methods);
+        let calls = |methods| self.may_call(client, all, methods);
 
         let mut settings = Vec::new();
         let mut first_call = None;
         if *kind == ClientKind::Producer && calls("initTransactions beginTransaction") {
             settings.push(("transactional.id", if *name == "producer" { "my-transactional-id" } else { name }));
-            first_call = (!calls("initTransactions")).then(|| "initTransactions()".to_owned());
+            if !calls("initTransactions") {
+                first_call = Some("initTransactions()".to_owned());
+            }
         } else if *kind == ClientKind::Consumer {
             if calls("commitSync commitAsync sendOffsetsToTransaction") {
                 settings.push(("enable.auto.commit", "false"));
@@ -497,22 +515,26 @@ impl<'a> Fragment<'a> {
 
         // The experiment's own settings take precedence over those above.
         settings.retain(|(key, _)| !self.config.contains_key(*key));
-        let settings: String = settings
+        let puts: String = settings
             .iter()
             .map(|(key, value)| put("config", key, value))
             .collect();
-        let mut first_call = first_call
+
+        let mut preparation = first_call
             .map(|call| format!("    {name}.{call};\n"))
             .unwrap_or_default();
         if self.needs_subscription(client, all) && self.seeks_before_poll() {
-            first_call += &AWAIT_ASSIGNMENT.replace("CONSUMER", name);
+            preparation += &AWAIT_ASSIGNMENT.replace("CONSUMER", name);
         }
 
         let factory = client.factory_name();
-        let defaults = if removes_keys { "new Properties()" } else { "customaryProperties()" };
+        let base = match base {
+            BaseSettings::Defaults => "customaryProperties()",
+            BaseSettings::Empty => "new Properties()",
+        };
         format!(
-            "static {type_name} {factory}(Map<?, ?> changes) {{\n    Properties config = {defaults};\n{settings}    \
-             config.putAll(changes);\n    {type_name} {name} = {creation};\n{first_call}    return {name};\n}}"
+            "static {type_name} {factory}(Map<?, ?> changes) {{\n    Properties config = {base};\n{puts}    \
+             config.putAll(changes);\n    {type_name} {name} = {creation};\n{preparation}    return {name};\n}}"
         )
     }
 }

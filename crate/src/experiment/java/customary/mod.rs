@@ -38,6 +38,10 @@ pub(super) const NAMES: [&str; 11] = [
 /// The names that connect a program to the experiment. Even a whole file with its imports gets these, because it
 /// cannot implement them itself.
 const EFFECTS: [&str; 4] = ["handle", "db", PROPERTIES_METHOD, TOPICS_METHOD];
+/// The [`NAMES`] other than `props`, the clients and [`PROPERTIES_METHOD`], which each need special treatment.
+const REMAINING_NAMES: [&str; 7] = ["log", "logger", "running", "handle", "db", "args", TOPICS_METHOD];
+/// The index of the program among the listings. The others only have classes for it.
+const PROGRAM_SOURCE: usize = 0;
 
 const PROPERTIES_METHOD: &str = "customaryProperties";
 /// The start of the method that returns the default settings. [`properties`] completes it.
@@ -99,12 +103,15 @@ impl Needs {
     fn assumed(outline: &Outline<'_>, all: &[Outline<'_>]) -> Needs {
         // A listing that needs one of `EFFECTS` counts as a fragment. It then gets its missing imports too, without
         // which a check might not reach the name.
-        let has_effect = EFFECTS
-            .iter()
-            .any(|name| outline.needs(name) && !all.iter().any(|other| other.declares(name)));
-        let may_need = |name: &&str| outline.has(&[name]) && outline.top_level().all(|item| item.name != *name);
+        let is_declared_anywhere = |name| all.iter().any(|other| other.declares(name));
+        let needs_effect = EFFECTS
+            .into_iter()
+            .any(|name| outline.needs(name) && !is_declared_anywhere(name));
+
+        let is_declared_at_top_level = |name| outline.top_level().any(|item| item.name == name);
+        let may_need = |name: &&'static str| outline.has(&[name]) && !is_declared_at_top_level(*name);
         Needs {
-            is_fragment: outline.is_fragment() || has_effect,
+            is_fragment: outline.is_fragment() || needs_effect,
             names: NAMES.into_iter().filter(may_need).collect(),
             has_timed_get: false,
         }
@@ -205,7 +212,7 @@ impl Analysis {
     /// What a listing needs, given the errors and references of this check.
     fn revised(&self, source: usize, outline: &Outline<'_>) -> Needs {
         let mut needs = self.needs[source].clone();
-        let is_program = source == 0;
+        let is_program = source == PROGRAM_SOURCE;
 
         // A program without imports may lack any customary name. Any other listing may lack only the `EFFECTS`.
         let offered = if is_program && outline.lacks_imports() { &NAMES[..] } else { &EFFECTS };
@@ -252,6 +259,7 @@ impl Analysis {
     ) -> Customs {
         let mut customs = Customs::default();
         for (source, (outline, needs)) in listings.outlines.iter().zip(&self.needs).enumerate() {
+            let is_program = source == PROGRAM_SOURCE;
             let references = Vec::from_iter(self.references(source));
             let uses = |name| {
                 references
@@ -261,12 +269,13 @@ impl Analysis {
             let declare = |name| member(name, outline, config, topics, runtime);
 
             let mut context = needs.context(if uses("props") { vec![declare("props")] } else { Vec::new() });
-            let has_main = source == 0 && self.can_run() && !outline.has_bare_main();
+            let has_main = is_program && self.can_run() && !outline.has_bare_main();
             clients::Fragment { outline, references: &references, config, topics, has_main }
                 .add_clients(&mut context, &mut customs);
 
-            // `props` and the clients' factories call this method.
-            if !context.members.is_empty() || uses(PROPERTIES_METHOD) {
+            // The members so far are `props` and the clients, which both need the method with the default settings.
+            let has_props_or_clients = !context.members.is_empty();
+            if has_props_or_clients || uses(PROPERTIES_METHOD) {
                 context.members.push(declare(PROPERTIES_METHOD));
                 customs.takes_config = true;
             }
@@ -274,16 +283,14 @@ impl Analysis {
 
             context.has_arguments = uses("args") || (outline.main_class().is_some() && self.usage.reads_arguments);
             if needs.is_fragment {
-                // `NAMES` begins with `props`, the clients and `PROPERTIES_METHOD`, which are declared above.
-                for name in NAMES.into_iter().skip_while(|name| *name != "log") {
+                for name in REMAINING_NAMES {
                     if uses(name) || (name == "args" && context.has_arguments) {
                         context.members.push(declare(name));
                     }
                 }
             }
-            if source == 0
-                && let Some(tests) = &self.tests
-            {
+
+            if is_program && let Some(tests) = &self.tests {
                 // The tests run after all of the listing's own parts.
                 let after_last_part = usize::MAX;
                 context
@@ -291,6 +298,7 @@ impl Analysis {
                     .push((after_last_part, Inserted::Statements(tests.clone())));
             }
 
+            // The reader is shown the names that the listing uses, except for these two generated methods.
             let shown = NAMES
                 .into_iter()
                 .filter(|name| ![PROPERTIES_METHOD, TOPICS_METHOD].contains(name));

@@ -1,6 +1,6 @@
 //! Copies a declaration from an earlier listing, with the statements that only configure it.
 
-use super::{Candidate, Origin};
+use super::{Candidate, NEAREST_LISTING, Origin};
 use crate::java::{Item, ItemKind, Outline, Role, Unresolved};
 
 /// The prefixes of methods that configure their receiver, as in `props.put(…)` and `props.setProperty(…)`.
@@ -8,11 +8,11 @@ const SETTERS: [&str; 4] = ["put", "set", "add", "remove"];
 /// The [`Item::depth`] of a statement outside any block.
 const TOP_LEVEL_DEPTH: usize = 1;
 
-/// Copies the declaration of `name` from the first listing at or after `nearest` that has one.
+/// Copies the declaration of `name` from the first listing at or after `search_start` that has one.
 ///
 /// `listings` are the earlier listings, the nearest first.
-pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unresolved) -> Option<Candidate> {
-    let mut all = listings.iter().enumerate().skip(nearest);
+pub(super) fn declaration(listings: &[Outline<'_>], search_start: usize, name: &Unresolved) -> Option<Candidate> {
+    let mut all = listings.iter().enumerate().skip(search_start);
     let (index, position) = all.find_map(|(index, listing)| {
         let position = listing.items.iter().rposition(|item| declares(item, name))?;
         Some((index, position))
@@ -20,7 +20,7 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
     // `later` are the items that follow the declaration in its listing.
     let (item, later) = listings[index].items[position..].split_first()?;
 
-    let origin = Origin::Earlier { index, is_variable: !name.is_method };
+    let origin = Origin::Copied { search_start: index, is_variable: !name.is_method };
     let candidate = |code| Some(Candidate { code, origin, is_certain: true });
     let type_name = match item.kind {
         ItemKind::Method => return candidate(format!("static {}", item.code)),
@@ -34,7 +34,7 @@ pub(super) fn declaration(listings: &[Outline<'_>], nearest: usize, name: &Unres
 
     // The rest of that listing, and the listings between it and the program, may go on configuring the variable.
     let mut statements = configuring_statements(item.name, later, item.depth)?;
-    for listing in listings[nearest..index].iter().rev() {
+    for listing in listings[search_start..index].iter().rev() {
         statements += &configuring_statements(item.name, &listing.items, TOP_LEVEL_DEPTH)?;
     }
 
@@ -83,7 +83,7 @@ pub(super) fn kept(previous: &[String], samples: &[Candidate], name: &Unresolved
         return None;
     }
 
-    let origin = Origin::Earlier { index: 0, is_variable: !name.is_method };
+    let origin = Origin::Copied { search_start: NEAREST_LISTING, is_variable: !name.is_method };
     Some(Candidate { code: code.clone(), origin, is_certain: true })
 }
 

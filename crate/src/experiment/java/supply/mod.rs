@@ -1,7 +1,8 @@
-//! Declares the names that a listing uses without declaring them, other than the customary ones.
+//! Declares the names that a listing uses without declaring them.
 //!
 //! For example, a listing may call `consumer.subscribe(topics)`, where `topics` is declared in an earlier listing of
-//! the text, or nowhere.
+//! the text, or nowhere. The customary names, which are common ones such as `props` and `producer`, are left to
+//! [`super::customary`].
 //!
 //! [`Supplier`] takes one unresolved name at a time, and tries declarations for it until the compiler accepts one. It
 //! first tries a copy from an [`earlier`] listing, and then the [`samples`] that suit the name's use. A declaration may
@@ -9,8 +10,6 @@
 //!
 //! An invented value must not decide what the program does. Such a declaration is not used: the name stays an error,
 //! and the declaration is offered to the reader as a correction.
-//!
-//! Among the sources of a check, the listing always has the index 0.
 
 mod earlier;
 mod flags;
@@ -32,6 +31,10 @@ use crate::spelling::is_typo;
 /// its sources, plus [`LIBRARY_TOKENS`] for the library.
 const TOKENS_MAX: usize = 120_000;
 const LIBRARY_TOKENS: usize = 2_000;
+/// The index of the listing itself among the sources of a check. The other listings that it needs follow it.
+const MAIN_SOURCE: usize = 0;
+/// The index of the nearest listing in [`Supplier::other_outlines`]. A search that starts there covers them all.
+const NEAREST_LISTING: usize = 0;
 /// Methods that a listing may call without their receiver by mistake. No handler is supplied for them.
 const KNOWN_CALLS: [&str; 6] = [
     "consumer.commitSync",
@@ -71,10 +74,16 @@ struct Candidate {
 /// Where a candidate's value comes from, which decides whether it may be used.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Origin {
-    /// A copy from the other listing with this index. A copied variable's initializer must not use a client, since that
-    /// would repeat a send or a poll.
-    Earlier { index: usize, is_variable: bool },
+    /// Code that is copied from another listing.
+    Copied {
+        /// The [`Insertion::search_start`] for the names that the copy lacks. It is the listing that the copy came
+        /// from, or else [`NEAREST_LISTING`].
+        search_start: usize,
+        /// A copied variable's initializer must not use a client, since that would repeat a send or a poll.
+        is_variable: bool,
+    },
     /// Something that behaves as the real thing, such as a client, a handler or polled records.
+    /// This is unrelated to the customary names. It is named after the kind `usual` in `samples.txt`.
     Usual,
     /// A made-up value. It is used only if it does not decide a branch.
     Invented,
@@ -92,11 +101,29 @@ struct Declaration {
     error: Option<CompileError>,
 }
 
-/// A candidate after which the listing still has a new error.
-struct Attempt {
-    error_at: Position,
-    analysis: Analysis,
+/// Where a declaration goes among the others, and how its candidates are found and judged.
+#[derive(Clone, Copy)]
+struct Insertion<'e> {
+    /// The declaration's index in [`Supplier::declarations`].
+    position: usize,
+    /// The index in [`Supplier::other_outlines`] at which the search for code to copy starts. If that search finds
+    /// nothing, all listings are searched.
+    search_start: usize,
+    /// The errors that existed without the declaration. They do not count against a candidate.
+    known_errors: &'e [CompileError],
+}
+
+/// The state that would result from accepting a candidate.
+struct Trial {
     declarations: Vec<Declaration>,
+    analysis: Analysis,
+}
+
+/// An error that is reported to the reader.
+struct ReportedError {
+    error: CompileError,
+    /// The declaration to offer for the error's unresolved name, if one has been tried.
+    offered_code: Option<String>,
 }
 
 struct Supplier<'a> {
@@ -105,11 +132,10 @@ struct Supplier<'a> {
     outline: &'a Outline<'a>,
     others: &'a OtherListings<'a>,
     /// The declarations that were supplied to the listing before the reader edited it.
-    previous: &'a [String],
-    /// The outlines of `others`.
-    outlines: Vec<Outline<'a>>,
+    supplied_before_edit: &'a [String],
+    other_outlines: Vec<Outline<'a>>,
     /// How many of `others`, from the first on, precede the listing in its text.
-    earlier: usize,
+    earlier_count: usize,
     samples: Samples<'a>,
     /// What has been supplied so far. Each declaration follows those that it uses.
     declarations: Vec<Declaration>,
@@ -120,16 +146,16 @@ struct Supplier<'a> {
 
 /// Declares the names that `listing` lacks. Returns `None` after a syntax error.
 ///
-/// The first `earlier` of the others precede the listing, the nearest first.
+/// `others` begins with the `earlier_count` listings that precede this one in the text, the nearest first.
 pub(super) fn supply(
     library: &Library,
     listing: &Source,
     others: &OtherListings<'_>,
-    earlier: usize,
-    previous: &[String],
+    earlier_count: usize,
+    supplied_before_edit: &[String],
 ) -> Option<Supplied> {
     let outline = &library.read(std::slice::from_ref(listing)).ok()?.outlines.pop()?;
-    let outlines = others
+    let other_outlines = others
         .sources
         .iter()
         .map(|source| Outline::of_text(&source.text))
@@ -139,9 +165,9 @@ pub(super) fn supply(
         listing,
         outline,
         others,
-        previous,
-        outlines,
-        earlier: earlier.min(others.sources.len()),
+        supplied_before_edit,
+        other_outlines,
+        earlier_count: earlier_count.min(others.sources.len()),
         samples: Samples::new(outline),
         declarations: Vec::new(),
         first_line: listing.first_supplied_line(),
@@ -161,12 +187,50 @@ pub(crate) fn first_line(code: &str) -> String {
     }
 }
 
-/// The first error that is not in `before`, and that neither a declaration nor a correction would remove.
-fn new_error<'a>(analysis: &'a Analysis, before: &[CompileError]) -> Option<&'a CompileError> {
+/// Whether a declaration or a correction could remove the error.
+fn is_fixable(error: &CompileError) -> bool {
+    error.unresolved.is_some() || error.correction.is_some()
+}
+
+/// The first error that is neither fixable nor among the `known_errors`.
+fn new_error<'a>(analysis: &'a Analysis, known_errors: &[CompileError]) -> Option<&'a CompileError> {
     analysis
         .errors
         .iter()
-        .find(|error| error.unresolved.is_none() && error.correction.is_none() && !before.contains(error))
+        .find(|error| !is_fixable(error) && !known_errors.contains(error))
+}
+
+/// Whether the listing has an unresolved name at this position.
+fn is_unresolved_at(analysis: &Analysis, at: Position) -> bool {
+    analysis
+        .errors
+        .iter()
+        .any(|error| error.source == MAIN_SOURCE && error.at() == at && error.unresolved.is_some())
+}
+
+/// The next error whose name should be declared. `tried` has the errors that this function returned before.
+fn next_unresolved<'a>(analysis: &'a Analysis, tried: &[CompileError]) -> Option<&'a CompileError> {
+    let mut first_waiting = None;
+    for error in &analysis.errors {
+        let Some(name) = error.unresolved.as_deref() else { continue };
+        if tried.iter().any(|other| lack_same_name(error, other)) {
+            continue;
+        }
+
+        if !must_wait(name) {
+            return Some(error);
+        }
+        if first_waiting.is_none() {
+            first_waiting = Some(error);
+        }
+    }
+    first_waiting
+}
+
+/// Whether two errors are about the same unresolved variable or method of the same source.
+fn lack_same_name(a: &CompileError, b: &CompileError) -> bool {
+    let (Some(name_a), Some(name_b)) = (&a.unresolved, &b.unresolved) else { return false };
+    a.source == b.source && name_a.name == name_b.name && name_a.is_method == name_b.is_method
 }
 
 /// Whether other names should be declared before this one, because its type is not yet known.
@@ -207,7 +271,7 @@ impl Supplier<'_> {
 
     /// The index of the declaration that contains a line.
     fn declaration_at(&self, source: usize, line: u32) -> Option<usize> {
-        if source != 0 {
+        if source != MAIN_SOURCE {
             return None;
         }
 
@@ -243,30 +307,30 @@ impl Supplier<'_> {
         self.samples.has_tests = analysis.tests.is_some();
 
         loop {
-            let key = |error: &CompileError, name: &Unresolved| (error.source, name.name.clone(), name.is_method);
-            let unresolved = analysis
-                .errors
-                .iter()
-                .filter_map(|error| Some((error, error.unresolved.as_deref()?)));
-            let untried = unresolved.filter(|(error, name)| !tried.contains(&key(error, name)));
-            // `false` sorts first, so the names that must wait come last.
-            let Some((error, name)) = untried.min_by_key(|(_, name)| must_wait(name)) else {
-                match self.widen_handle(&analysis) {
-                    Some(widened) => analysis = widened,
-                    None => return Some(analysis),
+            if let Some(error) = next_unresolved(&analysis, &tried) {
+                tried.push(error.clone());
+                if let Some(improved) = self.resolve(error, &analysis.errors) {
+                    analysis = improved;
                 }
-                continue;
-            };
-
-            tried.push(key(error, name));
-            let is_in_other_listing = error.source > 0;
-            let next = if is_in_other_listing {
-                self.adopt_classes(error.source)
+            } else if let Some(improved) = self.widen_handle(&analysis) {
+                analysis = improved;
             } else {
-                self.declare(error, self.declarations.len(), 0, &analysis.errors)
-            };
-            analysis = next.unwrap_or(analysis);
+                return Some(analysis);
+            }
         }
+    }
+
+    /// Adds declarations that resolve the name in `error`, and returns the analysis with them. If none fit, it adds
+    /// nothing.
+    fn resolve(&mut self, error: &CompileError, known_errors: &[CompileError]) -> Option<Analysis> {
+        if error.source != MAIN_SOURCE {
+            return self.adopt_classes(error.source);
+        }
+
+        let at_end = Insertion { position: self.declarations.len(), search_start: NEAREST_LISTING, known_errors };
+        let trial = self.best_trial(error, at_end)?;
+        self.declarations = trial.declarations;
+        Some(trial.analysis)
     }
 
     /// Supplies a `handle` that takes any arguments, if that fixes an error. The customary one takes only a record.
@@ -289,97 +353,101 @@ impl Supplier<'_> {
     fn adopt_classes(&mut self, source: usize) -> Option<Analysis> {
         let other = self.sources().into_iter().nth(source)?;
         let saved = self.declarations.clone();
+        let origin = Origin::Copied { search_start: NEAREST_LISTING, is_variable: false };
         for part in &Outline::of_text(&other.text).parts {
             if let Some(name) = part.class().filter(|name| !self.outline.declares(name)) {
-                self.add(name, part.text.trim().to_owned(), Origin::Earlier { index: 0, is_variable: false });
+                self.add(name, part.text.trim().to_owned(), origin);
             }
         }
 
-        let next = self.with_needs(saved.len(), 0, &[]);
-        if next.is_none() {
+        let first_class = Insertion { position: saved.len(), search_start: NEAREST_LISTING, known_errors: &[] };
+        let analysis = self.declare_dependencies(first_class);
+        if analysis.is_none() {
             self.declarations = saved;
         }
-        next
+        analysis
     }
 
-    /// Declares the name that `error` is about, at `index` among the declarations. Returns the analysis with that
-    /// declaration, or `None` if no candidate fits.
-    ///
-    /// The other listings are searched from the index `nearest` on first. `before` are the errors that existed already.
+    /// Tries the candidates for the name in `error`, and returns the best result. `self.declarations` stays as it was.
     ///
     /// A candidate that causes no new error is taken at once. Otherwise the one that gets the compiler furthest wins:
     /// the one whose first new error is latest in the text.
-    fn declare(
-        &mut self,
-        error: &CompileError,
-        index: usize,
-        nearest: usize,
-        before: &[CompileError],
-    ) -> Option<Analysis> {
+    fn best_trial(&mut self, error: &CompileError, insertion: Insertion<'_>) -> Option<Trial> {
         let name = error.unresolved.as_deref()?;
         let is_in_listing = self.declaration_at(error.source, error.line).is_none();
         // The reader cannot see supplied code, so an error in it is shown at the start of the listing.
         let shown = if is_in_listing { error.clone() } else { CompileError { line: 1, column: 1, ..error.clone() } };
-        let saved = self.declarations.clone();
 
-        let mut best: Option<Attempt> = None;
-        for candidate in self.candidates(error, name, nearest, is_in_listing) {
-            let Candidate { origin, is_certain, .. } = candidate;
+        let mut best = None;
+        let mut best_error_at = None;
+        for candidate in self.candidates(error, name, insertion.search_start, is_in_listing) {
             // A placeholder is the last resort.
-            if origin == Origin::Placeholder && best.is_some() {
+            if candidate.origin == Origin::Placeholder && best.is_some() {
                 break;
             }
 
-            self.declarations.clone_from(&saved);
-            self.declarations
-                .insert(index, Declaration { name: name.name.clone(), candidate, error: Some(shown.clone()) });
-            // The names that a copied declaration uses are searched from the listing that it came from.
-            let nearest = if let Origin::Earlier { index: listing, .. } = origin { listing } else { nearest };
-            let Some(analysis) = self.with_needs(index, nearest, before) else { continue };
-
-            // The candidate is useless if the name is still unresolved at the same position.
-            let is_same_use =
-                |other: &CompileError| other.source == 0 && other.at() == error.at() && other.unresolved.is_some();
-            if is_in_listing && analysis.errors.iter().any(is_same_use) {
+            let is_certain = candidate.is_certain;
+            let declaration = Declaration { name: name.name.clone(), candidate, error: Some(shown.clone()) };
+            let Some(trial) = self.try_declaration(declaration, insertion) else { continue };
+            // The candidate is useless if the name is still unresolved.
+            if is_in_listing && is_unresolved_at(&trial.analysis, error.at()) {
                 continue;
             }
 
-            let Some(error_at) = new_error(&analysis, before).map(CompileError::at) else { return Some(analysis) };
+            let new_error_at = new_error(&trial.analysis, insertion.known_errors).map(CompileError::at);
+            let Some(new_error_at) = new_error_at else { return Some(trial) };
             // A new error on the line of the use, or before it, suggests that a guessed candidate has the wrong type.
-            let is_plausible = is_certain || error_at.line > error.line;
-            if is_plausible && best.as_ref().is_none_or(|best| error_at > best.error_at) {
-                best = Some(Attempt { error_at, analysis, declarations: self.declarations.clone() });
+            let is_plausible = is_certain || new_error_at.line > error.line;
+            if is_plausible && best_error_at.is_none_or(|best_at| new_error_at > best_at) {
+                best = Some(trial);
+                best_error_at = Some(new_error_at);
             }
         }
-
-        self.declarations = saved;
-        let best = best?;
-        self.declarations = best.declarations;
-        Some(best.analysis)
+        best
     }
 
-    /// Declares the names that the new declaration at `index` itself lacks, and returns the analysis after that.
-    ///
-    /// Returns `None` if the new declaration is invalid, or is a copied variable that would use a client.
-    fn with_needs(&mut self, mut index: usize, nearest: usize, before: &[CompileError]) -> Option<Analysis> {
-        let mut analysis = self.check()?;
-        while let Some(error) = analysis
-            .errors
-            .iter()
-            .find(|error| self.declaration_at(error.source, error.line) == Some(index))
-        {
-            let count = self.declarations.len();
-            analysis = self.declare(error, index, nearest, before)?;
-            // The added declarations were inserted before this one, which has moved back.
-            index += self.declarations.len() - count;
+    /// Checks the listing with one more declaration and its dependencies. `self.declarations` stays as it was.
+    fn try_declaration(&mut self, declaration: Declaration, mut insertion: Insertion<'_>) -> Option<Trial> {
+        if let Origin::Copied { search_start, .. } = declaration.candidate.origin {
+            insertion.search_start = search_start;
         }
 
-        let is_copied_value =
-            matches!(self.declarations.get(index)?.candidate.origin, Origin::Earlier { is_variable: true, .. });
-        if is_copied_value && self.uses_client(&analysis, index) {
+        let saved = self.declarations.clone();
+        self.declarations.insert(insertion.position, declaration);
+        let analysis = self.declare_dependencies(insertion);
+        let declarations = std::mem::replace(&mut self.declarations, saved);
+
+        Some(Trial { declarations, analysis: analysis? })
+    }
+
+    /// Declares the names that a newly inserted declaration itself lacks, and returns the analysis with them.
+    ///
+    /// Returns `None` if the new declaration is invalid, or is a copied variable that would use a client. The caller
+    /// must then restore `self.declarations`.
+    fn declare_dependencies(&mut self, mut insertion: Insertion<'_>) -> Option<Analysis> {
+        let mut analysis = self.check()?;
+        while let Some(error) = self.first_error_in(&analysis, insertion.position) {
+            let trial = self.best_trial(error, insertion)?;
+            // The dependencies go before the new declaration, so its index grows by their number.
+            insertion.position += trial.declarations.len() - self.declarations.len();
+            self.declarations = trial.declarations;
+            analysis = trial.analysis;
+        }
+
+        let origin = self.declarations.get(insertion.position)?.candidate.origin;
+        let is_copied_variable = matches!(origin, Origin::Copied { is_variable: true, .. });
+        if is_copied_variable && self.uses_client(&analysis, insertion.position) {
             return None;
         }
         Some(analysis)
+    }
+
+    /// The first error in the code of the declaration at `index`.
+    fn first_error_in<'e>(&self, analysis: &'e Analysis, index: usize) -> Option<&'e CompileError> {
+        analysis
+            .errors
+            .iter()
+            .find(|error| self.declaration_at(error.source, error.line) == Some(index))
     }
 
     /// Whether the declaration at `index` uses a client, also through the methods and classes that it calls.
@@ -387,7 +455,7 @@ impl Supplier<'_> {
         let references = &analysis.usage.references;
         let has_other_clients = references
             .iter()
-            .any(|reference| reference.source > 0 && client_kind(&reference.owner).is_some());
+            .any(|reference| reference.source != MAIN_SOURCE && client_kind(&reference.owner).is_some());
 
         // For each declaration, whether it uses a client.
         let mut uses = vec![false; self.declarations.len()];
@@ -398,7 +466,9 @@ impl Supplier<'_> {
                 // A customary name.
                 Some(_) if reference.is_to_context() => matches!(&*reference.name, "producer" | "consumer"),
                 // A name that another supplied declaration may declare.
-                Some(at) => self.declaration_at(0, at.line).is_some_and(|other| uses[other]),
+                Some(at) => self
+                    .declaration_at(MAIN_SOURCE, at.line)
+                    .is_some_and(|other| uses[other]),
                 // Which of another listing's methods use its clients is not known.
                 None if !reference.is_to_library => reference.kind == ReferenceKind::Call && has_other_clients,
                 // A member of the library.
@@ -410,7 +480,7 @@ impl Supplier<'_> {
 
     /// The known name that an unresolved one is probably a typo of: a name in the listing, a customary name, or one of
     /// the [`KNOWN_CALLS`].
-    fn meant<'n>(&self, unresolved: &'n Unresolved) -> Option<&'n str> {
+    fn intended_name<'n>(&self, unresolved: &'n Unresolved) -> Option<&'n str> {
         let name = &*unresolved.name;
 
         if let Some(similar) = unresolved.similar.iter().find(|similar| !self.has_declared(similar)) {
@@ -443,7 +513,7 @@ impl Supplier<'_> {
         &self,
         error: &CompileError,
         name: &Unresolved,
-        nearest: usize,
+        search_start: usize,
         is_in_listing: bool,
     ) -> Vec<Candidate> {
         if is_in_listing && self.is_out_of_scope(error, name) {
@@ -451,13 +521,16 @@ impl Supplier<'_> {
         }
 
         // A method may be declared in any listing, also a later one. A variable must come from an earlier listing.
-        let listings = if name.is_method { &self.outlines[..] } else { &self.outlines[..self.earlier] };
-        let found = earlier::declaration(listings, nearest, name).or_else(|| earlier::declaration(listings, 0, name));
+        let listing_count = if name.is_method { self.other_outlines.len() } else { self.earlier_count };
+        let listings = &self.other_outlines[..listing_count];
         let samples = self.samples.suiting(name);
-        let mut candidates = Vec::from_iter(found.or_else(|| earlier::kept(self.previous, &samples, name)));
+        let copy = earlier::declaration(listings, search_start, name)
+            .or_else(|| earlier::declaration(listings, NEAREST_LISTING, name))
+            .or_else(|| earlier::kept(self.supplied_before_edit, &samples, name));
+        let mut candidates = Vec::from_iter(copy);
 
         // Nothing is invented for a typing mistake.
-        if self.meant(name).is_some() {
+        if self.intended_name(name).is_some() {
             return candidates;
         }
         candidates.extend(samples);
@@ -467,63 +540,72 @@ impl Supplier<'_> {
         candidates
     }
 
+    /// Whether the listing declares this variable itself, but uses it outside its scope.
     fn is_out_of_scope(&self, error: &CompileError, name: &Unresolved) -> bool {
-        error.source == 0 && !name.is_method && self.outline.means_own_variable(&name.name, error.at())
+        error.source == MAIN_SOURCE && !name.is_method && self.outline.means_own_variable(&name.name, error.at())
+    }
+
+    /// The indexes of the declarations whose values can decide a branch of the program. The branches inside a
+    /// declaration of [`Origin::Usual`], such as a handler, do not count.
+    fn deciding_declarations(&self, analysis: &Analysis) -> Vec<usize> {
+        let is_ignored = |line| {
+            self.declaration_at(MAIN_SOURCE, line)
+                .is_some_and(|index| self.declarations[index].candidate.origin == Origin::Usual)
+        };
+        let lines = analysis.usage.flow.deciding_lines(&is_ignored);
+        lines
+            .into_iter()
+            .filter_map(|line| self.declaration_at(MAIN_SOURCE, line))
+            .collect()
     }
 
     /// Divides the declarations into those that stay, and those that are only offered along with their errors.
     fn finish(self, analysis: Analysis) -> Supplied {
-        let is_usual = |line| {
-            self.declaration_at(0, line)
-                .is_some_and(|index| self.declarations[index].candidate.origin == Origin::Usual)
-        };
-        // The declarations whose values decide a branch of the program.
-        let lines = analysis.usage.flow.deciding_lines(&is_usual);
-        let deciding = Vec::from_iter(lines.into_iter().map(|line| self.declaration_at(0, line)));
+        let deciding = self.deciding_declarations(&analysis);
 
         let mut names = Vec::new();
-        let mut lacking = Vec::new();
+        let mut reported = Vec::new();
         for (index, Declaration { name, candidate, error }) in self.declarations.iter().enumerate() {
             let is_only_offered = match candidate.origin {
                 Origin::Placeholder => true,
-                Origin::Invented | Origin::InventedTopic => deciding.contains(&Some(index)),
-                Origin::Earlier { .. } | Origin::Usual => false,
+                Origin::Invented | Origin::InventedTopic => deciding.contains(&index),
+                Origin::Copied { .. } | Origin::Usual => false,
             };
             if is_only_offered && let Some(error) = error {
-                lacking.push((error.clone(), Some(candidate.code.clone())));
+                reported.push(ReportedError { error: error.clone(), offered_code: Some(candidate.code.clone()) });
             } else {
                 names.push(SuppliedName {
                     name: name.clone(),
-                    is_from_earlier: matches!(candidate.origin, Origin::Earlier { .. }),
+                    is_from_earlier: matches!(candidate.origin, Origin::Copied { .. }),
                     invents_topic: candidate.origin == Origin::InventedTopic,
                     code: candidate.code.clone(),
                 });
             }
         }
 
-        // A declaration that is only offered may have the wrong type, and so cause errors of its own. If there is one,
-        // only the errors about unresolved names and those with a correction are kept.
-        let has_placeholder = !lacking.is_empty();
-        let remaining = analysis
-            .errors
-            .into_iter()
-            .filter(|error| !has_placeholder || error.unresolved.is_some() || error.correction.is_some());
-        lacking.extend(remaining.map(|error| (error, None)));
-        lacking.shared_sort_by_key(|(error, _)| (error.source, error.at()));
+        // A declaration that is only offered may have the wrong type, and so cause errors of its own. Those would
+        // mislead the reader, so only the fixable errors are reported beside an offer.
+        let has_offer = !reported.is_empty();
+        for error in analysis.errors {
+            if !has_offer || is_fixable(&error) {
+                reported.push(ReportedError { error, offered_code: None });
+            }
+        }
+        reported.shared_sort_by_key(|ReportedError { error, .. }| (error.source, error.at()));
 
         let sources = self.sources();
-        Supplied { errors: offer_repair(&sources, self.with_advice(lacking)), sources, names }
+        Supplied { errors: offer_repair(&sources, self.with_advice(reported)), sources, names }
     }
 
     /// Adds advice to the errors about unresolved names, and to the last one a correction that declares them all.
-    ///
-    /// Each error in `lacking` comes with the declaration to offer, if one has been tried.
-    fn with_advice(&self, lacking: Vec<(CompileError, Option<String>)>) -> Vec<CompileError> {
+    fn with_advice(&self, reported: Vec<ReportedError>) -> Vec<CompileError> {
         let mut errors = Vec::new();
-        let mut offered = Vec::<(String, String)>::new();
+        let mut offered_names = Vec::new();
+        // The offered declarations, each followed by a line break.
+        let mut offered_text = String::new();
         // The index in `errors` of the last error whose declaration is offered.
-        let mut last = None;
-        for (mut error, code) in lacking {
+        let mut last_offer = None;
+        for ReportedError { mut error, offered_code } in reported {
             let Some(name) = error.unresolved.take() else {
                 errors.push(error);
                 continue;
@@ -532,7 +614,7 @@ impl Supplier<'_> {
                 errors.push(error);
                 continue;
             }
-            if offered.iter().any(|(known, _)| *known == name.name) {
+            if offered_names.contains(&name.name) {
                 continue;
             }
 
@@ -543,29 +625,29 @@ impl Supplier<'_> {
             };
             error.message = if self.is_out_of_scope(&error, &name) {
                 message!("fragment-out-of-scope", missing)
-            } else if let Some(nearest) = self.meant(&name) {
+            } else if let Some(nearest) = self.intended_name(&name) {
                 message!("did-you-mean", message = missing, nearest)
-            } else if error.source > 0 {
+            } else if error.source != MAIN_SOURCE {
                 message!("fragment-declare-there", missing)
             } else {
-                let code = code.unwrap_or_else(|| self.samples.offer(&name));
-                let advice = message!("fragment-declare", missing, code = first_line(&code));
-                offered.push((name.name.clone(), code));
-                last = Some(errors.len());
-                advice
+                let code = offered_code.unwrap_or_else(|| self.samples.offer(&name));
+                offered_names.push(name.name.clone());
+                offered_text.push_str(&code);
+                offered_text.push('\n');
+                last_offer = Some(errors.len());
+                message!("fragment-declare", missing, code = first_line(&code))
             };
             errors.push(error);
         }
 
-        if let Some(last) = last {
+        if let Some(last_offer) = last_offer {
             // The corrected text has the offered declarations between the listing's head and the rest of it.
             let (head, rest) = self.listing.text.split_at(self.outline.head_length());
-            let code: String = offered.iter().flat_map(|(_, code)| [&**code, "\n"]).collect();
-            let text = format!("{head}{}{code}{rest}", if head.is_empty() { "" } else { "\n" });
-            errors[last].correction = Some(Correction {
+            let separator = if head.is_empty() { "" } else { "\n" };
+            errors[last_offer].correction = Some(Correction {
                 needs_edit: true,
-                label: message!("fragment-add-declarations", count = offered.len()),
-                text,
+                label: message!("fragment-add-declarations", count = offered_names.len()),
+                text: format!("{head}{separator}{offered_text}{rest}"),
             });
         }
         errors

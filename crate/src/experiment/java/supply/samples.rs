@@ -34,7 +34,25 @@ struct Row {
     value: &'static str,
 }
 
+/// A row that suits an unresolved name.
+struct RowMatch {
+    row: Row,
+    /// Whether the name alone selects the row.
+    is_certain: bool,
+}
+
+/// A row's declaration, with its `$` variables still in it.
+struct Template {
+    code: String,
+    origin: Origin,
+}
+
 impl Row {
+    /// Whether the value is a single expression: not a statement that polls, and not several lines.
+    fn is_single_expression(&self) -> bool {
+        self.kind != "polled" && !self.value.contains("\\n")
+    }
+
     /// Whether the value names a topic, a group or an address. A string of sample data contains `$N` instead.
     fn is_label(&self) -> bool {
         self.type_name == "String" && !self.value.contains("$N")
@@ -42,7 +60,7 @@ impl Row {
 
     /// Whether a value of the row's type can stand where this type is wanted.
     fn has_type(&self, wanted: &str) -> bool {
-        wanted == self.type_name || (self.type_name == "int" && has("Integer long", wanted))
+        wanted == self.type_name || (self.type_name == "int" && contains_word("Integer long", wanted))
     }
 }
 
@@ -55,12 +73,12 @@ fn rows() -> impl Iterator<Item = Row> {
 }
 
 /// Whether a list that is separated by spaces has this word.
-fn has(list: &str, word: &str) -> bool {
+fn contains_word(list: &str, word: &str) -> bool {
     list.split_whitespace().any(|listed| listed == word)
 }
 
 /// Whether `text`, without its spaces, begins with a word of the list.
-fn begins(list: &str, text: &str) -> bool {
+fn contains_prefix_of(list: &str, text: &str) -> bool {
     list.split_whitespace()
         .any(|prefix| text.replace(' ', "").starts_with(prefix))
 }
@@ -85,8 +103,11 @@ fn words(name: &str) -> Vec<String> {
 /// matches a list with `topic`, but not a list with only `input`.
 fn is_named(list: &str, name: &str) -> bool {
     let words = words(name);
-    let last = words.iter().rposition(|word| !has(SUFFIXES, word)).unwrap_or(0);
-    has(list, &words.concat()) || words[last..].iter().any(|word| has(list, word))
+    let last = words
+        .iter()
+        .rposition(|word| !contains_word(SUFFIXES, word))
+        .unwrap_or(0);
+    contains_word(list, &words.concat()) || words[last..].iter().any(|word| contains_word(list, word))
 }
 
 /// A Java method that prints its name and arguments. `receiver` is printed before the name, and may be empty.
@@ -111,7 +132,7 @@ fn declaration(name: &Unresolved, type_name: &str, value: &str) -> String {
 
 /// A method of a placeholder object. It returns `true` if its name is a question, and otherwise its name.
 fn placeholder_method(method: &str) -> String {
-    if begins("is has contains", method) {
+    if contains_prefix_of("is has contains", method) {
         format!("boolean {method}(Object... values) {{ return true; }}")
     } else {
         format!("String {method}(Object... values) {{ return \"{method}\"; }}")
@@ -171,13 +192,14 @@ impl<'a> Samples<'a> {
 
     /// The name and declaration of each customary client that needs other type arguments than `String, String`.
     pub fn retyped_clients(&self) -> Vec<(&'static str, String)> {
-        let all = [("producer", "KafkaProducer", &self.produced), ("consumer", "KafkaConsumer", &self.consumed)];
-        let other = all
-            .into_iter()
-            .filter(|(name, _, arguments)| *arguments != STRINGS && self.outline.needs(name));
-        other
-            .map(|(name, class, arguments)| (name, format!("static {class}<{arguments}> {name};")))
-            .collect()
+        let clients = [("producer", "KafkaProducer", &self.produced), ("consumer", "KafkaConsumer", &self.consumed)];
+        let mut retyped = Vec::new();
+        for (name, class, arguments) in clients {
+            if arguments != STRINGS && self.outline.needs(name) {
+                retyped.push((name, format!("static {class}<{arguments}> {name};")));
+            }
+        }
+        retyped
     }
 
     /// Whether the name suggests a service, or the value of a row.
@@ -187,15 +209,13 @@ impl<'a> Samples<'a> {
 
     /// A declaration that the reader can add to the listing's own text.
     pub fn offer(&self, name: &Unresolved) -> String {
-        // The offer must be a single declaration: not a statement that polls, and not several lines.
-        let is_plain = |row: &Row| row.kind != "polled" && !row.value.contains("\\n");
         let certain = self
             .matching_rows(name)
             .into_iter()
-            .find(|(row, is_certain)| *is_certain && is_plain(row));
+            .find(|found| found.is_certain && found.row.is_single_expression());
         match certain {
-            Some((row, _)) if name.role != Role::Statement => {
-                self.filled(&declaration(name, row.type_name, row.value), &name.name)
+            Some(RowMatch { row, .. }) if name.role != Role::Statement => {
+                self.expand_variables(&declaration(name, row.type_name, row.value), &name.name)
             }
             _ => self.placeholder(name).code,
         }
@@ -217,14 +237,16 @@ impl<'a> Samples<'a> {
         let code = match (&name.role, type_name) {
             (Role::Statement, _) => format!("static void {}(Object... values) {{}}", name.name),
             // A method that a string does not have needs an object of its own.
-            (Role::Receiver { method, .. }, _) if !name.is_method && !has("equals getBytes length", method) => {
+            (Role::Receiver { method, .. }, _)
+                if !name.is_method && !contains_word("equals getBytes length", method) =>
+            {
                 self.object(&name.name, &placeholder_method)
             }
             (_, "String") => declaration(name, type_name, &string_literal(&name.name)),
             (_, "boolean" | "Boolean") => declaration(name, "boolean", "true"),
             (_, "int" | "Integer") => declaration(name, "int", "1"),
             (_, "long" | "Long" | "short" | "double") => declaration(name, &type_name.to_ascii_lowercase(), "1"),
-            _ if begins("Iterable Collection List", type_name) => declaration(name, type_name, "List.of()"),
+            _ if contains_prefix_of("Iterable Collection List", type_name) => declaration(name, type_name, "List.of()"),
             _ => declaration(name, type_name, "null"),
         };
         Candidate { code, origin: Origin::Placeholder, is_certain: false }
@@ -236,15 +258,15 @@ impl<'a> Samples<'a> {
             return vec![flag];
         }
 
-        let mut all = Vec::from_iter(self.special(unresolved));
+        let mut all = Vec::from_iter(self.special_candidate(unresolved));
         if matches!(unresolved.role, Role::Statement | Role::Updated | Role::Class) {
             return all;
         }
 
         let name = &*unresolved.name;
-        for (row, is_certain) in self.matching_rows(unresolved) {
-            if let Some((code, origin)) = self.declaration_from(row, unresolved) {
-                all.push(Candidate { code: self.filled(&code, name), origin, is_certain });
+        for RowMatch { row, is_certain } in self.matching_rows(unresolved) {
+            if let Some(Template { code, origin }) = self.template(row, unresolved) {
+                all.push(Candidate { code: self.expand_variables(&code, name), origin, is_certain });
             }
         }
 
@@ -258,47 +280,48 @@ impl<'a> Samples<'a> {
         all
     }
 
-    /// The declaration that a row gives a name, with its `$` variables still in it. `None` if the row must not be used.
-    fn declaration_from(&self, row: Row, unresolved: &Unresolved) -> Option<(String, Origin)> {
+    /// The declaration that a row gives a name. `None` if the row must not be used.
+    fn template(&self, row: Row, unresolved: &Unresolved) -> Option<Template> {
         let Row { kind, type_name, value, .. } = row;
         let Unresolved { name, role, is_method, .. } = unresolved;
 
         // The variable needs no value here: the listing assigns it, or it is a client, which is created elsewhere.
         if *role == Role::Assigned || (kind == "client" && !is_method) {
-            return Some((format!("static {type_name} $N;"), Origin::Usual));
+            return Some(Template { code: format!("static {type_name} $N;"), origin: Origin::Usual });
         }
         if kind == "polled" && !is_method && self.can_poll(type_name) {
-            return Some((format!("static {type_name} $N;\n{value}"), Origin::Usual));
+            return Some(Template { code: format!("static {type_name} $N;\n{value}"), origin: Origin::Usual });
         }
 
         let origin = match kind {
             "client" | "usual" => Origin::Usual,
             // The result of a method is not invented, unless the method only builds a record.
             _ if *is_method && !type_name.starts_with("ProducerRecord") => return None,
-            // A collection that the listing fills itself starts empty, and must not get sample data. Nor may a listing
-            // with tests get sample data, which could make them pass.
+            // A collection that the listing fills itself starts empty, and must not get sample data.
             "empty" if self.is_filled(name) => Origin::Usual,
-            "invented" | "topic" if self.is_filled(name) || (self.has_tests && !row.is_label()) => return None,
+            "invented" | "topic" if self.is_filled(name) => return None,
+            // Sample data could make the listing's tests pass.
+            "invented" | "topic" if self.has_tests && !row.is_label() => return None,
             "topic" => Origin::InventedTopic,
             "invented" | "empty" => Origin::Invented,
             _ => return None,
         };
-        Some((declaration(unresolved, type_name, value), origin))
+        Some(Template { code: declaration(unresolved, type_name, value), origin })
     }
 
-    /// The rows that suit a name, its wanted type or its use, the best first. Each comes with whether the name alone
-    /// selects it.
-    fn matching_rows(&self, Unresolved { name, role, wanted, key, .. }: &Unresolved) -> Vec<(Row, bool)> {
+    /// The rows that suit a name, its wanted type or its use, the best first.
+    fn matching_rows(&self, Unresolved { name, role, wanted, key, .. }: &Unresolved) -> Vec<RowMatch> {
+        // The Kafka setting in a call such as `name.put(key, …)` or `props.put(key, name)`.
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
         let mut found = Vec::new();
         for row in rows() {
             let suits_name = is_named(row.words, name);
-            let suits_type = wanted.iter().any(|type_name| begins(row.fits, type_name));
-            // `setting` is the key in a call such as `name.put(key, …)` or `props.put(key, name)`.
+            let fits_wanted_prefix = wanted.iter().any(|type_name| contains_prefix_of(row.fits, type_name));
             let suits_use = match (role, setting) {
                 (Role::Receiver { .. }, Some(_)) => row.type_name == "Properties",
                 (Role::Receiver { method, .. }, None) => {
-                    has(row.methods, method) || (row.type_name == "AdminClient" && begins(row.methods, method))
+                    contains_word(row.methods, method)
+                        || (row.type_name == "AdminClient" && contains_prefix_of(row.methods, method))
                 }
                 (Role::Argument(_), Some(key)) if row.type_name == "String" && is_named(row.words, key) => true,
                 // No other row can be the value of a known setting.
@@ -306,33 +329,31 @@ impl<'a> Samples<'a> {
                 (Role::Argument(parameters), None) => parameters.iter().any(|parameter| is_named(row.words, parameter)),
                 _ => false,
             };
-            if !suits_name && !suits_type && !suits_use {
+            if !suits_name && !fits_wanted_prefix && !suits_use {
                 continue;
             }
 
-            let fits = suits_type || wanted.iter().any(|type_name| row.has_type(type_name));
-            let is_certain = suits_name && (fits || wanted.is_empty() || row.fits.is_empty());
+            let suits_type = fits_wanted_prefix || wanted.iter().any(|type_name| row.has_type(type_name));
+            let is_type_unconstrained = wanted.is_empty() || row.fits.is_empty();
+            let is_certain = suits_name && (suits_type || is_type_unconstrained);
             // The type counts most, then the name, then the use, and last the order of the rows. The flags are negated
             // because `false` sorts first.
-            let rank = (!fits, !suits_name, !suits_use, found.len());
-            found.push((rank, row, is_certain));
+            let rank = (!suits_type, !suits_name, !suits_use, found.len());
+            found.push((rank, RowMatch { row, is_certain }));
         }
 
-        found.shared_sort_by_key(|(rank, ..)| *rank);
-        found
-            .into_iter()
-            .map(|(_, row, is_certain)| (row, is_certain))
-            .collect()
+        found.shared_sort_by_key(|(rank, _)| *rank);
+        found.into_iter().map(|(_, row_match)| row_match).collect()
     }
 
     /// A declaration that no row can express, such as a handler, a counter or a setting's default.
-    fn special(&self, unresolved: &Unresolved) -> Option<Candidate> {
+    fn special_candidate(&self, unresolved: &Unresolved) -> Option<Candidate> {
         let Unresolved { name, role, wanted, key, is_method, .. } = unresolved;
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
         let (code, origin) = match role {
             Role::Class => self.constants(name)?,
             // An assertion is imported from JUnit. A handler in its place would let any test pass.
-            _ if *is_method && (name.starts_with("assert") || has("fail verify", name)) => {
+            _ if *is_method && (name.starts_with("assert") || contains_word("fail verify", name)) => {
                 (format!("import static org.junit.jupiter.api.Assertions.{name};"), Origin::Usual)
             }
             // A call whose result is unused gets a handler.
@@ -383,7 +404,7 @@ impl<'a> Samples<'a> {
             if row.kind == "topic" {
                 origin = Origin::InventedTopic;
             }
-            let field = self.filled(&format!("\n    static final String $N = {};", row.value), name);
+            let field = self.expand_variables(&format!("\n    static final String $N = {};", row.value), name);
             if !fields.contains(&field) {
                 fields.push(field);
             }
@@ -411,7 +432,8 @@ impl<'a> Samples<'a> {
     /// Whether the name is a collection that the listing fills itself. Declaring it empty then invents no data.
     pub fn is_filled(&self, name: &str) -> bool {
         self.outline.items.iter().any(|item| {
-            item.name == name && matches!(item.kind, ItemKind::Call { method } if has("put putIfAbsent add", method))
+            item.name == name
+                && matches!(item.kind, ItemKind::Call { method } if contains_word("put putIfAbsent add", method))
         })
     }
 
@@ -440,14 +462,15 @@ impl<'a> Samples<'a> {
     }
 
     /// Replaces the `$` variables of a row's code.
-    fn filled(&self, code: &str, name: &str) -> String {
+    fn expand_variables(&self, code: &str, name: &str) -> String {
         // `inputTopic2` becomes `input-topic2`.
-        let mut topic = words(name);
-        topic.retain(|word| !has("topic topics name names list", word));
-        if topic.is_empty() {
-            topic.push("my".to_owned());
+        let mut topic_words = words(name);
+        topic_words.retain(|word| !contains_word("topic topics name names list", word));
+        if topic_words.is_empty() {
+            topic_words.push("my".to_owned());
         }
-        let topic = format!("{}-topic{}", topic.join("-"), name.replace(|c: char| !c.is_ascii_digit(), ""));
+        let digits = name.replace(|c: char| !c.is_ascii_digit(), "");
+        let topic = format!("{}-topic{digits}", topic_words.join("-"));
 
         let consumer = self.consumer().unwrap_or("consumer");
         let values = [

@@ -64,7 +64,7 @@ impl Parser<'_, '_> {
         // A bare `leader` gets a hint on how to ask for a partition's leader in this context.
         if name == "leader" {
             let topic = self.names.topics.first().map_or("TOPIC", |(topic, _)| *topic);
-            return if self.observes() || self.names.asks {
+            return if self.may_read_simulator() || self.names.asks {
                 message!("expression-leader-needs-argument", topic)
             } else {
                 message!("expression-leader-needs-query", topic)

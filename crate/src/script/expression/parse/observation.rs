@@ -1,4 +1,5 @@
-//! Reads the arguments of the functions of narration.
+//! Reads calls of observations. An observation is a function that reads the simulator directly, such as `log_end`.
+//! Only a lesson's narration, counters, bars and challenge may call one.
 
 use super::{LOOSEST, Parser, Subject, Typed};
 use crate::message::{Message, message};
@@ -8,39 +9,61 @@ use crate::script::expression::{Argument, Expr, Type};
 use crate::script::syntax::{ParseError, is_bare, is_identifier, is_name};
 use crate::wire::api;
 
+/// The position that a type error gives for a list of send ids, which every signature has first.
+const IDS_ARGUMENT_NUMBER: usize = 1;
+/// The position that a type error gives for an integer. Every signature but that of `delivery_count` has it second.
+const INTEGER_ARGUMENT_NUMBER: usize = 2;
+
 impl Parser<'_, '_> {
-    pub(super) fn is_observation(&self, function: &str) -> bool {
+    /// Whether a call of `function`, with its arguments at the cursor, is an observation that is allowed here.
+    pub(super) fn is_observation_call(&self, function: &str) -> bool {
         // `keys(orders)` with the name of a table is the ordinary function, and not the one that takes a list of sends.
         let is_of_table = function == "keys" && self.names.tables.contains(&self.cursor.clone().run(is_identifier));
-        self.observes() && !is_of_table && signatures().any(|(name, ..)| name == function)
+        self.may_read_simulator() && !is_of_table && signatures().any(|(name, ..)| name == function)
     }
 
-    /// Reads arguments up to the closing bracket. Their number selects the signature.
+    /// Reads the arguments of an observation, up to the closing parenthesis.
     ///
-    /// The function's signatures are tried from the shortest on. While more arguments follow, the next signature says
-    /// how to read them: `log_end(t-0)` stops at the first, and `log_end(t-0, 2)` continues with the second.
-    pub(super) fn observed(&mut self, function: &str) -> Result<Typed, ParseError> {
+    /// A function may have several overloads, such as `log_end(partition)` and `log_end(partition, node)`. They are
+    /// ordered by length, and each begins with the parameters of the one before it. So the parser reads the arguments
+    /// of the shortest overload, and moves on to the next overload for as long as the call has more.
+    pub(super) fn observation_call(&mut self, function: &str) -> Result<Typed, ParseError> {
         let mut arguments = Vec::new();
-        let mut named = signatures().filter(|(name, ..)| *name == function).peekable();
-        while let Some((_, observation, parameters, result)) = named.next() {
-            for parameter in parameters.iter().skip(arguments.len()) {
-                if !arguments.is_empty() {
-                    self.require(",")?;
-                }
-                arguments.push(self.argument(function, *parameter)?);
-            }
+        let mut overloads = signatures().filter(|(name, ..)| *name == function).peekable();
+        while let Some((_, observation, parameters, result)) = overloads.next() {
+            self.read_missing_arguments(function, parameters, &mut arguments)?;
 
-            // A further argument follows a comma, unless it would be the first, as in `total_processed(billing)`.
-            let may_have_first_argument = arguments.is_empty() && named.peek().is_some();
-            let has_more =
-                if may_have_first_argument { !self.cursor.clone().take(")") } else { self.cursor.clone().take(",") };
-            if !has_more {
+            let has_longer_overload = overloads.peek().is_some();
+            let continues = if arguments.is_empty() && has_longer_overload {
+                // No comma precedes a first argument, as in `total_processed(billing)`.
+                !self.is_next(")")
+            } else {
+                self.is_next(",")
+            };
+            if !continues {
                 return Ok((Expr::Observed(observation, arguments), result));
             }
         }
+
         Err(self
             .cursor
             .parse_error(message!("expression-extra-argument", function)))
+    }
+
+    /// Extends `arguments` until it has one for each of the `parameters`.
+    fn read_missing_arguments(
+        &mut self,
+        function: &str,
+        parameters: &[Parameter],
+        arguments: &mut Vec<Argument>,
+    ) -> Result<(), ParseError> {
+        while let Some(&parameter) = parameters.get(arguments.len()) {
+            if !arguments.is_empty() {
+                self.require(",")?;
+            }
+            arguments.push(self.argument(function, parameter)?);
+        }
+        Ok(())
     }
 
     fn argument(&mut self, function: &str, parameter: Parameter) -> Result<Argument, ParseError> {
@@ -58,10 +81,12 @@ impl Parser<'_, '_> {
             },
             Parameter::Table => Argument::Name(self.table()?),
             Parameter::Ids => {
-                Argument::Value(self.operand(LOOSEST, Type::List, Subject::Argument { number: 1, function })?)
+                let subject = Subject::Argument { number: IDS_ARGUMENT_NUMBER, function };
+                Argument::Value(self.operand(LOOSEST, Type::List, subject)?)
             }
             Parameter::Integer => {
-                Argument::Value(self.operand(LOOSEST, Type::Number, Subject::Argument { number: 2, function })?)
+                let subject = Subject::Argument { number: INTEGER_ARGUMENT_NUMBER, function };
+                Argument::Value(self.operand(LOOSEST, Type::Number, subject)?)
             }
             Parameter::MarkKind => {
                 Argument::MarkKind(self.one_of(MARK_KINDS, |name| message!("expression-unknown-event", name))?)
@@ -73,6 +98,7 @@ impl Parser<'_, '_> {
         })
     }
 
+    /// Reads one of the names in `all`, and returns its value. `unknown` makes the error for any other name.
     fn one_of<T: Copy>(&mut self, all: &[(&str, T)], unknown: fn(&str) -> Message) -> Result<T, ParseError> {
         let place = self.cursor.place();
         let word = self.cursor.run(is_name);

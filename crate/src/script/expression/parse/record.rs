@@ -17,7 +17,7 @@ impl Parser<'_, '_> {
     /// Whether a name refers to the current record. A counter or a stored result of the same name hides it.
     pub(super) fn is_of_record(&self, name: &str) -> bool {
         // `delivery_count(…)` is a function of narration, and not the record's field.
-        let is_function = name == DELIVERY_COUNT && self.cursor.clone().take("(");
+        let is_function = name == DELIVERY_COUNT && self.is_next("(");
         let is_field = !is_function && RECORD_FIELDS.iter().any(|(field, ..)| *field == name);
         let is_header = matches!(name.split('.').next(), Some(HEADER | "headers"));
         let is_result = name.split_once('.').is_some_and(|(result, _)| {
