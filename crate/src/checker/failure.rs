@@ -61,28 +61,17 @@ impl Failure {
         let last_fault = trial.points.last();
         let repeated = trial.trace.repeated_step(REPEATS_MAX);
 
-        let mut description = describe(problem);
-        let mut causes = fault_causes(trial, problem, item);
-        if last_fault.is_none() {
-            causes.extend(cause_without_fault(trial, problem, repeated));
-
-            let is_endless = repeated.is_some() || matches!(problem, Problem::TooManyEvents(_) | Problem::NeverIdle);
-            if is_endless && let Some(feedback) = feedback_loop(trial) {
-                match problem {
-                    // The usual advice about a poll's timeout would not help.
-                    Problem::TooManyEvents(None) => description = feedback,
-                    _ => causes.push(feedback),
-                }
-            }
-        }
+        let Explanation { description, mut causes } = match last_fault {
+            Some(_) => Explanation { description: describe(problem), causes: fault_causes(trial, problem, item) },
+            None => explain_without_fault(trial, problem, repeated),
+        };
         if trial.trace.has_zombie(&trial.lab) {
             causes.push(message!("check-zombie"));
         }
 
         let call = call_to_show(trial, problem, repeated.map(|(step, _)| step));
-        // The time to show: right before the last fault, or else the call to show, or else the program's last step.
         let at = match (trial.before_fault, call) {
-            (Some((_, at)), _) => at,
+            (Some((_, before_last_fault)), _) => before_last_fault,
             (None, Some(call)) => call.at,
             (None, None) => trial.trace.steps.last().map_or(trial.trace.active_at, |step| step.at),
         };
@@ -104,6 +93,20 @@ impl Failure {
             event: trial.before_fault.map(|(event, _)| event),
         })
     }
+}
+
+/// What went wrong in a run, and why.
+struct Explanation {
+    description: Message,
+    causes: Vec<Message>,
+}
+
+/// How a sentence refers to the item.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ItemReference {
+    Name,
+    /// The sentence says "it", because the preceding sentence has named the item.
+    Pronoun,
 }
 
 /// The items whose history explains the problem.
@@ -141,11 +144,12 @@ fn call_to_show(trial: &Trial, problem: &Problem, repeated: Option<&Step>) -> Op
 fn fault_causes(trial: &Trial, problem: &Problem, item: Option<&str>) -> Vec<Message> {
     let problem_names_item =
         matches!(problem, Problem::Unmet(Unmet::Requirement { item: named, .. }) if item == Some(named));
+    let reference = if problem_names_item { ItemReference::Pronoun } else { ItemReference::Name };
     let mut causes = Vec::from_iter(
         trial
             .points
             .iter()
-            .map(|point| cause(point, item, problem_names_item)),
+            .map(|point| describe_fault(point, item, reference)),
     );
 
     if let [first, second] = causes.as_mut_slice() {
@@ -153,17 +157,31 @@ fn fault_causes(trial: &Trial, problem: &Problem, item: Option<&str>) -> Vec<Mes
             message!("check-again")
         } else {
             // The first cause may name another item, so the second must not call the item "it".
-            let may_use_pronoun = false;
-            message!("check-later", cause = cause(&trial.points[1], item, may_use_pronoun))
+            message!("check-later", cause = describe_fault(&trial.points[1], item, ItemReference::Name))
         };
     }
     causes
 }
 
 /// Explains a run that has failed without any fault. `repeated` is the step of an endless loop, and its count.
+fn explain_without_fault(trial: &Trial, problem: &Problem, repeated: Option<(&Step, usize)>) -> Explanation {
+    let mut description = describe(problem);
+    let mut causes = Vec::from_iter(cause_without_fault(trial, problem, repeated));
+
+    let is_endless = repeated.is_some() || matches!(problem, Problem::TooManyEvents(_) | Problem::NeverIdle);
+    if is_endless && let Some(feedback) = feedback_loop(trial) {
+        match problem {
+            // The usual description gives advice about a poll's timeout, which would not help here.
+            Problem::TooManyEvents(None) => description = feedback,
+            _ => causes.push(feedback),
+        }
+    }
+    Explanation { description, causes }
+}
+
 fn cause_without_fault(trial: &Trial, problem: &Problem, repeated: Option<(&Step, usize)>) -> Option<Message> {
     if let Some((step, count)) = repeated {
-        return Some(message!("check-repeats", step = phrase(step, None, false), count));
+        return Some(message!("check-repeats", step = describe_step(step, None, ItemReference::Name), count));
     }
 
     match problem {
@@ -303,16 +321,19 @@ fn interrupted_step<'a>(point: &'a Point, item: Option<&str>) -> Option<&'a Step
     point.step.as_ref()
 }
 
-/// Describes one fault. If `may_use_pronoun`, the preceding sentence names the item, so this one may call it "it".
-fn cause(point: &Point, item: Option<&str>, may_use_pronoun: bool) -> Message {
+/// Describes one fault as a sentence.
+fn describe_fault(point: &Point, item: Option<&str>, preferred_reference: ItemReference) -> Message {
     let step = interrupted_step(point, item);
-    let has_response = step.is_none_or(|step| !matches!(step.kind, StepKind::Produce { has_response: false, .. }));
+    let previous = point.previous.as_ref();
+    let lacks_response = step.is_some_and(|step| matches!(step.kind, StepKind::Produce { has_response: false, .. }));
     let record = excerpt(step.and_then(|step| step.items.first()).map_or("", String::as_str));
 
-    let steps = [step, point.previous.as_ref()];
-    let is_about_other_item = |step: &&Step| !step.items.is_empty() && !step.concerns(item);
-    let uses_pronoun = may_use_pronoun && !steps.iter().flatten().any(is_about_other_item);
-    let [step_phrase, previous_phrase] = steps.map(|step| step.map(|step| phrase(step, item, uses_pronoun)));
+    // "It" would be ambiguous in a sentence that also names another item.
+    let is_about_other_item = |step: &Step| !step.items.is_empty() && !step.concerns(item);
+    let names_other_item = step.is_some_and(is_about_other_item) || previous.is_some_and(is_about_other_item);
+    let reference = if names_other_item { ItemReference::Name } else { preferred_reference };
+    let step_phrase = step.map(|step| describe_step(step, item, reference));
+    let previous_phrase = previous.map(|step| describe_step(step, item, reference));
 
     // A fault without a step is at the start of the process, or after its last step.
     let Some(step_phrase) = step_phrase else {
@@ -329,12 +350,12 @@ fn cause(point: &Point, item: Option<&str>, may_use_pronoun: bool) -> Message {
             Some(after) => message!("check-crash-between", after, before = step_phrase),
             None => message!("check-crash-before", before = step_phrase),
         },
-        ExerciseFault::LostResponse if has_response => message!("check-lost-response", step = step_phrase),
-        ExerciseFault::LostResponse => message!("check-connection-closed", step = step_phrase),
+        ExerciseFault::LostResponse if lacks_response => message!("check-connection-closed", step = step_phrase),
+        ExerciseFault::LostResponse => message!("check-lost-response", step = step_phrase),
         ExerciseFault::Hang if point.is(Variation::HangThatReturns) => message!("check-hang-returns", record, seconds),
         ExerciseFault::Hang => message!("check-hang", record, seconds),
         ExerciseFault::RetriableError => {
-            // Every batch of the request fails.
+            // Every batch of the request fails. So if the request has the item, name that instead of its first record.
             let is_in_request = point.step.as_ref().is_some_and(|step| step.concerns(item));
             let record = match item {
                 Some(item) if is_in_request => excerpt(item),
@@ -358,9 +379,9 @@ fn cause(point: &Point, item: Option<&str>, may_use_pronoun: bool) -> Message {
     }
 }
 
-/// Describes a step as a clause in the past tense. With `uses_pronoun`, the clause calls the item "it".
-fn phrase(step: &Step, item: Option<&str>, uses_pronoun: bool) -> Message {
-    let what = if step.concerns(item) && uses_pronoun {
+/// Describes a step as a clause in the past tense.
+fn describe_step(step: &Step, item: Option<&str>, reference: ItemReference) -> Message {
+    let what = if step.concerns(item) && reference == ItemReference::Pronoun {
         message!("check-it")
     } else if step.concerns(item) {
         message!("check-item", item = excerpt(item.unwrap_or_default()))

@@ -72,8 +72,9 @@ impl Grade<'_> {
             CheckError::Compile(errors) => Message::joined(errors.into_iter().map(locate).collect(), "\n"),
         })?;
 
+        let mut never_pause = || false;
         let mut verdict = loop {
-            if let Some(verdict) = checker.work(&mut || false).map_err(|why| why.to_message())? {
+            if let Some(verdict) = checker.work(&mut never_pause).map_err(|why| why.to_message())? {
                 break verdict;
             }
         };
@@ -175,18 +176,19 @@ impl Grade<'_> {
 
         let name = &self.variant.experiment.name;
         let count = json_files.len();
+        let have_all_passed = passed == count;
         let total = match skipped.len() {
             0 => message!("grade-total", passed, count),
             skipped => message!("grade-total-skipped", passed, count, skipped),
         };
         let stdout = if self.json {
             let report =
-                json!({ "exercise": name, "passed": passed == count, "files": json_files, "skipped": skipped });
+                json!({ "exercise": name, "passed": have_all_passed, "files": json_files, "skipped": skipped });
             format!("{report:#}\n")
         } else {
             format!("{}\n{}\n", table::text(&rows), cell(&total))
         };
-        output(stdout, passed == count)
+        output(stdout, have_all_passed)
     }
 
     /// Prints the starter below its task, or the solution below its explanation. The prose becomes a Java comment.

@@ -78,14 +78,16 @@ pub(crate) fn compile_files(
         let sources = check.sources;
         for CompileError { source, line, column, message, .. } in check.errors {
             // `source` is an index into `sources`, which begins with the compiled file. Find its index in `files`.
-            let file = match source {
-                0 => index,
-                _ => all
-                    .iter()
+            let is_in_compiled_file = source == 0;
+            let file_index = if is_in_compiled_file {
+                index
+            } else {
+                all.iter()
                     .position(|other| *other == sources[source])
-                    .unwrap_or(index),
+                    .unwrap_or(index)
             };
-            let error = ReadError { file: files[file].0.clone(), line, column, message };
+            let (file, _) = &files[file_index];
+            let error = ReadError { file: file.clone(), line, column, message };
             if !errors.contains(&error) {
                 errors.push(error);
             }
@@ -237,8 +239,7 @@ struct Exit<'a> {
     name: &'a String,
     /// The exit code, or `None` if the shutdown hooks did not finish.
     code: Option<i32>,
-    /// Whether `until` stopped the program.
-    is_timed: bool,
+    is_stopped_by_until: bool,
 }
 
 /// Java programs that start together on one cluster.
@@ -380,7 +381,7 @@ impl JavaRun {
         }
 
         let exits = self.exits(programs);
-        let stopped = exits.iter().filter(|exit| exit.is_timed);
+        let stopped = exits.iter().filter(|exit| exit.is_stopped_by_until);
         let stopped: Vec<Message> = stopped.map(|exit| Message::verbatim(exit.name)).collect();
         if let Some(until) = self.options.until
             && !stopped.is_empty()
@@ -407,7 +408,7 @@ impl JavaRun {
         let mut exits = Vec::new();
         for (index, client) in self.experiment.clients.iter().enumerate() {
             if let Some(&Ending::Exited { code, is_timed }) = programs.lifecycle(index).ending {
-                exits.push(Exit { name: &client.name, code, is_timed });
+                exits.push(Exit { name: &client.name, code, is_stopped_by_until: is_timed });
             }
         }
         exits
@@ -419,14 +420,18 @@ impl JavaRun {
             return 1;
         }
 
-        // Being stopped by `until` is no failure, except for tests, which must finish before that.
-        let judged = exits
-            .iter()
-            .filter(|exit| !exit.is_timed || self.tests.contains(exit.name));
-        judged
-            .map(|exit| exit.code.unwrap_or(1))
-            .find(|code| *code != 0)
-            .unwrap_or(0)
+        for exit in exits {
+            // Being stopped by `until` is no failure, except for tests, which must finish before that.
+            if exit.is_stopped_by_until && !self.tests.contains(exit.name) {
+                continue;
+            }
+
+            let code = exit.code.unwrap_or(1);
+            if code != 0 {
+                return code;
+            }
+        }
+        0
     }
 }
 

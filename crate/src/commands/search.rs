@@ -63,8 +63,11 @@ pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) 
     let mut rated: Vec<_> = lessons.iter().zip(ratings).collect();
 
     let most_found = rated.iter().map(|(_, rating)| rating.terms_found).max().unwrap_or(0);
-    let is_enough = most_found > 0 && 2 * most_found >= terms.len();
-    rated.retain(|(_, rating)| is_enough && rating.terms_found == most_found);
+    if most_found == 0 || 2 * most_found < terms.len() {
+        return Vec::new();
+    }
+
+    rated.retain(|(_, rating)| rating.terms_found == most_found);
     rated.shared_sort_by_key(|(lesson, rating)| {
         let factor = if lesson.is_narrated() { NARRATED_FACTOR } else { UNNARRATED_FACTOR };
         Reverse(rating.score * factor)
@@ -182,7 +185,8 @@ impl Dictionary<'_> {
         }
 
         words.retain(|word| {
-            let has_meaning = self.group(word).is_some() || word.chars().filter(|c| c.is_alphabetic()).count() > 1;
+            let has_meaning =
+                self.synonyms_of(word).is_some() || word.chars().filter(|c| c.is_alphabetic()).count() > 1;
             has_meaning && !self.ignored.iter().any(|ignored| ignored == word)
         });
 
@@ -193,13 +197,13 @@ impl Dictionary<'_> {
     }
 
     /// The group of synonyms that has `word` or its singular.
-    fn group(&self, word: &str) -> Option<&Vec<String>> {
+    fn synonyms_of(&self, word: &str) -> Option<&Vec<String>> {
         let is_listed = |known: &String| known == word || word.strip_suffix('s') == Some(known.as_str());
         self.synonyms.iter().find(|group| group.iter().any(is_listed))
     }
 
     fn term<'a>(&'a self, word: &'a str) -> Term<'a> {
-        let words = match self.group(word) {
+        let words = match self.synonyms_of(word) {
             Some(synonyms) => synonyms.iter().map(String::as_str).collect(),
             None => vec![word],
         };
@@ -265,12 +269,14 @@ impl Dictionary<'_> {
                 .any(|document| document.headings.contains(piece) || document.text.contains(piece))
         };
 
-        let ends_word = |&(at, c): &(usize, char)| {
-            !is_chinese(c) || self.listed_length(&text[at..]).is_some() || !is_known(&text[..at + c.len_utf8()])
-        };
-        text.char_indices()
-            .skip(1)
-            .find(ends_word)
-            .map_or(text.len(), |(at, _)| at)
+        // The word has at least one character.
+        for (start, character) in text.char_indices().skip(1) {
+            let starts_other_word = !is_chinese(character) || self.listed_length(&text[start..]).is_some();
+            let extended_word = &text[..start + character.len_utf8()];
+            if starts_other_word || !is_known(extended_word) {
+                return start;
+            }
+        }
+        text.len()
     }
 }

@@ -70,7 +70,9 @@ impl JavaFile<'_> {
 
         // Remove the package's folders, if the path ends with them.
         let package = Vec::from_iter(outline.package.iter().flat_map(|package| package.split('.')));
-        root.truncate(root.strip_suffix(&package[..]).unwrap_or(&root).len());
+        if root.ends_with(&package) {
+            root.truncate(root.len() - package.len());
+        }
 
         let is_program = outline.is_fragment() || outline.main_class().is_some();
         let is_named_after_class = outline.classes().any(|class| Some(class) == stem);
@@ -103,6 +105,7 @@ fn with_dependencies(file: &JavaFile<'_>, all: &[Option<JavaFile<'_>>]) -> Vec<S
             .package
             .as_ref()
             .is_some_and(|package| outline.imports_from(package));
+        // `false` sorts first, so each preference is negated.
         (!is_imported, other.package != file.package, !other.is_named_after_class)
     });
 

@@ -117,7 +117,7 @@ impl<'a> Checks<'a> {
                 self.check_topic_config(config)
             }
             Control::AddPartitions { topic, total } => {
-                let count = self.existing_topic(topic)?;
+                let count = self.check_topic_exists(topic)?;
                 ensure(*total > count, || message!("control-partition-total", topic, count))?;
                 self.check_more_partitions((total - count).into())
             }
@@ -189,6 +189,7 @@ impl<'a> Checks<'a> {
             Control::Java { name, fault } => {
                 let client = self.scenario.client_named(name)?;
                 ensure(self.scenario.experiment().java_program(name).is_some(), || message!("control-not-java", name))?;
+                // These two faults are flags of the program that stay set, so they also apply to its next start.
                 let outlasts_restart = matches!(fault, JavaFault::Jitter | JavaFault::AutoCommit);
                 let applies = outlasts_restart || self.scenario.programs.lifecycle(client).is_running;
                 ensure(applies, || message!("control-restart-first", name))
@@ -196,6 +197,7 @@ impl<'a> Checks<'a> {
             Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {
                 check_line(console, *terminal, line)
             }
+            // A signal adds no text, so this checks only the terminal: it must exist.
             Control::Signal { terminal, .. } => check_line(console, *terminal, ""),
         }
     }
@@ -237,7 +239,7 @@ impl<'a> Checks<'a> {
     }
 
     /// Checks that the topic exists, and returns its number of partitions.
-    fn existing_topic(&self, name: &str) -> Check<i32> {
+    fn check_topic_exists(&self, name: &str) -> Check<i32> {
         self.scenario.partition_count(name).ok_or_else(|| {
             let topics = self.scenario.topics();
             message!("no-such-topic", name).suggesting(name, topics.iter().map(|topic| topic.name.as_str()))
@@ -294,19 +296,23 @@ impl<'a> Checks<'a> {
     }
 
     pub fn check_room_for_client(&self) -> Check {
+        let all_clients = self.scenario.cluster.clients().len();
+        let counted_clients = all_clients.saturating_sub(self.clients_of_ended_java_programs());
+        ensure(counted_clients < CLIENTS_MAX, || message!("control-client-limit", max = CLIENTS_MAX))?;
+        ensure(all_clients < ALL_CLIENTS_MAX, || message!("control-client-limit", max = ALL_CLIENTS_MAX))
+    }
+
+    fn clients_of_ended_java_programs(&self) -> usize {
         let programs = &self.scenario.programs;
-        let all = self.scenario.cluster.clients().len();
-
-        // Count the clients of the Java programs that have ended. `owner` is the index of a program's first client.
-        let has_ended =
-            |owner: &usize| programs.is_started_by_program(*owner) && programs.lifecycle(*owner).ending.is_some();
-        let ended = (0..all)
-            .filter(has_ended)
-            .flat_map(|owner| programs.clients_of(owner))
-            .count();
-
-        ensure(all < CLIENTS_MAX + ended, || message!("control-client-limit", max = CLIENTS_MAX))?;
-        ensure(all < ALL_CLIENTS_MAX, || message!("control-client-limit", max = ALL_CLIENTS_MAX))
+        let mut count = 0;
+        // A program has no index of its own. It is identified by the index of its first client.
+        for first_client in 0..self.scenario.cluster.clients().len() {
+            let is_java = programs.is_started_by_program(first_client);
+            if is_java && programs.lifecycle(first_client).ending.is_some() {
+                count += programs.clients_of(first_client).count();
+            }
+        }
+        count
     }
 
     fn check_new_client(&self, client: &Client) -> Check {
@@ -314,7 +320,8 @@ impl<'a> Checks<'a> {
         ensure(is_valid_name(name), || message!("control-client-name", max = NAME_CHARS_MAX))?;
         self.check_room_for_client()?;
 
-        // Nodes and terminals have names such as `broker-1` or `1`, as hosts or as lanes.
+        // The simulator names its own processes `broker-1`, `controller-1` and `terminal-1`, and the views name a node
+        // by its bare id. A client must not take any such name.
         let prefixes = ["broker-", "controller-", "terminal-"];
         let unprefixed = prefixes
             .iter()
@@ -343,8 +350,10 @@ impl<'a> Checks<'a> {
         ensure(!self.scenario.is_hosted, || message!("control-hosted-java"))?;
 
         let size = |file: &Source| {
-            let texts: usize = file.texts().map(String::len).sum();
-            file.name.len() + texts + file.supplied.len() + file.arguments.len()
+            let text_bytes: usize = file.texts().map(String::len).sum();
+            // Each supplied declaration and each argument counts as one more byte, so that empty ones are limited too.
+            let item_count = file.supplied.len() + file.arguments.len();
+            file.name.len() + text_bytes + item_count
         };
         let bytes: usize = files.iter().map(size).sum();
         ensure((1..=ENTRIES_MAX).contains(&files.len()) && bytes <= JAVA_BYTES_MAX, || {
@@ -360,7 +369,7 @@ impl<'a> Checks<'a> {
     }
 
     /// Checks that the client is an open producer, and returns its name.
-    fn open_producer(&self, client: usize) -> Check<&str> {
+    fn check_open_producer(&self, client: usize) -> Check<&str> {
         let Client { name, kind, .. } = self
             .scenario
             .experiment()
@@ -374,7 +383,7 @@ impl<'a> Checks<'a> {
     }
 
     pub fn check_can_send(&self, client: usize) -> Check {
-        let name = self.open_producer(client)?;
+        let name = self.check_open_producer(client)?;
         let programs = &self.scenario.programs;
         let needs_begin = programs.is_transactional(client) && !programs.is_in_transaction(client);
         ensure(!needs_begin, || message!("control-begin-first", name))
@@ -387,7 +396,7 @@ impl<'a> Checks<'a> {
             return ensure(self.scenario.programs.stream_of(client).is_some(), || message!("control-no-stream", name));
         }
 
-        self.open_producer(client)?;
+        self.check_open_producer(client)?;
         self.check_used_topics(std::slice::from_ref(topic))?;
 
         let mut total = u64::from(per_second);
@@ -400,7 +409,7 @@ impl<'a> Checks<'a> {
     }
 
     pub fn check_transaction(&self, client: usize, command: TransactionControl) -> Check {
-        let name = self.open_producer(client)?;
+        let name = self.check_open_producer(client)?;
         ensure(self.scenario.programs.is_transactional(client), || message!("control-not-transactional", name))?;
         ensure(!self.scenario.programs.is_scripted(client), || message!("control-scripted-transactions", name))?;
 
@@ -420,7 +429,7 @@ impl<'a> Checks<'a> {
         match target {
             Target::Client { name } => self.check_client_setting(name, key, value),
             Target::Topic { name } => {
-                self.existing_topic(name)?;
+                self.check_topic_exists(name)?;
                 self.check_topic_config(&BTreeMap::from([(key.to_owned(), value.to_owned())]))
             }
             Target::Brokers | Target::Node { .. } => self.check_node_setting(target, key, value),

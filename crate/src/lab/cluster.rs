@@ -208,9 +208,8 @@ impl SimulatedCluster {
         let Some(&process) = self.servers.get(&node) else { return };
         for fault in command.faults(process, self.world.process_ids(), &mut self.isolated) {
             let fault = match fault {
-                _ if delay == Duration::ZERO => fault,
-                Fault::Kill(process) => Fault::Die { process, dying: delay },
-                Fault::Start { process, .. } => Fault::Start { process, boot: delay },
+                Fault::Kill(process) if delay != Duration::ZERO => Fault::Die { process, dying: delay },
+                Fault::Start { process, .. } if delay != Duration::ZERO => Fault::Start { process, boot: delay },
                 _ => fault,
             };
             self.inject(fault, event);
@@ -224,7 +223,11 @@ impl SimulatedCluster {
     /// Gives a node that is about to boot the static settings that were changed since its last start.
     pub fn reload_node_config(&mut self, experiment: &Experiment, process: ProcessId) {
         let Some(id) = self.node_of(process) else { return };
-        if self.world.state(process) != ProcessState::Booting || !self.reconfigured_nodes.remove(&id) {
+        if self.world.state(process) != ProcessState::Booting {
+            return;
+        }
+        let was_reconfigured = self.reconfigured_nodes.remove(&id);
+        if !was_reconfigured {
             return;
         }
 

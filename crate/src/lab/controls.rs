@@ -261,11 +261,15 @@ impl Execution<'_> {
             .clients
             .iter()
             .position(|client| client.name == ADMIN);
-        let admin = known.unwrap_or(self.scenario.cluster.clients().len());
-        if known.is_none() {
-            let client = Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() };
-            self.add_client(client, None)?;
-        }
+        let admin = match known {
+            Some(index) => index,
+            None => {
+                let index = self.scenario.cluster.clients().len();
+                let client = Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() };
+                self.add_client(client, None)?;
+                index
+            }
+        };
 
         self.scenario
             .programs

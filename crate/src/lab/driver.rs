@@ -14,8 +14,11 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
 use crate::sim::{Change, Fault, ProcessId, Stepped, Trap};
 
-/// The token of the programs' wake-ups. The wake-up that starts a fault has the token 1 + the fault's index.
+/// The token of the programs' wake-ups.
 const PROGRAMS_TOKEN: u64 = 0;
+
+/// The wake-up that starts one of the experiment's faults has this token plus the fault's index.
+const FIRST_FAULT_TOKEN: u64 = 1;
 
 /// How far the start of the run has come. The phases follow each other in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,7 +37,7 @@ enum Phase {
 pub(super) struct Driver {
     /// The index of the experiment's fault that each of the world's traps carries out. A trap waits for a matching
     /// frame and then applies a fault to it.
-    traps: Vec<usize>,
+    fault_of_trap: Vec<usize>,
     phase: Phase,
     /// The commands from program lines, oldest first. Each is delivered in the event that the trace has for its line.
     awaiting_line: VecDeque<Order>,
@@ -42,15 +45,21 @@ pub(super) struct Driver {
     wakes: BTreeSet<Instant>,
     /// The `Restart` call of each client that is starting.
     restarting: BTreeMap<usize, CallId>,
-    /// How many clients the scenario had when it was stopped. From then on, the calls from those clients' program lines
-    /// are dropped, and so are the experiment's faults.
-    stopped_clients: Option<usize>,
+    /// Set once the reader has stopped the scenario, after which the experiment's faults are dropped.
+    stopped: Option<Stopped>,
+}
+
+#[derive(Clone, Copy)]
+struct Stopped {
+    /// How many clients existed at that time. The calls from their program lines are dropped, whereas clients that are
+    /// added later run normally.
+    client_count: usize,
 }
 
 impl Driver {
     /// Sets a trap for each of the experiment's frame faults.
     pub fn new(Scenario { cluster, programs, .. }: &mut Scenario) -> Driver {
-        let mut traps = Vec::new();
+        let mut fault_of_trap = Vec::new();
         for (index, fault) in programs.experiment().faults.iter().enumerate() {
             let FaultKind::Frame(fault) = &fault.what else { continue };
             let Some(client) = programs.process_of(&fault.client, cluster.process_ids()) else { continue };
@@ -63,21 +72,21 @@ impl Driver {
                 nth: fault.nth,
                 action: fault.action,
             });
-            traps.push(index);
+            fault_of_trap.push(index);
         }
 
         Driver {
-            traps,
+            fault_of_trap,
             phase: Phase::Servers(cluster.servers().len()),
             awaiting_line: VecDeque::new(),
             wakes: BTreeSet::new(),
             restarting: BTreeMap::new(),
-            stopped_clients: None,
+            stopped: None,
         }
     }
 
     pub fn stop_scenario(&mut self, scenario: &mut Scenario) {
-        self.stopped_clients = Some(scenario.cluster.clients().len());
+        self.stopped = Some(Stopped { client_count: scenario.cluster.clients().len() });
         self.awaiting_line.clear();
         scenario.cluster.world.cancel_faults();
         scenario.programs.cancel_client_faults();
@@ -122,7 +131,7 @@ impl Driver {
             }
             // Any other wake-up starts one of the experiment's faults, except in a hosted lab, where it is the host's.
             Some(Change::Woke(token)) if token != CONTROL_TOKEN && !scenario.is_hosted => {
-                let index = (token - 1) as usize;
+                let index = (token - FIRST_FAULT_TOKEN) as usize;
                 self.schedule_faults(scenario, Some(event), |programs, ids| programs.start_fault(index, at, ids));
             }
             Some(Change::Line { .. }) => {
@@ -189,10 +198,11 @@ impl Driver {
         if let Phase::Clients(missing) = self.phase
             && scenario.cluster.clients().contains(&process)
         {
-            self.phase = Phase::Clients(missing - 1);
             if missing == 1 {
                 self.phase = Phase::WarmUp;
                 scenario.programs.warm_up(orders);
+            } else {
+                self.phase = Phase::Clients(missing - 1);
             }
         }
     }
@@ -211,7 +221,7 @@ impl Driver {
         cause: Option<EventId>,
         steps: impl FnOnce(&mut Programs, ProcessIds<'_>) -> Vec<FaultStep>,
     ) {
-        if self.stopped_clients.is_some() {
+        if self.stopped.is_some() {
             return;
         }
 
@@ -219,9 +229,12 @@ impl Driver {
         for FaultStep { index, at, kind } in steps(&mut scenario.programs, ids) {
             match kind {
                 FaultStepKind::Inject(fault) => scenario.cluster.world.fault(at, fault, cause.map(Causes::from)),
-                FaultStepKind::Start => scenario.cluster.world.wake(at, 1 + index as u64, None),
+                FaultStepKind::Start => scenario
+                    .cluster
+                    .world
+                    .wake(at, FIRST_FAULT_TOKEN + index as u64, None),
                 FaultStepKind::Arm => {
-                    if let Some(trap) = self.traps.iter().position(|fault| *fault == index) {
+                    if let Some(trap) = self.fault_of_trap.iter().position(|fault| *fault == index) {
                         scenario.cluster.world.arm(trap);
                     }
                 }
@@ -231,7 +244,7 @@ impl Driver {
 
     fn on_fault(&mut self, scenario: &mut Scenario, at: Instant, fault: Fault) {
         if let Fault::Start { process, .. } = fault {
-            self.reconfigure(scenario, process);
+            self.reload_client_config(scenario, process);
             scenario
                 .cluster
                 .reload_node_config(scenario.programs.experiment(), process);
@@ -250,7 +263,7 @@ impl Driver {
                 .cluster
                 .world
                 .trap_of(write)
-                .and_then(|trap| self.traps.get(trap))
+                .and_then(|trap| self.fault_of_trap.get(trap))
                 .copied(),
             _ => scenario.programs.pending_fault(fault, scenario.cluster.process_ids()),
         };
@@ -267,7 +280,7 @@ impl Driver {
         scenario.add_created_clients(event);
         for order in orders {
             let owner = scenario.programs.owner_of(order.client);
-            let is_stopped = self.stopped_clients.is_some_and(|count| owner < count);
+            let is_stopped = self.stopped.is_some_and(|stopped| owner < stopped.client_count);
             match order.line {
                 Some(_) if is_stopped => {}
                 Some(line) => {
@@ -314,7 +327,7 @@ impl Driver {
     }
 
     /// Gives a client that is about to boot again its current settings.
-    fn reconfigure(&self, scenario: &mut Scenario, process: ProcessId) {
+    fn reload_client_config(&self, scenario: &mut Scenario, process: ProcessId) {
         let Some(index) = scenario.cluster.client_of(process) else { return };
         if !self.restarting.contains_key(&index) {
             return;

@@ -19,8 +19,8 @@ use crate::tools::Tool;
 #[derive(Clone)]
 pub enum Member {
     Server(Box<Server<MemoryDisk>>),
-    /// Any other kind of process: a terminal's tool, a gateway or a relay.
     Client(Box<ClientProcess>),
+    /// Any other kind of process: a terminal's tool, a gateway or a relay.
     Tool(Box<ToolProcess>),
 }
 
@@ -194,13 +194,13 @@ impl Machine for Member {
             }
             DiskLoss::LogDir(number) => {
                 let config = server.config();
-                let log_dir = config.log_dirs.get(number as usize);
-                // The directory of the metadata log is the root of the disk, whose path is empty.
-                let log_dir = log_dir
-                    .filter(|log_dir| **log_dir != config.metadata_log_dir)
-                    .cloned();
-                // Without a directory, the path is empty, and so the whole disk fails.
-                server.disk_mut().fail(&log_dir.unwrap_or_default());
+                // The directory of the metadata log is the root of the disk, whose path is empty. So the whole disk
+                // fails for that directory, and also for an unknown one.
+                let path = match config.log_dirs.get(number as usize) {
+                    Some(log_dir) if *log_dir != config.metadata_log_dir => log_dir.clone(),
+                    _ => String::new(),
+                };
+                server.disk_mut().fail(&path);
             }
         }
     }

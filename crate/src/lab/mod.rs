@@ -161,9 +161,9 @@ impl Lab {
             return Ok(false);
         }
 
+        // Report the first failure of a program. One list holds its client, and the other its message.
         let programs = self.programs();
         if let Some(failure) = programs.measures().failures.first()
-// Report the first failure. The two lists hold its client and its message.
             && let Some(what) = programs.failure_messages().first()
         {
             return Err(Message::verbatim(&failure.client).with_detail(what));

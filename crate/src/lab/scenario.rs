@@ -86,7 +86,9 @@ impl Scenario {
             .next()
             .map(|node| node.config.clone())
             .unwrap_or_default();
-        config.retain(|key, value| experiment.brokers().all(|node| node.config.get(key) == Some(&*value)));
+        let is_shared =
+            |key: &String, value: &String| experiment.brokers().all(|node| node.config.get(key) == Some(value));
+        config.retain(|key, value| is_shared(key, value));
         Ok(ServerNode { id, roles: vec![Role::Broker], config })
     }
 

@@ -20,6 +20,8 @@ use crate::view::scene::Outcome;
 
 /// The most branches of a session. A new branch beyond that makes [`Session::discard_oldest_branch`] remove one.
 const BRANCHES_MAX: usize = 20;
+/// The id of the first branch, which is never discarded.
+const FIRST_BRANCH_ID: u32 = 0;
 
 const US_PER_HOUR: i64 = 3_600_000_000;
 
@@ -96,8 +98,7 @@ impl Session {
             .previous
             .take()
             .filter(|id| self.branches.iter().any(|branch| branch.id == *id));
-        // The first branch always has the id 0.
-        self.switch_to(previous.unwrap_or(0))
+        self.switch_to(previous.unwrap_or(FIRST_BRANCH_ID))
     }
 
     /// Takes an action. If the position is the newest instant of a live run, the action extends the current branch.
@@ -164,9 +165,9 @@ impl Session {
         let has_added_action = timed.len() > self.journal().timed.len();
         let extends_branch = is_newest && has_added_action && !self.is_narrated();
         if extends_branch {
-            self.rewrite(timed);
+            self.replace_timed_actions(timed);
         } else {
-            self.enter(Journal { timed, ..self.journal().without_timed() });
+            self.select_branch(Journal { timed, ..self.journal().without_timed() });
         }
 
         if is_live {
@@ -208,7 +209,7 @@ impl Session {
     }
 
     /// Replaces the timed actions of the current branch.
-    fn rewrite(&mut self, timed: Vec<Placement>) {
+    fn replace_timed_actions(&mut self, timed: Vec<Placement>) {
         let branch = &mut self.branches[self.current];
         branch.journal.timed = timed;
         branch.outcome = None;
@@ -224,24 +225,19 @@ impl Session {
 
         let is_last = index + 1 == journal.timed.len();
         journal.timed.truncate(index);
-        let is_known = self.branches.iter().any(|branch| branch.journal == journal);
-        // The run is rewound in place if possible. It must be replayed if it becomes the narrated run again, because a
-        // narration starts only with a replay.
-        let needs_replay = journal.is_scripted() && !self.variant().presentation.steps.is_empty();
-        if needs_replay || self.replay.remove_action(index)?.is_none() {
-            self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
-        }
+        let has_matching_branch = self.branches.iter().any(|branch| branch.journal == journal);
+        self.rewind_before_action(index, &journal)?;
 
         let undone = self.current;
         // If no later action is lost and no branch has the shorter journal, the current branch is simply shortened.
-        if is_last && !is_known {
-            self.rewrite(journal.timed);
+        if is_last && !has_matching_branch {
+            self.replace_timed_actions(journal.timed);
             return Ok(true);
         }
 
         // Otherwise move to the branch with the shorter journal. The old branch is kept only if it has later actions,
         // or is the first.
-        self.enter(journal);
+        self.select_branch(journal);
         if is_last && undone > 0 {
             self.branches.remove(undone);
             if self.current > undone {
@@ -250,6 +246,21 @@ impl Session {
             self.previous = None;
         }
         Ok(true)
+    }
+
+    /// Removes the action with this index, and all later ones, from the replay. `journal` has the remaining actions.
+    fn rewind_before_action(&mut self, index: usize, journal: &Journal) -> Result<(), RunError> {
+        // A narration starts only with a new replay, so a run that becomes narrated again is not rewound in place.
+        let becomes_narrated = journal.is_scripted() && !self.variant().presentation.steps.is_empty();
+        if !becomes_narrated {
+            let remaining_actions = self.replay.remove_action(index)?;
+            if remaining_actions.is_some() {
+                return Ok(());
+            }
+        }
+
+        self.replay = Replay::new(&self.lesson, journal, self.seed)?;
+        Ok(())
     }
 
     /// Undoes the last setting, or else the last edit of a program. Those apply from the start of the run.
@@ -267,12 +278,12 @@ impl Session {
     pub(super) fn show(&mut self, journal: Journal) -> Result<(), Localized<SessionError>> {
         self.check_not_recorded()?;
         self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
-        self.enter(journal);
+        self.select_branch(journal);
         Ok(())
     }
 
     /// Makes the branch with this journal current, and adds it if it is new.
-    fn enter(&mut self, journal: Journal) {
+    fn select_branch(&mut self, journal: Journal) {
         self.translation = None;
         self.unapplied = Vec::new();
         if *self.journal() == journal {
@@ -299,8 +310,7 @@ impl Session {
     /// Discards the oldest branch other than the first, the `previous` and the newest scripted one.
     fn discard_oldest_branch(&mut self, previous: u32) {
         let scripted = self.branches.iter().rfind(|branch| branch.journal.is_scripted());
-        const FIRST_ID: u32 = 0;
-        let kept_ids = [FIRST_ID, previous, scripted.map_or(FIRST_ID, |branch| branch.id)];
+        let kept_ids = [FIRST_BRANCH_ID, previous, scripted.map_or(FIRST_BRANCH_ID, |branch| branch.id)];
         let oldest = self.branches.iter().position(|branch| !kept_ids.contains(&branch.id));
         self.branches.remove(oldest.unwrap_or(1));
     }

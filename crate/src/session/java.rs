@@ -166,17 +166,7 @@ impl Session {
             && java.output.is_empty()
             && java.earlier_output.iter().all(Vec::is_empty);
         let state = JavaState::of(&lifecycle);
-        // `line_before_end` skips the given number of the program's latest ends.
-        let next_event = run.last_event() + 1;
-        let crash_line = if state == JavaState::Killed {
-            run.story().line_before_end(index, next_event, 0)
-        } else if !java.earlier_output.is_empty() {
-            // The crash ended an earlier start. If the current start has ended too, its end is skipped.
-            let skipped_ends = if has_ended { 1 } else { 0 };
-            run.story().line_before_end(index, next_event, skipped_ends)
-        } else {
-            None
-        };
+        let crash_line = crash_line(run, index, &lifecycle, !java.earlier_output.is_empty());
 
         Ok(Some(JavaProcess {
             crash_line,
@@ -270,6 +260,20 @@ impl Session {
         };
         Ok(found.map(|stop| FoundStop { event: stop.event, us: run.at_event(stop.event) }))
     }
+}
+
+/// The line at which the program with this index was last killed, in its current start or in an earlier one.
+fn crash_line(run: &Run, program: usize, lifecycle: &Lifecycle<'_>, has_crashed_before: bool) -> Option<u32> {
+    let is_killed = JavaState::of(lifecycle) == JavaState::Killed;
+    if !is_killed && !has_crashed_before {
+        return None;
+    }
+
+    // If the current start has ended in another way, the crash is the end before that one.
+    let has_other_end = !is_killed && lifecycle.ending.is_some();
+    let skipped_ends = if has_other_end { 1 } else { 0 };
+    run.story()
+        .line_before_end(program, run.last_event() + 1, skipped_ends)
 }
 
 /// The name of the client that an action starts or restarts.

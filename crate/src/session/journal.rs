@@ -150,44 +150,48 @@ impl Journal {
         let mut candidate = self.clone();
         // The last journal that was valid, and how many of the actions it has.
         let mut valid = self.clone();
-        let mut applied = 0;
-        let mut initial_actions = 0;
+        let mut valid_count = 0;
+        let mut initial_count = 0;
 
         for (index, text) in actions.iter().enumerate() {
             let Some(entry) = Entry::parse(text, &candidate.variant(lesson).experiment) else { break };
-            // Each action that applies from the start is checked by building the experiment, so their number is
-            // limited.
-            if entry.action.is_from_start() && initial_actions == ACTIONS_MAX {
+
+            // A timed action is added directly to `valid`, because the replay checks it later.
+            if !entry.action.is_from_start() {
+                let follows_invalid = valid_count < index;
+                if follows_invalid || valid.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX {
+                    break;
+                }
+                valid.timed.push(Placement::Named(entry));
+                valid_count += 1;
+                continue;
+            }
+
+            // Each initial action is checked by building the experiment, which is costly, so their number is limited.
+            if initial_count == ACTIONS_MAX {
                 break;
             }
+            initial_count += 1;
+            let Some(extended) = candidate.with_initial_action(lesson, entry.action) else { break };
 
-            candidate = match entry.action {
-                UserAction::Program { client, text } => candidate.with_program(client, text),
-                UserAction::Setting { target, key, value } => candidate.with_setting(target, key, value),
-                UserAction::Knob { name, value } => {
-                    let Ok(changed) = candidate.with_knob(lesson, name, value) else { break };
-                    changed
-                }
-                // A timed action is added directly to `valid`, because the replay checks it later.
-                _ => {
-                    let follows_invalid = applied < index;
-                    if follows_invalid || valid.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX {
-                        break;
-                    }
-                    valid.timed.push(Placement::Named(entry));
-                    applied += 1;
-                    continue;
-                }
-            };
-            initial_actions += 1;
-
-            // An invalid candidate is kept, because a later setting may resolve its conflict.
+            // The candidate is kept even if it is invalid, because a later setting may resolve its conflict.
+            candidate = extended;
             if candidate.is_valid(lesson) {
                 valid = candidate.clone();
-                applied = index + 1;
+                valid_count = index + 1;
             }
         }
-        (valid, applied)
+        (valid, valid_count)
+    }
+
+    /// The journal with another knob, program or setting. It is `None` for an unknown knob value, or any other action.
+    fn with_initial_action(&self, lesson: &Lesson, action: UserAction) -> Option<Journal> {
+        match action {
+            UserAction::Program { client, text } => Some(self.with_program(client, text)),
+            UserAction::Setting { target, key, value } => Some(self.with_setting(target, key, value)),
+            UserAction::Knob { name, value } => self.with_knob(lesson, name, value).ok(),
+            _ => None,
+        }
     }
 
     fn is_valid(&self, lesson: &Lesson) -> bool {

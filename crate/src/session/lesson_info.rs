@@ -6,11 +6,11 @@ use serde::Serialize;
 use super::journal::config;
 use super::{Session, SessionError};
 use crate::experiment::{ADMIN, Ask, CellText, Client, ClientKind, Detail, Tab, Text};
-use crate::history::action::{Entry, Target, UserAction};
+use crate::history::action::{Target, UserAction};
 use crate::history::run::{Placement, Run};
 use crate::message::Message;
 use crate::ordered::BTreeMap;
-use crate::script::program::plugins::Does;
+use crate::script::program::plugins::Does as HookAction;
 use crate::script::program::{Action, Program, StatementKind};
 use crate::view::scene::ClientRole;
 
@@ -52,9 +52,10 @@ pub struct LessonInfo {
     /// The console commands that the file suggests.
     pub commands: Vec<String>,
     /// The file's warnings, each as `file:line:column: message`.
-    // The Rust API gives English text. JavaScript gets the translatable `warning_messages` under this name.
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub warnings: Vec<String>,
+    // The same warnings in translatable form. The page gets this field under the name `warnings`, in place of the
+    // English one above. Native builds serialize only the English one.
     #[serde(rename = "warnings")]
     #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
     warning_messages: Vec<Message>,
@@ -90,8 +91,10 @@ pub struct KnobValueInfo {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct OpeningInfo {
+    /// The time at which the run opens, in microseconds since t = 0.
     pub us: u64,
     pub question: Text,
+    /// The values that the question asks the reader to predict.
     #[cfg_attr(target_arch = "wasm32", tsify(type = "{ label: Text; fact: string }[]"))]
     pub asks: Vec<Ask>,
 }
@@ -145,7 +148,7 @@ pub struct JavaView {
     /// The index into `lines` for each line of the program.
     pub line_of: Vec<usize>,
     pub class_name: String,
-    /// A program that compiles.
+    /// The whole text of `<class_name>.java`, which compiles.
     pub complete: String,
 }
 
@@ -219,8 +222,9 @@ impl Session {
         // Start from the declared settings, and apply the changes that the reader made during the run.
         let mut config = self.replay.experiment().declared_config(client);
         for placement in &self.journal().timed {
-            if let Placement::Named(Entry { action: UserAction::Reconfigure { client: name, key, value }, .. }) =
-                placement
+            // Only the actions of a version 1 link are placed by an event ordinal instead of an entry.
+            let Placement::Named(entry) = placement else { continue };
+            if let UserAction::Reconfigure { client: name, key, value } = &entry.action
                 && *name == client.name
             {
                 config.insert(key.clone(), value.clone());
@@ -269,5 +273,5 @@ fn prints(program: &Program) -> bool {
 
     statements.any(|what| matches!(what, StatementKind::Print(_) | StatementKind::PrintConfig { .. }))
         || callbacks.any(|callback| matches!(callback.action, Action::Print(_)))
-        || hooks.any(|hook| matches!(hook.does, Does::Print(_)))
+        || hooks.any(|hook| matches!(hook.does, HookAction::Print(_)))
 }

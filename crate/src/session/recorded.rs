@@ -135,7 +135,7 @@ impl Session {
         received.push(Bytes::copy_from_slice(bytes));
         let header = received.next_frame().ok().flatten().unwrap_or_default();
         let Ok((VERSION, setup)) = postcard::from_bytes::<(&str, Setup)>(&header) else {
-            return Err(other_build().into());
+            return Err(unreadable_journal().into());
         };
 
         let mut session = Session::create(lesson(&setup)?, None, &BTreeMap::new())?;
@@ -159,7 +159,7 @@ impl Session {
         let recorded = self.recorded.as_mut().ok_or_else(no_recording)?;
         recorded.info.bytes += bytes.len();
         recorded.received.push(Bytes::copy_from_slice(bytes));
-        recorded.read_entries().ok_or_else(other_build)
+        recorded.read_entries().ok_or_else(unreadable_journal)
     }
 
     pub fn recording(&self) -> Result<&RecordingInfo, SessionError> {
@@ -183,7 +183,7 @@ impl Session {
     }
 
     pub(super) fn check_replay(&self) -> Result<(), SessionError> {
-        if self.run().is_ok_and(|run| run.frontier().has_diverged()) { Err(other_build()) } else { Ok(()) }
+        if self.run().is_ok_and(|run| run.frontier().has_diverged()) { Err(unreadable_journal()) } else { Ok(()) }
     }
 
     pub(super) fn check_not_recorded(&self) -> Result<(), SessionError> {
@@ -199,7 +199,7 @@ fn no_recording() -> SessionError {
 }
 
 /// The error for a journal that is damaged, or that another version of steplog has written.
-fn other_build() -> SessionError {
+fn unreadable_journal() -> SessionError {
     error(message!("session-recording-damaged"))
 }
 

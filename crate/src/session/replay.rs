@@ -59,6 +59,15 @@ fn horizon_for(placement: &Placement, run: &Run) -> TimePosition {
     *position
 }
 
+/// Whether the run has been computed far enough to take this action.
+fn is_due(placement: &Placement, run: &Run) -> bool {
+    match placement {
+        // A live run has its horizon at the next action, so that action is due once the run is computed.
+        Placement::Named(_) if run.is_live() => run.is_computed(),
+        _ => run.has_reached(placement),
+    }
+}
+
 impl Replay {
     pub fn new(lesson: &Lesson, journal: &Journal, seed: Option<u64>) -> Result<Replay, RunError> {
         Replay::after(lesson, journal, &|experiment| WarmUp::new(experiment, seed))
@@ -157,38 +166,41 @@ impl Replay {
 
     /// Computes one event, or takes one action.
     pub fn advance(&mut self) -> Result<(), RunError> {
-        let run = match &mut self.stage {
-            Stage::Running(run) => run,
+        match &mut self.stage {
             Stage::WarmingUp(warm_up) => {
                 if let Some(run) = warm_up.advance()? {
                     self.stage = Stage::Running(Box::new(run));
                     self.update_horizon();
                 }
-                return Ok(());
             }
-        };
+            Stage::Running(run) => match self.remaining.pop_if(|next| is_due(next, run)) {
+                Some(next) => self.take_due_action(&next),
+                None => self.compute_event()?,
+            },
+        }
+        Ok(())
+    }
 
-        // A live run has its horizon at the next action, so that action is due once the run is computed.
-        let is_due = |next: &mut Placement| match next {
-            Placement::Named(_) if run.is_live() => run.is_computed(),
-            _ => run.has_reached(next),
-        };
-        if let Some(next) = self.remaining.pop_if(is_due) {
-            // A live run can stop before its horizon, when it reaches a limit.
-            let is_out_of_reach =
-                matches!(&next, Placement::Named(entry) if run.is_live() && run.end() < entry.position.us);
-            let located = if is_out_of_reach { None } else { run.locate(&next) };
-            match located {
-                Some(intervention) => run.act(intervention),
-                // The action does not apply. The later actions depend on it, so they are dropped too.
-                None => self.remaining.clear(),
-            }
-            self.is_ready = run.is_live() && self.remaining.is_empty();
-            self.update_horizon();
-            return Ok(());
+    fn take_due_action(&mut self, placement: &Placement) {
+        let Stage::Running(run) = &mut self.stage else { return };
+
+        // A live run can stop before its horizon, when it reaches a limit.
+        let is_out_of_reach =
+            matches!(placement, Placement::Named(entry) if run.is_live() && run.end() < entry.position.us);
+        let located = if is_out_of_reach { None } else { run.locate(placement) };
+        match located {
+            Some(intervention) => run.act(intervention),
+            // The action does not apply. The later actions depend on it, so they are dropped too.
+            None => self.remaining.clear(),
         }
 
-        // No action is due, so compute an event, and show it to the narrator.
+        self.is_ready = run.is_live() && self.remaining.is_empty();
+        self.update_horizon();
+    }
+
+    /// Computes one event of the run, and shows it to the narrator.
+    fn compute_event(&mut self) -> Result<(), RunError> {
+        let Stage::Running(run) = &mut self.stage else { return Ok(()) };
         let has_advanced = run.advance();
         if !run.is_story_current() {
             return Ok(());

@@ -178,11 +178,11 @@ fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<Message> {
 
 /// Warns of a program that ends without waiting for its last sends, if some of them never completed.
 fn missing_flush(program: &Program, measures: &Measures) -> Option<Message> {
-    // The last statement that does something must be a send without a wait, and no endless loop may precede it.
-    let mut statements = program.steps.iter().map(|step| &step.what);
-    let last = statements.rfind(|what| !matches!(what, StatementKind::End { .. } | StatementKind::Print(_)))?;
+    let statements = || program.steps.iter().map(|step| &step.what);
+    let has_effect = |what: &&StatementKind| !matches!(what, StatementKind::End { .. } | StatementKind::Print(_));
+    let last = statements().rfind(has_effect)?;
     let ends_without_waiting = matches!(last, StatementKind::Send(send) if !send.awaited);
-    if !ends_without_waiting || statements.any(StatementKind::is_endless) {
+    if !ends_without_waiting || statements().any(StatementKind::is_endless) {
         return None;
     }
 
@@ -200,17 +200,28 @@ fn missing_flush(program: &Program, measures: &Measures) -> Option<Message> {
 /// Warns of a `drain`, which reads a topic to its end, that came too early: its program does not wait for another
 /// program first, and it missed a record that another client sent and got acknowledged.
 fn early_drain(program: &Program, measures: &Measures) -> Option<Message> {
-    let waits = |what: &StatementKind| matches!(what, StatementKind::WaitFor { .. } | StatementKind::WaitUntil(_));
-    let mut before_waiting = program.steps.iter().take_while(|step| !waits(&step.what));
-    before_waiting.find_map(|step| {
-        let StatementKind::Drain { topic } = &step.what else { return None };
-        let Value::List(lost) = Expr::Ids(Ids::Lost).value(measures)? else { return None };
-        let mut lost = lost
-            .into_iter()
-            .filter_map(|id| measures.sends.get(usize::try_from(id).ok()?));
-        let missed = lost.find(|sent| *sent.topic == **topic && *sent.client != *program.client)?;
-        Some(message!("report-early-drain", client = program.client, topic, sender = missed.client))
-    })
+    for step in &program.steps {
+        match &step.what {
+            StatementKind::WaitFor { .. } | StatementKind::WaitUntil(_) => return None,
+            StatementKind::Drain { topic } => {
+                if let Some(warning) = missed_by_drain(program, topic, measures) {
+                    return Some(warning);
+                }
+            }
+            _ => {}
+        }
+    }
+    None
+}
+
+/// The warning for the first record of another client that the program's `drain` of this topic has missed.
+fn missed_by_drain(program: &Program, topic: &str, measures: &Measures) -> Option<Message> {
+    let Value::List(lost_ids) = Expr::Ids(Ids::Lost).value(measures)? else { return None };
+    let mut lost = lost_ids
+        .into_iter()
+        .filter_map(|id| measures.sends.get(usize::try_from(id).ok()?));
+    let missed = lost.find(|sent| *sent.topic == *topic && *sent.client != *program.client)?;
+    Some(message!("report-early-drain", client = program.client, topic, sender = missed.client))
 }
 
 /// The likely reason why a fault never began in a run that lasted for `elapsed`.

@@ -142,6 +142,20 @@ pub fn lines(mut lines: Vec<String>, length: Length, language: Language) -> Stri
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
+/// Formats values, and remembers whether it has shortened any of them.
+struct ValueFormatter {
+    length: Length,
+    has_shortened: bool,
+}
+
+impl ValueFormatter {
+    fn format(&mut self, value: &Value) -> String {
+        let text = literal(value, self.length);
+        self.has_shortened |= text != literal(value, Length::Full);
+        text
+    }
+}
+
 /// The table of facts.
 fn facts(run: &Run<'_>, length: Length) -> String {
     let facts = &run.report.facts;
@@ -152,13 +166,7 @@ fn facts(run: &Run<'_>, length: Length) -> String {
     let from_value_to_published = 2..=5;
     table::wrap(&mut table, from_value_to_published, CELL_WIDTH);
 
-    let mut is_shortened = false;
-    let mut show = |value: &Value| {
-        let shown = literal(value, length);
-        is_shortened |= shown != literal(value, Length::Full);
-        shown
-    };
-
+    let mut values = ValueFormatter { length, has_shortened: false };
     for (fact, declared) in facts.iter().zip(&run.variant.experiment.facts) {
         let is_in_ms = fact.kind == FactKind::Timing && declared.is.is_time();
         let unit = if is_in_ms { " ms" } else { "" };
@@ -170,18 +178,19 @@ fn facts(run: &Run<'_>, length: Length) -> String {
             Some(false) => "NO",
             None => "",
         };
+
         let value = match &fact.value {
-            Some(value) => show(value) + unit,
+            Some(value) => values.format(value) + unit,
             None => "–".to_string(),
         };
         let expected = match &fact.expected {
             _ if !applies => String::new(),
-            Expected::Value(value) => show(value) + unit,
+            Expected::Value(value) => values.format(value) + unit,
             any @ Expected::Range { min: None, max: None } => any.to_string(),
             range => format!("{range}{unit}"),
         };
         let published = match &fact.book {
-            Some(figure) if applies => show(figure),
+            Some(figure) if applies => values.format(figure),
             _ => String::new(),
         };
 
@@ -196,7 +205,7 @@ fn facts(run: &Run<'_>, length: Length) -> String {
         table.add_row(&row[..columns]);
     }
 
-    table::text(&table) + if is_shortened { " (--full shows the shortened values)\n" } else { "" }
+    table::text(&table) + if values.has_shortened { " (--full shows the shortened values)\n" } else { "" }
 }
 
 /// A value as it is written in an experiment file.
@@ -221,12 +230,10 @@ fn list<T>(items: &[T], show: impl Fn(&T) -> String, length: Length) -> String {
 
 /// The text as one line. With a bounded length, a long one ends in `…`.
 fn printable(text: &str, length: Length) -> String {
-    let mut characters = text.chars();
-    let line: String = characters
-        .by_ref()
-        .take(if length == Length::Full { usize::MAX } else { CHARACTERS_MAX })
-        .collect();
-    escape_controls(&line).replace('\n', "\\n") + if characters.next().is_some() { "…" } else { "" }
+    let characters_max = if length == Length::Full { usize::MAX } else { CHARACTERS_MAX };
+    let line: String = text.chars().take(characters_max).collect();
+    let ellipsis = if line.len() < text.len() { "…" } else { "" };
+    escape_controls(&line).replace('\n', "\\n") + ellipsis
 }
 
 /// The first index at which the list of a failed fact differs from the expected list. The table may have left that
@@ -285,10 +292,12 @@ fn exceptions(measures: &Measures, length: Length) -> Vec<String> {
     let mut indexes: BTreeMap<String, usize> = BTreeMap::new();
     for id in (0..).take(measures.sends.len()) {
         let Some(exception) = measures.exception_of(id) else { continue };
-        let index = *indexes.entry(exception.clone()).or_insert(found.len());
-        match found.get_mut(index) {
-            Some((_, ids)) => ids.push(id),
-            None => found.push((exception, vec![id])),
+        if let Some(&index) = indexes.get(&exception) {
+            let (_, ids) = &mut found[index];
+            ids.push(id);
+        } else {
+            indexes.insert(exception.clone(), found.len());
+            found.push((exception, vec![id]));
         }
     }
 

@@ -25,7 +25,7 @@ struct ProducerInput {
 pub(super) struct Consoles {
     /// The running tools, by terminal.
     clients: BTreeMap<usize, ToolClient>,
-    /// How many of the console's events have been added.
+    /// How many of the console's events have been added to the export.
     added: usize,
 }
 
@@ -77,7 +77,7 @@ impl Export<'_> {
                 .filter_map(|line| clients.get(terminal)?.send(line))
                 .collect(),
             ConsoleEventKind::Exited(_) => Vec::from_iter(clients.remove(terminal).map(ToolClient::close)),
-            ConsoleEventKind::Started { .. } if self.has_failed(*terminal) => Vec::new(),
+            ConsoleEventKind::Started { .. } if self.fails_at_once(*terminal) => Vec::new(),
             ConsoleEventKind::Started { kind, args, source } => {
                 let arguments = Arguments::new(args);
                 if let Some((group, changes)) = group_config_changes(*kind, &arguments) {
@@ -95,17 +95,21 @@ impl Export<'_> {
         }
     }
 
-    /// Whether the tool that has just started in this terminal fails at once: its exit with status 1 is the terminal's
-    /// first event after the instant of the start, or comes at that very instant.
-    fn has_failed(&self, terminal: usize) -> bool {
-        // The last of the added events is the tool's start.
+    /// Whether the tool that has just started in this terminal exits with status 1 before anything else happens there.
+    /// Other events at the very instant of its start do not count.
+    fn fails_at_once(&self, terminal: usize) -> bool {
         let (added, remaining) = self.lab.console.history().split_at(self.consoles.added);
-        let is_after_start = |event: &ConsoleEvent| added.last().is_some_and(|start| event.at > start.at);
-        let is_exit = |event: &ConsoleEvent| matches!(event.kind, ConsoleEventKind::Exited(_));
+        let start = added.last();
 
-        let mut in_terminal = remaining.iter().filter(|event| event.terminal == terminal);
-        let next = in_terminal.find(|event| is_exit(event) || is_after_start(event));
-        next.is_some_and(|event| matches!(event.kind, ConsoleEventKind::Exited(1)))
+        for event in remaining.iter().filter(|event| event.terminal == terminal) {
+            if let ConsoleEventKind::Exited(status) = event.kind {
+                return status == 1;
+            }
+            if start.is_some_and(|start| event.at > start.at) {
+                return false;
+            }
+        }
+        false
     }
 
     /// The controls that do what a tool does, or `None` if no controls can.

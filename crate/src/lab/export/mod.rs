@@ -150,8 +150,8 @@ impl<'a> Export<'a> {
         }
     }
 
-    /// The moment for the instant `at`. If that is a new instant, it is added to the clock's program.
-    fn moment(&mut self, at: Duration) -> Moment {
+    /// Extends the clock's program up to the instant `at`, unless it has reached that already. Returns its last moment.
+    fn advance_clock(&mut self, at: Duration) -> Moment {
         if at > self.now.at {
             // Each moment takes two lines of the clock's program.
             let label = format!("{}_{}", self.clock.client.name, self.clock.len() / 2 + 1);
@@ -178,10 +178,10 @@ impl<'a> Export<'a> {
                     .collect();
                 self.created_topics.insert(name.clone());
                 let arguments = format!("partitions {partitions}, replication_factor {replication_factor}{config}");
-                self.operate(at, name, &format!("create_topic({name}, {arguments})"));
+                self.operate(at, Some(name), &format!("create_topic({name}, {arguments})"));
             }
             Control::AddPartitions { topic, total } => {
-                self.operate(at, topic, &format!("create_partitions({topic}, {total})"));
+                self.operate(at, Some(topic), &format!("create_partitions({topic}, {total})"));
             }
             Control::AddProducer { name, config } => {
                 let client = Client { name: name.clone(), kind: ClientKind::Producer, config: config.clone() };
@@ -190,7 +190,7 @@ impl<'a> Export<'a> {
             Control::AddConsumer { name, topics, group, config } => {
                 self.used_topics.extend(topics.iter().cloned());
                 let mut script = Script::new(Client::group_member(name, group, config));
-                script.start(&self.moment(at), topics, &consumer_source(topics, config))?;
+                script.start(&self.advance_clock(at), topics, &consumer_source(topics, config))?;
                 self.scripts.push(script);
             }
             Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms, config } => {
@@ -201,7 +201,7 @@ impl<'a> Export<'a> {
                 }
 
                 let mut script = Script::new(client);
-                let now = self.moment(at);
+                let now = self.advance_clock(at);
                 script.start(&now, topics, &acknowledgement.source(topics))?;
                 script.set_processing_time(&now, Duration::from_ms((*processing_ms).into()));
                 self.scripts.push(script);
@@ -222,12 +222,13 @@ impl<'a> Export<'a> {
 
     /// Adds a control that acts on an existing client to that client's script.
     fn drive_client(&mut self, at: Duration, control: &Control) -> Result<(), String> {
-        let now = self.moment(at);
+        let now = self.advance_clock(at);
         match control {
             Control::Client { name, command } => self.script(name, at, command.name())?.command(&now, *command),
             Control::Send { client, topic, key, value, partition } => {
                 self.used_topics.insert(topic.clone());
-                self.sender(client, at)?.send(&now, topic, [key, value], *partition);
+                self.sender(client, at)?
+                    .send(&now, topic, key.as_deref(), value.as_deref(), *partition);
             }
             Control::Stream { client, topic, per_second, keys } => {
                 let stream =
@@ -271,68 +272,77 @@ impl<'a> Export<'a> {
         }
 
         // A consumer's program can `use` a producer. Neither of those two clients can get a script then.
-        let shares_producer = self.experiment.programs.iter().any(|program| {
-            program
-                .used_producer()
-                .is_some_and(|used| used == name || program.client == name)
-        });
-        if shares_producer || self.experiment.is_created_by_program(name) {
+        let shares_producer = |program: &Program| match program.used_producer() {
+            Some(producer) => producer == name || program.client == name,
+            None => false,
+        };
+        if self.experiment.programs.iter().any(shares_producer) || self.experiment.is_created_by_program(name) {
             return None;
         }
 
         let client = self.experiment.client(name)?.clone();
         let ended_at = self.lab.programs().measures().ended.get(name);
         let has_ended = ended_at.is_some_and(|ended| *ended <= at);
-        self.scripts
-            .push(Script::continuing(client, self.experiment.program_of(name), has_ended)?);
+        let script = Script::continuing(client, self.experiment.program_of(name), has_ended)?;
+        self.scripts.push(script);
         Some(self.scripts.len() - 1)
     }
 
     /// The script to which the reader's sends from this producer are added. If the producer is busy with its own
     /// program, it is the script of a second producer with the same settings, named `NAME-direct`.
     fn sender(&mut self, name: &str, at: Duration) -> Result<&mut Script, String> {
-        let second = free_name(&format!("{name}-direct"), |name| self.lab.experiment().client(name).is_some());
-        let existing = self.scripts.iter().position(|script| script.client.name == second);
-        if let Some(index) = existing.or_else(|| self.find_or_add_script(name, at)) {
+        let second_name = free_name(&format!("{name}-direct"), |name| self.lab.experiment().client(name).is_some());
+        if let Some(index) = self
+            .scripts
+            .iter()
+            .position(|script| script.client.name == second_name)
+        {
+            return Ok(&mut self.scripts[index]);
+        }
+        if let Some(index) = self.find_or_add_script(name, at) {
             return Ok(&mut self.scripts[index]);
         }
 
         // A second producer with the same transactional id would fence the first.
-        let client = self
-            .experiment
-            .client(name)
-            .filter(|client| !client.config.contains_key("transactional.id"));
-        let client = client.ok_or_else(|| busy("send from", name))?;
+        let client = match self.experiment.client(name) {
+            Some(client) if !client.config.contains_key("transactional.id") => client,
+            _ => return Err(busy("send from", name)),
+        };
+
         let index = self.scripts.len();
         self.scripts
-            .push(Script::new(Client { name: second, ..client.clone() }));
+            .push(Script::new(Client { name: second_name, ..client.clone() }));
         Ok(&mut self.scripts[index])
     }
 
-    /// Makes the operator run a statement. `topic` is the topic that it names, or empty.
-    fn operate(&mut self, at: Duration, topic: &str, statement: &str) {
-        if !topic.is_empty() {
+    /// Makes the operator run a statement. `topic` is the topic that the statement names, if any.
+    fn operate(&mut self, at: Duration, topic: Option<&str>, statement: &str) {
+        if let Some(topic) = topic
+            && !topic.is_empty()
+        {
             self.used_topics.insert(topic.to_owned());
         }
-        let now = self.moment(at);
+        let now = self.advance_clock(at);
         self.operator.run(&now, &format!("{statement}\n{ON_ERROR}"));
     }
 
     fn configure_group(&mut self, at: Duration, group: &str, key: &str, value: &str) {
-        self.operate(at, "", &format!("alter_config(group {}, {key}={})", word(group), word(value)));
+        self.operate(at, None, &format!("alter_config(group {}, {key}={})", word(group), word(value)));
     }
 
     fn configure(&mut self, at: Duration, target: &Target, key: &str, value: &str) -> Result<(), String> {
         let change = format!("{key}={}", word(value));
         match (target, self.lab.scenario.dynamic_resource(target, key)) {
             (Target::Client { name }, _) => {
-                let now = self.moment(at);
+                let now = self.advance_clock(at);
                 self.script(name, at, &format!("set {change} on"))?
                     .configure(&now, key, value);
             }
-            (Target::Topic { name }, _) => self.operate(at, name, &format!("alter_config({}, {change})", word(name))),
+            (Target::Topic { name }, _) => {
+                self.operate(at, Some(name), &format!("alter_config({}, {change})", word(name)))
+            }
             (_, Some(ConfigResource::Broker(id))) => {
-                self.operate(at, "", &format!("alter_config(node {id}, {change})"))
+                self.operate(at, None, &format!("alter_config(node {id}, {change})"))
             }
             (Target::Node { id }, _) => return Err(format!("set {change} on node {id}")),
             (Target::Brokers, _) => return Err(format!("set {change} on all brokers")),
@@ -413,7 +423,7 @@ impl<'a> Export<'a> {
     /// Writes each producer's endless loop as a finite loop up to `end`. The sends in `repeat forever` are not
     /// measured, so the file's facts would miss them.
     fn end_streams(&mut self, end: Duration) {
-        let end = self.moment(end);
+        let end = self.advance_clock(end);
         for script in &mut self.scripts {
             script.stream_until(&end);
         }

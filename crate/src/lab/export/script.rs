@@ -145,7 +145,7 @@ impl Script {
     }
 
     /// A script that continues the client's own program. It is `None` if nothing can follow that program, because it
-    /// has neither ended nor an endless loop.
+    /// has neither ended nor an endless loop. A consumer's program must have such a loop.
     pub fn continuing(client: Client, program: Option<&Program>, has_ended: bool) -> Option<Script> {
         let Some(program) = program else { return Some(Script::new(client)) };
         let is_consumer = client.kind.is_consumer();
@@ -170,8 +170,8 @@ impl Script {
             }
         }
 
-        let is_idle = has_ended && !is_consumer;
-        (script.activity.is_some() || is_idle).then_some(script)
+        let is_ended_non_consumer = has_ended && !is_consumer;
+        (script.activity.is_some() || is_ended_non_consumer).then_some(script)
     }
 
     /// Appends a program's lines. A `repeat forever` at its end becomes the activity instead.
@@ -247,13 +247,13 @@ impl Script {
             let records_before = |at: Duration| at.0.saturating_sub(began.0).div_ceil(stream.interval().0);
             let records = (records_before(now.at) - records_before(since)).min(RECORDS_MAX);
             if records > 0 {
-                self.repeat(|interval| format!("repeat {records}{interval}:"));
+                self.write_activity(|interval| format!("repeat {records}{interval}:"));
             }
             self.push(&wait);
             return;
         }
 
-        let has_loop = self.repeat(|interval| format!("repeat{interval} until reached({}):", now.label));
+        let has_loop = self.write_activity(|interval| format!("repeat{interval} until reached({}):", now.label));
         if !has_loop {
             self.push(&wait);
         }
@@ -262,7 +262,7 @@ impl Script {
     /// Writes the activity as a loop, if there is one and the client can run it. Returns whether it did.
     ///
     /// `head` makes the loop's first line from its interval, which is ` every …` or empty.
-    fn repeat(&mut self, head: impl Fn(&str) -> String) -> bool {
+    fn write_activity(&mut self, head: impl Fn(&str) -> String) -> bool {
         if self.status != Status::Open {
             return false;
         }
@@ -289,9 +289,8 @@ impl Script {
         self.overrides.get(key).or_else(|| self.client.config.get(key))
     }
 
-    /// Adds a send. `data` is the record's key and its value.
-    pub fn send(&mut self, now: &Moment, topic: &str, data: [&Option<String>; 2], partition: Option<i32>) {
-        let [key, value] = data.map(|text| text.as_deref().map_or_else(|| "null".to_owned(), quoted));
+    pub fn send(&mut self, now: &Moment, topic: &str, key: Option<&str>, value: Option<&str>, partition: Option<i32>) {
+        let [key, value] = [key, value].map(|text| text.map_or_else(|| "null".to_owned(), quoted));
         let partition = partition.map_or_else(String::new, |partition| format!(", partition {partition}"));
         self.run(now, &format!("send({topic}, {key}, {value}{partition})\n  on throw: print \"{{class}}\""));
     }
@@ -380,12 +379,11 @@ impl Script {
 
     /// Ends the program, and returns the client with its lines. The activity, if there is one, repeats for ever.
     pub fn finish(mut self) -> (Client, Vec<String>) {
-        let repeats = self.repeat(|interval| format!("repeat forever{interval}:"));
+        let has_loop = self.write_activity(|interval| format!("repeat forever{interval}:"));
+        let is_finite_producer = self.client.kind == ClientKind::Producer && !has_loop;
         match self.status {
             Status::Crashed(_) => self.push("crash"),
-            Status::Open if !repeats && self.client.kind == ClientKind::Producer && self.len() > 0 => {
-                self.push("flush")
-            }
+            Status::Open if is_finite_producer && !self.lines.is_empty() => self.push("flush"),
             _ => {}
         }
         (self.client, self.lines)

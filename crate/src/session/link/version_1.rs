@@ -125,8 +125,15 @@ impl Translation {
         todays_hash.bytes(&experiment.to_bytes());
         let is_known = verification.is_some() || u64::from_str_radix(hash, 16) == Ok(todays_hash.value());
 
-        let actions = actions.iter().take(if is_known { JOURNAL_MAX } else { 0 });
-        let placements = actions.map_while(|text| parse_action(text, experiment)).collect();
+        let mut placements = Vec::new();
+        if is_known {
+            placements.extend(
+                actions
+                    .iter()
+                    .take(JOURNAL_MAX)
+                    .map_while(|text| parse_action(text, experiment)),
+            );
+        }
         Translation { placements, seed, verification, run: None }
     }
 
@@ -144,8 +151,11 @@ impl Translation {
 
         // Then compute it up to the table's last frame.
         let last_frame = table.frames.last().map_or(0, |(write, _)| write.ordinal);
-        if run.story().next_ordinal() <= last_frame && run.advance() {
-            return None;
+        if run.story().next_ordinal() <= last_frame {
+            let has_advanced = run.advance();
+            if has_advanced {
+                return None;
+            }
         }
         if table.matches(run) {
             return Some(std::mem::take(&mut self.placements));

@@ -267,19 +267,16 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     // Find the records that a fetch delivers, or that a share consumer acquires or acknowledges.
     let fetched = if api == ApiKey::FETCH && is_response { fetched_sends(events, event) } else { None };
     let share_records = events.run.share_records(frame);
-    let mut importance = if share_records.is_some() && is_lost {
-        Importance::Disruption
-    } else if share_records.is_some() || (fetched.is_some() && !is_lost) {
-        Importance::Progress
-    } else {
-        arriving.importance_without_records()?
+    let mut importance = match share_records {
+        Some(_) if is_lost => Importance::Disruption,
+        Some(_) => Importance::Progress,
+        None if fetched.is_some() && !is_lost => Importance::Progress,
+        None => arriving.importance_without_records()?,
     };
 
     let is_received_response = is_response && !is_lost;
     let error = if is_received_response { error_of(events, frame) } else { None };
-    // These two errors are routine, and are not drawn. Every new member gets the first, and the first client of a
-    // coordinator gets the second. Both just repeat their request.
-    if matches!(error, Some(ErrorCode::MEMBER_ID_REQUIRED | ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)) {
+    if error.is_some_and(is_routine_error) {
         return None;
     }
     let error = error.map(ErrorCode::name);
@@ -311,6 +308,12 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let is_between_brokers = !events.is_client(frame.from) && !events.is_client(frame.to);
     let kind = MessageKind { api, is_response, error, is_lost, is_between_brokers };
     Some(Arrival { event, message, importance, kind, sent: frame.event, appended })
+}
+
+/// Whether the error is part of normal operation, and so is not drawn. Every new member gets MEMBER_ID_REQUIRED, and a
+/// coordinator's first client gets COORDINATOR_LOAD_IN_PROGRESS. Both just repeat their request.
+fn is_routine_error(error: ErrorCode) -> bool {
+    matches!(error, ErrorCode::MEMBER_ID_REQUIRED | ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)
 }
 
 fn record_view(send: &Send) -> RecordView {

@@ -15,6 +15,7 @@ use std::ops::Range;
 
 use serde::Serialize;
 
+use self::changes::Importance;
 use self::messages::{Round, ShotMessage};
 use self::selection::Repeats;
 use self::waits::{Wait, WaitKind};
@@ -137,13 +138,16 @@ pub(super) fn shots(
         run.seek_event(event)?;
         let shot = Shot { event, us: run.at(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
 
-        // A wait without a setting is idle time. It is shown only if nothing else has happened in the step, that is,
-        // while the only shot is the initial one.
-        let is_wait_shown = |wait: &Wait| wait.setting.is_some() || shots.len() == 1;
-        let has_transition = shot.wait.as_ref().is_some_and(is_wait_shown) || !shot.rounds.is_empty();
+        let shows_wait = match &shot.wait {
+            Some(wait) if wait.setting.is_some() => true,
+            // A wait without a setting is idle time. It is shown only if the step has nothing but its initial shot.
+            Some(_) => shots.len() == 1,
+            None => false,
+        };
+        let has_animation = shows_wait || !shot.rounds.is_empty();
         match shots.last_mut() {
             // A shot that would show nothing new replaces the one before it.
-            Some(last) if !has_transition && visible(&last.scene) == visible(&shot.scene) => {
+            Some(last) if !has_animation && visible(&last.scene) == visible(&shot.scene) => {
                 last.event = shot.event;
                 last.us = shot.us;
                 last.scene = shot.scene;
@@ -241,22 +245,29 @@ fn round_count(plan: &[Transition]) -> usize {
     plan.iter().map(|transition| transition.rounds.len()).sum()
 }
 
-/// Removes the least important round, preferring one that repeats an earlier round. Among equals it removes the last.
+/// Removes the round that matters least. A round that repeats an earlier one matters less than any new one, and after
+/// that its importance decides. Among equals, the last is removed.
 fn remove_least_round(plan: &mut [Transition]) {
+    struct Candidate {
+        rank: (bool, Importance),
+        transition_index: usize,
+        round_index: usize,
+    }
+
     let mut earlier: Vec<&Round> = Vec::new();
-    let mut least = None;
-    for (shot, transition) in plan.iter().enumerate() {
-        for (index, round) in transition.rounds.iter().enumerate() {
+    let mut least: Option<Candidate> = None;
+    for (transition_index, transition) in plan.iter().enumerate() {
+        for (round_index, round) in transition.rounds.iter().enumerate() {
             let is_new = !earlier.iter().any(|other| round.repeats(other));
             let rank = (is_new, round.importance);
-            if least.is_none_or(|(least_rank, _, _)| rank <= least_rank) {
-                least = Some((rank, shot, index));
+            if least.as_ref().is_none_or(|least| rank <= least.rank) {
+                least = Some(Candidate { rank, transition_index, round_index });
             }
             earlier.push(round);
         }
     }
 
-    if let Some((_, shot, index)) = least {
-        plan[shot].rounds.remove(index);
+    if let Some(least) = least {
+        plan[least.transition_index].rounds.remove(least.round_index);
     }
 }

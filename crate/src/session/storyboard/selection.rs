@@ -50,8 +50,10 @@ pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, repeats:
     for priority in [Priority::Essential, Priority::First, Priority::RepeatedResult, Priority::Repeat] {
         let limit = match priority {
             Priority::Essential | Priority::First => CUTS_MAX,
-            _ if repeats == Repeats::Shown => CUTS_WITH_REPEATS_MAX,
-            _ => 0,
+            Priority::RepeatedResult | Priority::Repeat => match repeats {
+                Repeats::Shown => CUTS_WITH_REPEATS_MAX,
+                Repeats::Merged => 0,
+            },
         };
         let matching = candidates.iter().filter(|candidate| candidate.priority == priority);
         let events: Vec<u64> = matching.map(|candidate| candidate.event).collect();
@@ -87,21 +89,27 @@ fn candidates(changes: &[Change], waits: &[Wait], last_event: u64) -> Vec<Candid
             seen.push(change.kind);
         }
 
-        let precedes_fault = next.is_some_and(|next| matches!(next.kind, ChangeKind::Mark(kind) if is_fault(kind)));
-        let until_next = change.us..next.map_or(i64::MAX, |next| next.us);
-        let precedes_wait = waits.iter().any(|wait| until_next.contains(&wait.from_us));
-        // A restart needs a scene. Later messages are animated on the scene before them, which must show their sender
-        // up.
-        let is_start = change.kind == ChangeKind::Mark(MarkKind::Started);
-
-        let priority = match change.importance {
-            _ if precedes_fault || precedes_wait || is_start => Priority::Essential,
-            Importance::Disruption if is_first || change.kind == ChangeKind::Leadership => Priority::Essential,
-            Importance::Progress | Importance::Result if is_first => Priority::First,
-            Importance::Result | Importance::Disruption if !is_series_continued => Priority::RepeatedResult,
-            _ => Priority::Repeat,
+        let priority = if is_starting_scene(change, next, waits) {
+            Priority::Essential
+        } else {
+            match change.importance {
+                Importance::Disruption if is_first || change.kind == ChangeKind::Leadership => Priority::Essential,
+                Importance::Progress | Importance::Result if is_first => Priority::First,
+                Importance::Result | Importance::Disruption if !is_series_continued => Priority::RepeatedResult,
+                _ => Priority::Repeat,
+            }
         };
         candidates.push(Candidate { event: change.event, priority });
     }
     candidates
+}
+
+/// Whether what follows the change must be shown on the change's scene: a fault, a wait, or the messages of a process
+/// that has just restarted, whose sender must be drawn as running.
+fn is_starting_scene(change: &Change, next: Option<&Change>, waits: &[Wait]) -> bool {
+    let precedes_fault = next.is_some_and(|next| matches!(next.kind, ChangeKind::Mark(kind) if is_fault(kind)));
+    let until_next = change.us..next.map_or(i64::MAX, |next| next.us);
+    let precedes_wait = waits.iter().any(|wait| until_next.contains(&wait.from_us));
+    let is_start = change.kind == ChangeKind::Mark(MarkKind::Started);
+    precedes_fault || precedes_wait || is_start
 }

@@ -41,6 +41,9 @@ const PROPAGATION_US_MAX: i64 = 200_000;
 /// How long before a decision the leader may have requested it.
 const ALTER_PARTITION_US_MAX: i64 = 1_000_000;
 
+/// The leader of a partition that has none.
+const NO_LEADER: i32 = -1;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
@@ -135,7 +138,7 @@ pub(super) fn committed_decisions(run: &Run) -> Vec<Decision> {
         let Leadership { leader, leader_epoch, isr, .. } =
             Metadata::read(snapshot.lab, snapshot.history, &name)?.leadership;
         let event = snapshot.ordinal.saturating_sub(1);
-        let leader = leader.unwrap_or(-1);
+        let leader = leader.unwrap_or(NO_LEADER);
         Some(Decision { event, at: run.at(), partition, leader, leader_epoch, in_sync_replicas: isr })
     };
 
@@ -217,17 +220,16 @@ fn gaps(events: &StepEvents<'_>, changes: &[Change], first_us: i64) -> Vec<Wait>
     gaps
 }
 
-/// The first broker that `after` removes from the ISR, or deposes as leader without a successor.
+/// The broker that `after` deposes as leader without a successor, or removes from the ISR. The leader comes first.
 fn removed_broker(before: &Decision, after: &Decision) -> Option<i32> {
-    let mut members = [before.leader]
-        .into_iter()
-        .chain(before.in_sync_replicas.iter().copied());
-    members.find(|node| {
-        // A partition without a leader has the leader -1.
-        let has_left_isr = !after.in_sync_replicas.contains(node);
-        let was_last_leader = *node == before.leader && after.leader < 0;
-        *node >= 0 && (has_left_isr || was_last_leader)
-    })
+    let had_leader = before.leader > NO_LEADER;
+    let has_leader = after.leader > NO_LEADER;
+    let is_outside_isr = |node: &i32| !after.in_sync_replicas.contains(node);
+    if had_leader && (!has_leader || is_outside_isr(&before.leader)) {
+        return Some(before.leader);
+    }
+
+    before.in_sync_replicas.iter().copied().find(is_outside_isr)
 }
 
 impl StepEvents<'_> {
@@ -429,11 +431,10 @@ impl StepEvents<'_> {
 
         // Find the append of a record that was neither acknowledged nor failed when the follower resumed.
         let mut waiting = self.story.records.iter().filter(|record| {
-            let completed = record
-                .ok
-                .map(|(event, _)| event)
-                .or(record.failed.map(|(event, _)| event));
-            record.partition == Some(decision.partition) && completed.is_none_or(|event| event > mark.event)
+            let acknowledged_in = record.ok.map(|(event, _offset)| event);
+            let failed_in = record.failed.map(|(event, _exception)| event);
+            let is_pending = acknowledged_in.or(failed_in).is_none_or(|event| event > mark.event);
+            record.partition == Some(decision.partition) && is_pending
         });
         let appended = waiting.find_map(|record| record.landing(mark.event))?;
 
@@ -509,8 +510,8 @@ impl StepEvents<'_> {
             .marks(0..response.event)
             .rfind(|mark| mark.what.kind() == MarkKind::GroupState)?;
         let limit = self.client_limit(response.to, "heartbeat.interval.ms")?;
-        let is_next = response.sent - began.at <= limit.us() + WAIT_US_MIN;
-        is_next.then(|| limit.wait(WaitKind::NextHeartbeat, name, began.at, response.sent))
+        let is_next_heartbeat = response.sent - began.at <= limit.us() + WAIT_US_MIN;
+        is_next_heartbeat.then(|| limit.wait(WaitKind::NextHeartbeat, name, began.at, response.sent))
     }
 
     /// The time for which the leader has held a response that moves the follower's high watermark.
@@ -582,7 +583,7 @@ impl StepEvents<'_> {
             ClientKind::ShareConsumer => SettingKind::ShareConsumer,
             _ => SettingKind::Producer,
         };
-        lab.config_of(client).remove(key).or_else(|| default(kind, key))
+        lab.config_of(client).remove(key).or_else(|| default_value(kind, key))
     }
 
     fn client_limit(&self, lane: usize, key: &'static str) -> Option<Limit> {
@@ -597,11 +598,11 @@ impl StepEvents<'_> {
             .config
             .get(key)
             .cloned()
-            .or_else(|| default(SettingKind::Broker, key))?;
+            .or_else(|| default_value(SettingKind::Broker, key))?;
         Some(Limit { key, ms: value.trim().parse().ok()? })
     }
 }
 
-fn default(kind: SettingKind, key: &str) -> Option<String> {
+fn default_value(kind: SettingKind, key: &str) -> Option<String> {
     setting_keys(kind).into_iter().find(|known| known.key == key)?.default
 }
