@@ -37,12 +37,7 @@ impl Library {
     pub fn complete(&self, sources: &[Source], context: fn(&Outline<'_>) -> Context, offset: usize) -> Vec<Completion> {
         let Some(Source { text, .. }) = sources.first() else { return Vec::new() };
 
-        let mut units = 0;
-        let is_after = |c: char| {
-            units += c.len_utf16();
-            units > offset
-        };
-        let (before, after) = text.split_at(text.find(is_after).unwrap_or(text.len()));
+        let (before, after) = text.split_at(byte_offset(text, offset));
         let before = before.trim_end_matches(syntax::is_word);
         let after = after.trim_start_matches(syntax::is_word);
 
@@ -94,4 +89,16 @@ impl Library {
         found.dedup();
         found
     }
+}
+
+/// Converts an offset in UTF-16 units to one in bytes. An offset past the end of `text` gives its length.
+fn byte_offset(text: &str, utf16_offset: usize) -> usize {
+    let mut units = 0;
+    for (index, character) in text.char_indices() {
+        units += character.len_utf16();
+        if units > utf16_offset {
+            return index;
+        }
+    }
+    text.len()
 }

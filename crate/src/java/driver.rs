@@ -168,11 +168,16 @@ impl Library {
 
     /// Finds an error's position in the sources. An error in the library is reported at the start of the first source.
     fn locate(&self, Error { unit, at: Position { line, column }, message, unresolved, .. }: &Error) -> CompileError {
-        let (source, line, column, message) = match self.names.get(*unit) {
-            Some(file) => (0, 1, 1, message!("java-library-error", file, line, message)),
-            None => (unit - self.names.len(), *line, *column.max(&1), message.clone()),
-        };
-        CompileError { source, line, column, message, correction: None, unresolved: unresolved.clone() }
+        let unresolved = unresolved.clone();
+        if let Some(file) = self.names.get(*unit) {
+            let message = message!("java-library-error", file, line, message);
+            return CompileError { source: 0, line: 1, column: 1, message, correction: None, unresolved };
+        }
+
+        let source = unit - self.names.len();
+        // Supplied code has column 0, but the user's columns count from 1.
+        let column = (*column).max(1);
+        CompileError { source, line: *line, column, message: message.clone(), correction: None, unresolved }
     }
 }
 

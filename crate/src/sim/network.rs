@@ -1,7 +1,8 @@
 //! Simulated TCP: handshakes, delivery, reads, resets and data loss.
 //!
 //! A `side` is the index of one end of a connection (see `link`). In the functions that move or discard data, it is
-//! the side of the sender, so the receiver is at `opposite(side)`.
+//! the side of the sender, so the receiver is at `opposite(side)`. To feed an input to a process is to let its node
+//! handle it. A function that returns `Option<Stepped>` returns the event that it has recorded, if any.
 
 use std::mem;
 
@@ -49,14 +50,14 @@ impl<M: Machine> World<M> {
             .filter(|process| process.is_alive())
             .filter(|process| !(self.refuses_while_paused && process.state == ProcessState::Stopped))
             .and_then(|process| process.listeners.get(&port).copied());
-        let back_at = self.arrival(connection, ACCEPTING, self.now)?;
+        let response_at = self.arrival(connection, ACCEPTING, self.now)?;
         let Some(listener) = listener else {
             self.connections.remove(&connection);
             let stepped =
                 self.record_event(cause, Vec::new(), EventKind::ConnectRefused { process: target, by: from }, trace);
             let input = Box::new(Input::ConnectFailed { token, why: CloseReason::Refused });
             self.queue
-                .push(back_at, Some(stepped.event.into()), Item::Input { process: from, run, input });
+                .push(response_at, Some(stepped.event.into()), Item::Input { process: from, run, input });
             return Some(stepped);
         };
 
@@ -65,16 +66,16 @@ impl<M: Machine> World<M> {
         *end = End { open: true, ..End::new(target, target_run) };
 
         let host = self.spec(from)?.host.clone();
-        let port = (FIRST_CONNECTING_PORT + connection % CONNECTING_PORTS) as u16;
+        let source_port = (FIRST_CONNECTING_PORT + connection % CONNECTING_PORTS) as u16;
         let input = Input::Opened {
             conn: conn_of(connection, ACCEPTING),
             by: OpenedBy::Listener(listener),
-            peer: Address { host, port },
+            peer: Address { host, port: source_port },
         };
 
         let accepted = self.feed_or_stall(target, input, cause, trace);
         let because = accepted.as_ref().map(|stepped| stepped.event.into()).or(cause);
-        self.queue.push(back_at, because, Item::SynAck { connection });
+        self.queue.push(response_at, because, Item::SynAck { connection });
         accepted
     }
 
@@ -134,20 +135,24 @@ impl<M: Machine> World<M> {
         let write = link.pipes[side].arrive()?;
         // The sender can use the freed buffer space only after the ACK has travelled back.
         if link.pipes[side].blocked() {
-            let back = self.now + link.pipes[opposite(side)].spec.delay;
-            self.queue.push(back, None, Item::Acknowledge { connection, side });
+            let ack_at = self.now + link.pipes[opposite(side)].spec.delay;
+            self.queue.push(ack_at, None, Item::Acknowledge { connection, side });
         }
 
-        let write = match self.apply_frame_fault(connection, side, write, trace) {
-            Ok(write) => write,
-            Err(lost) => return lost,
-        };
+        match self.apply_frame_fault(connection, side, write, trace) {
+            Ok(write) => self.receive_write(connection, side, write, trace),
+            Err(loss_event) => loss_event,
+        }
+    }
 
+    /// Delivers a write from `side` to the receiving process if that can read it now, and otherwise buffers it.
+    fn receive_write(&mut self, connection: u64, side: usize, write: Write, trace: &mut dyn Trace) -> Option<Stepped> {
         let link = self.connections.get_mut(&connection)?;
         let end = &link.ends[opposite(side)];
         let conn = conn_of(connection, opposite(side));
         let len = write.len();
         let cause = write.cause;
+
         // The receiver has closed its end, so the data is lost.
         if !end.open {
             let why = end.loss_reason;
@@ -177,7 +182,8 @@ impl<M: Machine> World<M> {
         Some(self.record_event(Some(cause), Vec::new(), EventKind::Buffered { conn, write: cause, len }, trace))
     }
 
-    /// Handles data that arrives at an end lost in a power cut. If the host has power again, it responds with RST.
+    /// Handles data that arrives at the closed end `side`. If a power cut closed it, and the host has power again, the
+    /// host responds with RST.
     fn reset_after_power_cut(&mut self, connection: u64, side: usize) {
         let now = self.now;
         let Some(end) = self.connections.get_mut(&connection).map(|link| &mut link.ends[side]) else { return };
@@ -187,9 +193,8 @@ impl<M: Machine> World<M> {
 
         end.first_missed_at.get_or_insert(now);
         let host = end.process;
-        if !self.process(host).is_some_and(|host| host.powered_off)
-            && let Some(at) = self.arrival(connection, side, now)
-        {
+        let is_powered_off = self.process(host).is_some_and(|host| host.powered_off);
+        if !is_powered_off && let Some(at) = self.arrival(connection, side, now) {
             self.queue
                 .push(at, None, Item::Reset { connection, side: opposite(side) });
         }
@@ -225,8 +230,9 @@ impl<M: Machine> World<M> {
 
         // The window update takes one link delay to reach the sender.
         if !link.pipes[side].unsent.is_empty() {
-            let back = self.now + link.pipes[opposite(side)].spec.delay;
-            self.queue.push(back, None, Item::Acknowledge { connection, side });
+            let update_at = self.now + link.pipes[opposite(side)].spec.delay;
+            self.queue
+                .push(update_at, None, Item::Acknowledge { connection, side });
         }
 
         let end = &mut link.ends[opposite(side)];
@@ -271,7 +277,7 @@ impl<M: Machine> World<M> {
         for write in pipe.unread.iter().chain(pipe.in_transit()).filter(|write| !write.fin) {
             self.lose(conn, write.cause, write.len(), LostIn::Flight, LostWhy::Closed(CloseReason::Reset), write.cause);
         }
-        for side in 0..2 {
+        for side in [CONNECTING, ACCEPTING] {
             self.queue.push(self.now, None, Item::Reset { connection, side });
         }
     }

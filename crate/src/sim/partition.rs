@@ -51,14 +51,14 @@ impl<M: Machine> World<M> {
     /// Restores one direction of a link. Undelivered segments arrive with the sender's next retransmission.
     pub(super) fn restore_link(&mut self, from: ProcessId, to: ProcessId, by: EventId) {
         if self.outages.cuts.remove(&(from, to)).is_some() {
-            self.schedule_retransmissions(|ends| ends == (from, to), by);
+            self.schedule_retransmissions(|sender, receiver| sender == from && receiver == to, by);
         }
     }
 
     /// Schedules the retransmissions to a host that has power again. The host no longer knows the connections from
     /// before the power cut, so a peer that retransmits on one of them gets an RST.
     pub(super) fn restore_power(&mut self, host: ProcessId, by: EventId) {
-        self.schedule_retransmissions(|(_, to)| to == host, by);
+        self.schedule_retransmissions(|_, receiver| receiver == host, by);
 
         for (connection, link) in self.connections.iter() {
             for (side, end) in link.ends.iter().enumerate() {
@@ -73,17 +73,18 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// Schedules the next retransmission on each pipe that `selects` accepts. Its argument is (sender, receiver).
-    fn schedule_retransmissions(&mut self, selects: impl Fn((ProcessId, ProcessId)) -> bool, by: EventId) {
-        let undelivered: Vec<(u64, usize)> = self.outages.undelivered.keys().copied().collect();
-        for (connection, side) in undelivered {
-            if !self.between(connection, side).is_some_and(&selects) {
+    /// Schedules the next retransmission on each pipe for whose sender and receiver `is_restored` holds.
+    fn schedule_retransmissions(&mut self, is_restored: impl Fn(ProcessId, ProcessId) -> bool, by: EventId) {
+        let pipes: Vec<(u64, usize)> = self.outages.undelivered.keys().copied().collect();
+        for (connection, side) in pipes {
+            let Some((sender, receiver)) = self.between(connection, side) else { continue };
+            if !is_restored(sender, receiver) {
                 continue;
             }
 
             let Some(undelivered) = self.outages.undelivered.get(&(connection, side)) else { continue };
-            let connects = matches!(undelivered.items.first(), Some((Item::Syn { .. } | Item::SynAck { .. }, _)));
-            let timeout = if connects { CONNECT_TIMEOUT } else { DATA_TIMEOUT };
+            let is_handshake = matches!(undelivered.items.first(), Some((Item::Syn { .. } | Item::SynAck { .. }, _)));
+            let timeout = if is_handshake { CONNECT_TIMEOUT } else { DATA_TIMEOUT };
             let at = next_retransmission(undelivered.since, self.now, timeout);
             self.queue
                 .push(at, Some(by.into()), Item::Retransmit { connection, side });

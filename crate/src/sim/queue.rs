@@ -7,26 +7,35 @@ use super::trace::{Cause, LostIn, LostWhy};
 use super::{Fault, ProcessId};
 use crate::node::{CallId, Command, ConnId, EventId, Input, Instant, SliceToken};
 
-/// A scheduled item. `run` is the run of the process that it is addressed to. An item for an earlier run is dropped
-/// without an event.
+/// A scheduled item.
+///
+/// - `run` is the run of the process that the item is addressed to. An item for an earlier run is dropped without an
+///   event.
+/// - `connection` is the number of a connection, whereas `conn` identifies one of its two ends.
+/// - `side` is the index of the end that sends the data, except in `Reset`.
+/// - `earlier` holds the additional causes of the item's event.
 #[derive(Debug, Clone)]
 pub(super) enum Item {
+    /// The process handles an input.
     Input {
         process: ProcessId,
         run: u32,
         input: Box<Input>,
     },
+    /// The process learns that its writes up to `up_to` have moved into the send buffer.
     Written {
         process: ProcessId,
         run: u32,
         conn: ConnId,
         up_to: u64,
     },
+    /// The process handles [`Input::Slice`] with this token.
     Slice {
         process: ProcessId,
         run: u32,
         token: SliceToken,
     },
+    /// The process's timer may have expired.
     Tick {
         process: ProcessId,
         run: u32,
@@ -74,6 +83,7 @@ pub(super) enum Item {
         connection: u64,
         side: usize,
     },
+    /// Records an event for data that has been discarded on its way to the end `conn`.
     Lost {
         conn: ConnId,
         write: Cause,
@@ -81,18 +91,22 @@ pub(super) enum Item {
         place: LostIn,
         why: LostWhy,
     },
+    /// A fault is injected.
     Fault {
         fault: Fault,
         earlier: Vec<EventId>,
     },
+    /// The boot time of the process has elapsed.
     Boot {
         process: ProcessId,
         run: u32,
     },
+    /// A timer that a program has set with [`super::World::wake`] fires.
     Wake {
         token: u64,
         earlier: Vec<EventId>,
     },
+    /// A client program moves to this line.
     Line {
         program: u32,
         line: u32,
@@ -116,15 +130,23 @@ pub(super) struct Entry {
     pub item: Item,
 }
 
-/// The time, the insertion number and the slot of an item. Insertion numbers are unique, so items with the same time
-/// are popped in FIFO order, and the slot never affects the order.
-type Key = (Instant, u64, u32);
+/// Orders the heap by time. Ordinals are unique, so items with the same time are popped in FIFO order, and the slot
+/// never affects the order.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Key {
+    at: Instant,
+    /// How many items were pushed before this one.
+    ordinal: u64,
+    /// The item's index in [`Queue::slots`].
+    slot: u32,
+}
 
 /// The heap holds only small keys. The larger items stay in `slots`, so that sifting does not move them.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Queue {
     heap: BinaryHeap<Reverse<Key>>,
     slots: Vec<Option<(Option<Cause>, Item)>>,
+    /// The indexes of the empty slots.
     free: Vec<u32>,
     next_ordinal: u64,
 }
@@ -143,7 +165,7 @@ impl Queue {
             }
         };
 
-        self.heap.push(Reverse((at, self.next_ordinal, slot)));
+        self.heap.push(Reverse(Key { at, ordinal: self.next_ordinal, slot }));
         self.next_ordinal += 1;
     }
 
@@ -153,7 +175,7 @@ impl Queue {
     }
 
     pub fn next_at(&self) -> Option<Instant> {
-        self.heap.peek().map(|Reverse((at, ..))| *at)
+        self.heap.peek().map(|Reverse(key)| key.at)
     }
 
     pub fn pop_until(&mut self, limit: Instant) -> Option<Entry> {
@@ -161,7 +183,7 @@ impl Queue {
             return None;
         }
 
-        let Reverse((at, _, slot)) = self.heap.pop()?;
+        let Reverse(Key { at, slot, .. }) = self.heap.pop()?;
         let (cause, item) = self.slots.get_mut(slot as usize)?.take()?;
         self.free.push(slot);
         Some(Entry { at, cause, item })
@@ -169,17 +191,20 @@ impl Queue {
 
     /// Removes every scheduled fault, and frees its slot.
     pub fn remove_faults(&mut self) {
-        self.heap.retain(|Reverse((_, _, slot))| {
-            let removed = self.slots[*slot as usize].take_if(|(_, item)| matches!(item, Item::Fault { .. }));
-            if removed.is_some() {
-                self.free.push(*slot);
+        for Reverse(key) in &self.heap {
+            let slot = &mut self.slots[key.slot as usize];
+            if let Some((_, Item::Fault { .. })) = slot {
+                *slot = None;
+                self.free.push(key.slot);
             }
-            removed.is_none()
-        });
+        }
+
+        self.heap
+            .retain(|Reverse(key)| self.slots[key.slot as usize].is_some());
     }
 
-    /// The time and insertion number of every queued item, in no particular order.
+    /// The time and ordinal of every queued item, in no particular order.
     pub fn keys(&self) -> impl Iterator<Item = (Instant, u64)> + '_ {
-        self.heap.iter().map(|Reverse((at, ordinal, _))| (*at, *ordinal))
+        self.heap.iter().map(|Reverse(key)| (key.at, key.ordinal))
     }
 }

@@ -151,6 +151,7 @@ pub trait Events {
 /// The events of one branch, starting at its fork.
 #[derive(Debug, Clone, Default)]
 pub struct Store {
+    /// The ordinal of the first event.
     pub(crate) first: u64,
     pub(crate) events: Vec<Event>,
 }

@@ -107,8 +107,10 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// Drops the scheduled faults, and disarms the traps. That includes any scheduled resumption, so paused processes
-    /// refuse connections from now on. Otherwise clients would wait for them.
+    /// Drops the scheduled faults, and disarms the traps.
+    ///
+    /// Resuming a process is a scheduled fault too, so a paused process stays paused. It refuses connections from now
+    /// on, because clients would otherwise wait for it.
     pub(crate) fn cancel_faults(&mut self) {
         self.queue.remove_faults();
         self.refuses_while_paused = true;

@@ -155,21 +155,21 @@ impl<M: Machine> World<M> {
         command: Command,
         because: Option<Causes>,
     ) {
-        let (cause, earlier) = causes(because);
+        let (cause, earlier) = split_causes(because);
         let queued = QueuedCommand { process, call, command, earlier };
         self.queue
             .push(at.max(self.now), cause, Item::Command(Box::new(queued)));
     }
 
     pub fn fault(&mut self, at: Instant, fault: Fault, because: Option<Causes>) {
-        let (cause, earlier) = causes(because);
+        let (cause, earlier) = split_causes(because);
         self.queue
             .push(at.max(self.now), cause, Item::Fault { fault, earlier });
     }
 
     /// Sets a timer for a program. It produces [`Change::Woke`] with this token.
     pub fn wake(&mut self, at: Instant, token: u64, because: Option<Causes>) {
-        let (cause, earlier) = causes(because);
+        let (cause, earlier) = split_causes(because);
         self.queue
             .push(at.max(self.now), cause, Item::Wake { token, earlier });
     }
@@ -177,7 +177,7 @@ impl<M: Machine> World<M> {
     /// Schedules a [`Change::Line`] at the current time, recording that a client program moves to this line. The
     /// commands of that line should have this event as their cause.
     pub fn program_line(&mut self, program: u32, line: u32, because: Option<Causes>) {
-        let (cause, earlier) = causes(because);
+        let (cause, earlier) = split_causes(because);
         self.queue
             .push(self.now, cause, Item::Line { program, line, earlier });
     }
@@ -221,17 +221,12 @@ impl<M: Machine> World<M> {
     fn execute(&mut self, entry: Entry, trace: &mut dyn Trace) -> Option<Stepped> {
         let Entry { cause, item, .. } = entry;
         let item = self.defer_if_unreachable(item, cause)?;
-        let item = self.stall(item, cause)?;
+        let item = self.defer_if_paused(item, cause)?;
+        if self.is_stale(&item) {
+            return None;
+        }
 
         match item {
-            Item::Input { process, run, .. }
-            | Item::Slice { process, run, .. }
-            | Item::Tick { process, run }
-            | Item::Written { process, run, .. }
-                if !self.is_current_run(process, run) =>
-            {
-                None
-            }
             Item::Input { process, input, .. } => Some(self.feed(process, *input, cause, Vec::new(), trace)),
             Item::Slice { process, token, .. } => {
                 Some(self.feed(process, Input::Slice(token), cause, Vec::new(), trace))
@@ -290,9 +285,20 @@ impl<M: Machine> World<M> {
         }
     }
 
+    /// Whether the item is an input for a run of a process that has ended.
+    fn is_stale(&self, item: &Item) -> bool {
+        match item {
+            Item::Input { process, run, .. }
+            | Item::Slice { process, run, .. }
+            | Item::Tick { process, run }
+            | Item::Written { process, run, .. } => !self.is_current_run(*process, *run),
+            _ => false,
+        }
+    }
+
     /// Defers the item until its process resumes if that process is paused; otherwise returns it. Handshakes and
     /// arrivals are never deferred, because the kernel handles them.
-    fn stall(&mut self, item: Item, cause: Option<Cause>) -> Option<Item> {
+    fn defer_if_paused(&mut self, item: Item, cause: Option<Cause>) -> Option<Item> {
         let process = match &item {
             Item::Input { process, .. }
             | Item::Written { process, .. }
@@ -410,8 +416,8 @@ impl<M: Machine> World<M> {
             timer.queued = None;
         }
 
-        let (wanted, set_by) = timer.wanted?;
-        if wanted > now {
+        let (deadline, set_by) = timer.wanted?;
+        if deadline > now {
             self.queue_tick(process);
             return None;
         }
@@ -425,11 +431,12 @@ impl<M: Machine> World<M> {
             return;
         }
 
-        let wanted = owner.machine.next_timeout();
+        let deadline = owner.machine.next_timeout();
         // An unchanged future deadline keeps the event that first set it as the cause of its tick.
-        let has_changed = wanted != owner.timer.wanted.map(|(at, _)| at);
-        if has_changed || wanted.is_some_and(|at| at <= self.now) {
-            self.processes[process.0 as usize].timer.wanted = wanted.map(|at| (at, event));
+        let has_changed = deadline != owner.timer.wanted.map(|(at, _)| at);
+        let is_due = deadline.is_some_and(|at| at <= self.now);
+        if has_changed || is_due {
+            self.processes[process.0 as usize].timer.wanted = deadline.map(|at| (at, event));
         }
         self.queue_tick(process);
     }
@@ -438,8 +445,8 @@ impl<M: Machine> World<M> {
     fn queue_tick(&mut self, process: ProcessId) {
         let now = self.now;
         let Some(owner) = self.process_mut(process) else { return };
-        let Some((wanted, _)) = owner.timer.wanted else { return };
-        let at = wanted.max(now);
+        let Some((deadline, _)) = owner.timer.wanted else { return };
+        let at = deadline.max(now);
         if owner.timer.queued.is_some_and(|queued| queued <= at) {
             return;
         }
@@ -582,7 +589,7 @@ impl<M: Machine> World<M> {
 }
 
 /// Splits causes into the one that schedules an item, and the additional ones.
-fn causes(because: Option<Causes>) -> (Option<Cause>, Vec<EventId>) {
+fn split_causes(because: Option<Causes>) -> (Option<Cause>, Vec<EventId>) {
     match because {
         None => (None, Vec::new()),
         Some(Causes { now, earlier }) => (Some(now.into()), earlier),

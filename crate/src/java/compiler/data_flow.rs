@@ -159,13 +159,14 @@ impl DataFlow {
     /// The constants that can reach `node` without being computed on.
     pub fn constants(&self, node: Node) -> Constants {
         let mut constants = Constants::default();
-        let mut seen = vec![false; self.vertices.len()];
+        let mut is_visited = vec![false; self.vertices.len()];
         let mut pending = vec![node];
 
         while let Some(node) = pending.pop() {
-            if std::mem::replace(&mut seen[node], true) {
+            if is_visited[node] {
                 continue;
             }
+            is_visited[node] = true;
 
             let vertex = &self.vertices[node];
             match &vertex.value {
@@ -242,12 +243,13 @@ impl DataFlow {
         }
 
         // Each vertex is visited at most once for each of the two relations.
-        let mut seen = vec![[false; 2]; self.vertices.len()];
+        let mut is_visited = vec![[false; 2]; self.vertices.len()];
         let mut lines = Vec::new();
         while let Some((node, relation)) = pending.pop() {
-            if std::mem::replace(&mut seen[node][relation as usize], true) {
+            if is_visited[node][relation as usize] {
                 continue;
             }
+            is_visited[node][relation as usize] = true;
 
             let vertex = &self.vertices[node];
             match relation {

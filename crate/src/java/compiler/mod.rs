@@ -30,7 +30,7 @@ pub(crate) use self::usage::{DeclaredClass, Reference, ReferenceKind, Role, Unre
 
 use self::data_flow::DataFlow;
 use self::emitter::Emitter;
-use self::symbols::{ClassId, Symbols};
+use self::symbols::Symbols;
 use self::translate::{Findings, Translator};
 use self::typing::{CLASS_STEPS, Inference, Variables};
 use super::Source;
@@ -166,10 +166,15 @@ impl<'a> Compiler<'a> {
         self.symbols.add_program(units).map_err(|error| vec![error])?;
 
         // Normally only the program's classes are checked. Without any files, as in a test, the whole library is.
-        let is_checked = |class: &ClassId| {
-            !self.symbols.class(*class).is_local && (files.is_empty() || !self.symbols.is_library_class(*class))
-        };
-        self.findings.unchecked = self.symbols.class_ids().filter(is_checked).collect();
+        let mut unchecked = Vec::new();
+        for class in self.symbols.class_ids() {
+            let is_in_scope = files.is_empty() || !self.symbols.is_library_class(class);
+            if is_in_scope && !self.symbols.class(class).is_local {
+                unchecked.push(class);
+            }
+        }
+        self.findings.unchecked = unchecked;
+
         self.emitter.set_files(files);
         Ok(self)
     }

@@ -4,6 +4,9 @@ use crate::java::bytecode::{Function, Op, Value};
 use crate::java::compiler::symbols::{FieldId, Symbols};
 use crate::java::syntax::tree::{Name, Position};
 
+/// Checking one step for this many variables counts as one unit of work.
+const VARIABLES_PER_ANALYSIS_STEP: usize = 8;
+
 /// The target of jumps whose distance is not known yet. It is unique in its function.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Label(pub(super) usize);
@@ -159,17 +162,17 @@ impl Code {
             .iter()
             .filter(|step| matches!(step, Step::Op(Op::Unset(_))))
             .count();
-        self.0.len().saturating_mul(1 + unset / 8)
+        self.0.len().saturating_mul(1 + unset / VARIABLES_PER_ANALYSIS_STEP)
     }
 
     /// The first use of a variable that some path reaches without assigning the variable.
     ///
     /// This search along the jumps replaces Java's rules for definite assignment (JLS 16).
     pub fn unassigned_use(&self) -> Option<(Position, Name)> {
-        let declarations =
-            self.0.iter().enumerate().filter_map(|(index, step)| {
-                if let Step::Op(Op::Unset(slot)) = step { Some((index, *slot)) } else { None }
-            });
+        let declarations = self.0.iter().enumerate().filter_map(|(index, step)| match step {
+            Step::Op(Op::Unset(slot)) => Some((index, *slot)),
+            _ => None,
+        });
         declarations
             .filter_map(|(start, slot)| self.use_before_store(start, slot))
             .min()
@@ -181,51 +184,54 @@ impl Code {
     /// path on which `a` is false does not reach the use.
     fn use_before_store(&self, start: usize, slot: u16) -> Option<(Position, Name)> {
         // A step is visited once for each state of that boolean: false, true and unknown.
-        let mut seen = vec![[false; 3]; self.0.len()];
+        let mut visits = vec![[false; 3]; self.0.len()];
         let mut pending = vec![(start, None::<bool>)];
-        let mut first = None;
+        let mut first_use = None;
 
-        while let Some((index, known)) = pending.pop() {
-            let Some(seen) = seen.get_mut(index) else { continue };
-            let state = match known {
+        while let Some((index, top_of_stack)) = pending.pop() {
+            let Some(is_visited) = visits.get_mut(index) else { continue };
+            let state = match top_of_stack {
                 Some(false) => 0,
                 Some(true) => 1,
                 None => 2,
             };
-            if std::mem::replace(&mut seen[state], true) {
+            if is_visited[state] {
                 continue;
             }
+            is_visited[state] = true;
 
-            let after = |offset: i32| (index + 1).wrapping_add_signed(offset as isize);
+            let next = index + 1;
+            let jump_target = |offset: i32| next.wrapping_add_signed(offset as isize);
             match &self.0[index] {
+                // The path ends here without a use.
                 Step::Op(Op::Store(stored)) if *stored == slot => {}
                 Step::Op(Op::Return | Op::Throw) => {}
                 Step::Use(used, at, name) if *used == slot => {
                     let found = (*at, name.clone());
-                    if first.as_ref().is_none_or(|first| found < *first) {
-                        first = Some(found);
+                    if first_use.as_ref().is_none_or(|first| found < *first) {
+                        first_use = Some(found);
                     }
                 }
-                Step::Op(Op::Jump(offset)) => pending.push((after(*offset), known)),
-                Step::Op(Op::Try(offset)) => pending.extend([(after(*offset), None), (after(0), None)]),
-                Step::Op(op @ (Op::JumpIf(when, offset) | Op::ShortCircuit(when, offset))) => {
+                Step::Op(Op::Jump(offset)) => pending.push((jump_target(*offset), top_of_stack)),
+                Step::Op(Op::Try(offset)) => pending.extend([(jump_target(*offset), None), (next, None)]),
+                Step::Op(op @ (Op::JumpIf(jumps_on, offset) | Op::ShortCircuit(jumps_on, offset))) => {
                     // A `ShortCircuit` that jumps leaves its condition on the stack, so that value is known.
-                    let kept = matches!(op, Op::ShortCircuit(..)).then_some(*when);
-                    let may_jump = known != Some(!when);
-                    let may_fall_through = known != Some(*when);
+                    let top_after_jump = matches!(op, Op::ShortCircuit(..)).then_some(*jumps_on);
+                    let may_jump = top_of_stack.is_none_or(|condition| condition == *jumps_on);
+                    let may_fall_through = top_of_stack.is_none_or(|condition| condition != *jumps_on);
                     if may_jump {
-                        pending.push((after(*offset), kept));
+                        pending.push((jump_target(*offset), top_after_jump));
                     }
                     if may_fall_through {
-                        pending.push((after(0), None));
+                        pending.push((next, None));
                     }
                 }
-                Step::Op(Op::Not) => pending.push((after(0), known.map(|value| !value))),
-                Step::Op(Op::Push(Value::Int(value))) => pending.push((after(0), Some(*value != 0))),
-                _ => pending.push((after(0), None)),
+                Step::Op(Op::Not) => pending.push((next, top_of_stack.map(|value| !value))),
+                Step::Op(Op::Push(Value::Int(value))) => pending.push((next, Some(*value != 0))),
+                _ => pending.push((next, None)),
             }
         }
-        first
+        first_use
     }
 
     /// Appends the instructions to `function`. Other steps are left out, so the distances of jumps are recomputed.

@@ -11,7 +11,7 @@ pub struct Frame {
     /// The method's name in stack traces.
     method: Name,
     this: Option<u16>,
-    /// The last line that the user wrote; later lines are set-up. `None` means that the function has no lines.
+    /// The last line that the user wrote; later lines are hidden set-up code. `None` if the function has no lines.
     last_line: Option<u32>,
     /// The number of slots so far. No slot is used twice.
     slots: usize,
@@ -80,7 +80,8 @@ impl Frame {
 
     /// The instruction that marks the start of code on a line. Returns `None` if the function has no lines.
     pub fn line(&self, at: Position, is_statement: bool, variable: Option<u16>) -> Option<Op> {
-        // Lines after the last one are set-up, and column 0 marks supplied code.
+        // The user wrote neither the lines after `last_line`, nor the code that was supplied to complete a fragment,
+        // which has column 0.
         let is_visible = at.line <= self.last_line? && at.column > 0;
         Some(Op::Line(Line { number: at.line, is_visible, is_statement, variable }))
     }

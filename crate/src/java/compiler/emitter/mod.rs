@@ -232,16 +232,20 @@ impl Emitter {
                     continue;
                 }
 
-                let function = symbols
-                    .implementation(class, declared)
-                    .map(|method| self.bridged(symbols, method, declared));
-                // A lambda's function implements each abstract method that is left. There can be several, since
-                // conflicts between inherited methods are not checked, so it is used only for one with its number of
-                // parameters.
-                let arity = symbols.method(declared).signature.parameters.len() as u16 + 1;
-                let lambda = lambda.filter(|lambda| self.functions[*lambda as usize].parameters == arity);
-                let entry = function.or(lambda).map(|function| (selector as u32, function));
-                self.class_mut(symbols, class).methods.extend(entry);
+                let implementation = match symbols.implementation(class, declared) {
+                    Some(method) => Some(self.bridged(symbols, method, declared)),
+                    // A lambda's function implements the abstract method that is left. Several can be left, because
+                    // conflicts between inherited methods are not checked. So the number of parameters must match.
+                    None => {
+                        let parameters_with_this = symbols.method(declared).signature.parameters.len() as u16 + 1;
+                        lambda.filter(|lambda| self.functions[*lambda as usize].parameters == parameters_with_this)
+                    }
+                };
+
+                let methods = &mut self.class_mut(symbols, class).methods;
+                if let Some(function) = implementation {
+                    methods.push((selector as u32, function));
+                }
             }
         }
     }

@@ -62,8 +62,8 @@ impl Resolver {
     /// Calls `add` with the label, detail and kind of each wanted member of `of` that the program may use.
     fn add_members(&self, symbols: &Symbols<'_>, of: &Type, wanted: Members, add: &mut dyn FnMut(&str, String, Kind)) {
         let is_usable = |access: Access, owner: ClassId| {
-            symbols.is_accessible(access, owner, &self.place)
-                && (access != Access::Protected || !symbols.is_library_class(owner))
+            let is_protected_in_library = access == Access::Protected && symbols.is_library_class(owner);
+            symbols.is_accessible(access, owner, &self.place) && !is_protected_in_library
         };
         if let Type::Array(_) = of {
             add("length", "int".into(), Kind::Field);

@@ -193,21 +193,28 @@ impl Resolver {
     /// editor's cursor is in the body, all variables are captured, so that completion can offer them.
     pub fn captured_locals(&self, symbols: &Symbols<'_>, mentioned: &[Name]) -> Vec<Local> {
         let has_cursor = mentioned.iter().any(|name| &**name == CURSOR);
-        let classes = self
-            .place
-            .types
-            .iter()
-            .filter(|(name, _)| mentioned.contains(name))
-            .filter_map(|(_, of)| of.class());
-        let ancestors = classes.flat_map(|class| &symbols.class(class).ancestors);
-        let needed: Vec<VariableId> = ancestors
-            .flat_map(|class| &symbols.class(*class).captures)
-            .map(|(_, variable)| *variable)
-            .collect();
+        let mut captured_by_classes: Vec<VariableId> = Vec::new();
+        for (name, of) in &self.place.types {
+            if mentioned.contains(name)
+                && let Some(class) = of.class()
+            {
+                for ancestor in &symbols.class(class).ancestors {
+                    captured_by_classes.extend(
+                        symbols
+                            .class(*ancestor)
+                            .captures
+                            .iter()
+                            .map(|(_, variable)| *variable),
+                    );
+                }
+            }
+        }
 
         self.locals
             .iter()
-            .filter(|local| has_cursor || mentioned.contains(&local.name) || needed.contains(&local.variable))
+            .filter(|local| {
+                has_cursor || mentioned.contains(&local.name) || captured_by_classes.contains(&local.variable)
+            })
             .cloned()
             .collect()
     }
@@ -407,8 +414,9 @@ impl Resolver {
             !symbols.find_methods(&Type::raw(class), name, accepts).is_empty()
         };
         for (class, instance) in self.enclosing(symbols) {
-            if has_method(class, &|access, owner| self.is_exempt(access) || symbols.is_inherited(access, owner, class))
-            {
+            let is_member =
+                |access, owner| self.skips_access_check(access) || symbols.is_inherited(access, owner, class);
+            if has_method(class, &is_member) {
                 return Ok(instance.map_or_else(|| Receiver::Type(symbols.own_type(class)), Receiver::Instance));
             }
         }
@@ -430,7 +438,7 @@ impl Resolver {
 
     /// Whether this code is exempt from the access check. Code that the user did not write may call any method that is
     /// not private.
-    fn is_exempt(&self, access: Access) -> bool {
+    fn skips_access_check(&self, access: Access) -> bool {
         !self.context.is_user_code && access > Access::Private
     }
 
@@ -438,7 +446,7 @@ impl Resolver {
         symbols.find_methods(of, name, &|access, owner| {
             // A private method is no member of a subclass, even where it is accessible (JLS 8.2).
             let is_member = access > Access::Private || symbols.is_library_class(owner) || of.class() == Some(owner);
-            self.is_exempt(access) || (is_member && symbols.is_accessible(access, owner, &self.place))
+            self.skips_access_check(access) || (is_member && symbols.is_accessible(access, owner, &self.place))
         })
     }
 

@@ -51,11 +51,10 @@ impl<'a> Row<'a> {
 
     /// The error for a use of `name`, which this row lists. `others` are the overloads that our library has.
     fn refusal(self, name: &str, others: Option<Message>) -> Message {
-        let instead = self
-            .successor
-            .map(|code| Message::verbatim(format!("`{code}`")))
-            .or(others);
-        match (self.release.map(|release| message!("java-removed", release, name)), instead) {
+        let successor = self.successor.map(|code| Message::verbatim(format!("`{code}`")));
+        let alternative = successor.or(others);
+        let removal = self.release.map(|release| message!("java-removed", release, name));
+        match (removal, alternative) {
             (Some(message), Some(instead)) => message!("java-use-instead", message, instead),
             (Some(message), None) => message!("java-no-successor", message),
             (None, Some(instead)) => message!("java-absent-overload", name, instead),
@@ -220,22 +219,8 @@ impl<'a> Symbols<'a> {
                 return self.unknown_member(&of, member, place);
             }
 
-            let package = owner.join(".");
-            let rows = self.rows(&|owner| owner == package && member.starts_with(char::is_uppercase));
-            if let Some(row) = rows.iter().find(|row| row.has(member)) {
-                return row.refusal(&name, None);
-            } else if let Some(message) = newer_class(member) {
+            if let Some(message) = self.missing_in_package(&owner.join("."), member, &name, place) {
                 return message;
-            } else if let Some(row) = rows.iter().find(|row| row.has("*")) {
-                // Its classes are not listed, so only the package is known to be real.
-                return foreign_name(&name).unwrap_or_else(|| row.refusal(&format!("{package}.*"), None));
-            } else if rows.iter().any(|row| row.release.is_none()) {
-                // The package exists and all its classes are known, so the name is wrong.
-                let message = message!("java-not-in-package", package, name = &**member);
-                return match self.importable(member, place) {
-                    Some(class) => message!("java-write-instead", message, code = self.classes[class].name),
-                    None => self.suggesting_class(message!("java-check-name", message), member, place),
-                };
             }
         }
 
@@ -248,6 +233,35 @@ impl<'a> Symbols<'a> {
             return message!("did-you-mean", message = message!("java-no-such-class", name), nearest);
         }
         foreign_name(&name).unwrap_or_else(|| message!("java-other-library", name))
+    }
+
+    /// The error for `member`, which follows `package` in the qualified name `name`. Returns `None` if we know too
+    /// little about the package to explain it.
+    fn missing_in_package(&self, package: &str, member: &Name, name: &str, place: &Place) -> Option<Message> {
+        let is_class_name = member.starts_with(char::is_uppercase);
+        let rows = self.rows(&|owner| is_class_name && owner == package);
+        if let Some(row) = rows.iter().find(|row| row.has(member)) {
+            return Some(row.refusal(name, None));
+        }
+        if let Some(message) = newer_class(member) {
+            return Some(message);
+        }
+        if let Some(row) = rows.iter().find(|row| row.has("*")) {
+            // The package's classes are not listed, so only the package is known to be real.
+            return Some(foreign_name(name).unwrap_or_else(|| row.refusal(&format!("{package}.*"), None)));
+        }
+
+        let package_exists = rows.iter().any(|row| row.release.is_none());
+        if !package_exists {
+            return None;
+        }
+
+        // All classes of the package are known, so the name is wrong.
+        let message = message!("java-not-in-package", package, name = &**member);
+        Some(match self.importable(member, place) {
+            Some(class) => message!("java-write-instead", message, code = self.classes[class].name),
+            None => self.suggesting_class(message!("java-check-name", message), member, place),
+        })
     }
 
     /// The error for a wildcard import of a package of which we have no class, and no list of classes.

@@ -83,24 +83,37 @@ impl Symbols<'_> {
                     continue;
                 }
 
-                // Unlike a class's static methods, an interface's are not inherited (JLS 8.4.8).
                 // Constructors are not inherited, and neither are the static methods of an interface (JLS 8.4.8).
-                let is_inherited = name != CONSTRUCTOR && !(method.is_static() && self.classes[owner].is_interface());
+                let is_interface_static = method.is_static() && self.classes[owner].is_interface();
+                let is_inherited = name != CONSTRUCTOR && !is_interface_static;
                 let is_declared_in_type = index == 0;
+                if !is_declared_in_type && !is_inherited {
+                    continue;
+                }
 
                 // Subtypes come first, so a method that overrides this one has been found already.
-                let is_overridden = |nearer: &MethodId| {
-                    let nearer_owner = self.methods[*nearer].owner;
-                    let seen_from =
-                        if self.inherits(nearer_owner, owner) { self.own_type(nearer_owner) } else { of.clone() };
-                    *nearer == id || (nearer_owner != owner && self.have_same_parameters(*nearer, id, &seen_from))
-                };
-                if (is_declared_in_type || is_inherited) && !found.iter().any(is_overridden) {
+                if !found.iter().any(|nearer| self.supersedes(*nearer, id, of)) {
                     found.push(id);
                 }
             }
         }
         found
+    }
+
+    /// Whether `nearer` is `method` itself, or overrides or hides it. Both are methods of `of` with the same name.
+    fn supersedes(&self, nearer: MethodId, method: MethodId, of: &Type) -> bool {
+        if nearer == method {
+            return true;
+        }
+
+        let owner = self.methods[method].owner;
+        let nearer_owner = self.methods[nearer].owner;
+        if nearer_owner == owner {
+            return false;
+        }
+
+        let receiver = if self.inherits(nearer_owner, owner) { self.own_type(nearer_owner) } else { of.clone() };
+        self.have_same_parameters(nearer, method, &receiver)
     }
 
     pub fn erased_parameters(&self, signature: &Signature) -> Vec<Type> {

@@ -311,17 +311,9 @@ impl<'a> Symbols<'a> {
     /// the class get an enclosing instance.
     fn complete(&mut self, first: ClassId, has_instance: bool) -> Checked<()> {
         let classes = first..self.classes.len();
-
-        // A supertype may be named through a class whose own supertypes are not resolved yet. So the classes that fail
-        // are tried again, as long as each round resolves some.
-        let mut waiting: Vec<ClassId> = classes.clone().collect();
-        while let Some(first_waiting) = waiting.first().copied() {
-            let count = waiting.len();
-            waiting.retain(|class| self.resolve_supertypes(*class).is_err());
-            if waiting.len() == count {
-                // No class made progress, so the error of the first one is real.
-                return self.resolve_supertypes(first_waiting);
-            }
+        self.resolve_all_supertypes(classes.clone())?;
+        for class in classes.clone() {
+            self.list_ancestors(class, 0)?;
         }
 
         classes.clone().try_for_each(|class| self.list_ancestors(class, 0))?;
@@ -336,6 +328,29 @@ impl<'a> Symbols<'a> {
                 self.classes[class].outer_field =
                     Some(self.add_field(class, "this".into(), self.own_type(outer), None));
             }
+        }
+        Ok(())
+    }
+
+    /// Resolves the supertypes of these classes.
+    ///
+    /// A supertype may be named through a class whose own supertypes are not resolved yet. So the classes that fail are
+    /// tried again, as long as each round resolves some.
+    fn resolve_all_supertypes(&mut self, classes: Range<ClassId>) -> Checked<()> {
+        let mut waiting: Vec<ClassId> = classes.collect();
+        while !waiting.is_empty() {
+            let mut failed = Vec::new();
+            for &class in &waiting {
+                if self.resolve_supertypes(class).is_err() {
+                    failed.push(class);
+                }
+            }
+
+            if failed.len() == waiting.len() {
+                // No class made progress, so the error of the first one is real.
+                return self.resolve_supertypes(waiting[0]);
+            }
+            waiting = failed;
         }
         Ok(())
     }

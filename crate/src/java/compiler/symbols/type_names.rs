@@ -142,24 +142,29 @@ impl Symbols<'_> {
     /// Whether code at `place` can name the class. A program sees only the library's API, and the library sees no class
     /// of the program.
     fn is_visible(&self, class: ClassId, place: &Place) -> bool {
+        let is_library_code = self.is_library(place.unit);
+        if !self.is_library_class(class) {
+            return !is_library_code;
+        }
+
         let is_api = self.classes[class].declaration.modifiers.access >= Access::Protected
             && self.package_of(class) != INTERNAL_PACKAGE;
-        if self.is_library_class(class) { is_api || self.is_library(place.unit) } else { !self.is_library(place.unit) }
+        is_library_code || is_api
     }
 
     /// The nested class of this name that `class` declares or inherits.
     ///
     /// This also runs while supertypes are still being resolved, when they may be cyclic, so it cannot use `ancestors`.
     fn member_class(&self, class: ClassId, name: &str, place: &Place) -> Option<ClassId> {
-        // This is a breadth-first search. The first owner is `class` itself, and only its private classes count.
+        // This is a breadth-first search, which starts with `class` itself.
         let mut owners = vec![class];
         let mut next = 0;
         while let Some(owner) = owners.get(next).map(|owner| &self.classes[*owner]) {
+            let is_inherited = next > 0;
             let is_meant = |nested: &ClassId| {
                 let declaration = self.classes[*nested].declaration;
-                &*declaration.name == name
-                    && (next == 0 || declaration.modifiers.access > Access::Private)
-                    && self.is_visible(*nested, place)
+                let is_member = !is_inherited || declaration.modifiers.access > Access::Private;
+                &*declaration.name == name && is_member && self.is_visible(*nested, place)
             };
             if let Some(found) = owner.nested.iter().copied().find(is_meant) {
                 return Some(found);
@@ -258,12 +263,18 @@ impl Symbols<'_> {
             .imports
             .iter()
             .filter(|import| import.is_static);
-        let paths = imports.filter_map(|import| match import.path.split_last() {
-            _ if import.is_wildcard => Some(&import.path[..]),
-            Some((last, class)) if last == name => Some(class),
-            _ => None,
-        });
-        paths.filter_map(|path| self.find_qualified(path, place)).collect()
+        let mut classes = Vec::new();
+        for import in imports {
+            // The path of `import static a.B.*` is the class. That of `import static a.B.member` ends with the member.
+            if import.is_wildcard {
+                classes.extend(self.find_qualified(&import.path, place));
+            } else if let Some((member, class)) = import.path.split_last()
+                && member == name
+            {
+                classes.extend(self.find_qualified(class, place));
+            }
+        }
+        classes
     }
 
     /// The error for an unresolved name, if the imports or the name itself show that it belongs to an API that we lack.

@@ -283,10 +283,11 @@ impl Symbols<'_> {
             return false;
         }
 
-        if is_array(first) || is_array(second) {
-            is_array(first) != is_array(second)
-        } else {
-            !is_interface(first) && !is_interface(second)
+        match (first, second) {
+            (Type::Array(_), Type::Array(_)) => false,
+            (Type::Array(_), _) | (_, Type::Array(_)) => true,
+            // A type can have any number of interfaces, but only one superclass.
+            _ => !is_interface(first) && !is_interface(second),
         }
     }
 

@@ -100,6 +100,13 @@ enum Callee<'a> {
     },
 }
 
+/// A pass of [`Call::compile_functions`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Pass {
+    KnownTypes,
+    Remaining,
+}
+
 fn candidates(
     cx: &Translator<'_, '_>,
     at: Position,
@@ -161,11 +168,14 @@ impl<'a> Call<'a> {
 
     /// Records the call in the data flow. The operands since `mark` are its receiver and each argument.
     pub fn with_flow(self, cx: &mut Translator<'_, 'a>, mark: usize) -> Call<'a> {
-        let inputs = |argument: &Argument<'_>| match argument {
-            Argument::Function(function) => Some(function.inputs),
-            _ => None,
-        };
-        cx.flow_through(self.selected.method, mark, &Vec::from_iter(self.arguments.iter().filter_map(inputs)));
+        let mut function_inputs = Vec::new();
+        for argument in &self.arguments {
+            if let Argument::Function(function) = argument {
+                function_inputs.push(function.inputs);
+            }
+        }
+
+        cx.flow_through(self.selected.method, mark, &function_inputs);
         self
     }
 
@@ -185,12 +195,13 @@ impl<'a> Call<'a> {
         let selected = select(cx, at, &candidates, &mut arguments)?;
 
         let method = cx.symbols.method(selected.method);
+        if method.is_abstract() && !is_virtual {
+            return cx.error(at, message!("java-abstract", name = &**name));
+        }
+
         let is_static = method.is_static();
         let mut result = selected.signature.result.clone();
         let (before, after) = match receiver {
-            _ if method.is_abstract() && !is_virtual => {
-                return cx.error(at, message!("java-abstract", name = &**name));
-            }
             Qualifier::Type(_) if !is_static => return cx.error(at, message!("java-needs-instance", name = &**name)),
             Qualifier::Type(_) => (Code::default(), cx.invoke_direct(selected.method)?),
             Qualifier::Value(array) if is_array_clone => {
@@ -200,10 +211,9 @@ impl<'a> Call<'a> {
             Qualifier::Value(object) | Qualifier::Super(object) => {
                 // An object before a static method is evaluated, and may be null (JLS 15.12.4.1).
                 let message = if is_static { None } else { cx.null_message(&object, selected.method) };
-                (
-                    code![cx.reference(object), is_static.then_some(Op::Pop)],
-                    code![message, cx.invoke(selected.method, is_virtual)?],
-                )
+                let before = code![cx.reference(object), is_static.then_some(Op::Pop)];
+                let after = code![message, cx.invoke(selected.method, is_virtual)?];
+                (before, after)
             }
         };
         Ok(Call { at, callee: Callee::Method { before, after, receiver: of }, selected, arguments, result })
@@ -271,6 +281,7 @@ impl<'a> Call<'a> {
             of = Type::Class(id, unknowns.into());
         }
 
+        // An anonymous class that implements an interface calls the constructor of `Object`.
         let constructed = if class.is_interface() { cx.symbols.object() } else { of.clone() };
         let selected = select(cx, at, &candidates(cx, at, &constructed, CONSTRUCTOR, Vec::new())?, &mut arguments)?;
         let callee = Callee::Constructor { creation, outer: outer.map(Box::new) };
@@ -317,12 +328,18 @@ impl<'a> Call<'a> {
     /// types of the others (JLS 18.5.2.2). The second pass compiles the rest, and guesses the types that are still
     /// open.
     fn compile_functions(&mut self, cx: &mut Translator<'_, 'a>) -> Checked<()> {
-        for may_guess in [false, true] {
+        for pass in [Pass::KnownTypes, Pass::Remaining] {
             for (index, argument) in self.arguments.iter_mut().enumerate() {
                 let parameter = self.selected.parameter(index);
                 match argument {
-                    Argument::Call(inner) if !may_guess => inner.compile_functions(cx)?,
-                    Argument::Function(function) if may_guess || function.has_parameter_types(cx, parameter) => {
+                    Argument::Call(inner) if pass == Pass::KnownTypes => inner.compile_functions(cx)?,
+                    Argument::Function(function) => {
+                        if pass == Pass::KnownTypes {
+                            let are_types_known = function.infer_parameter_types(cx, parameter);
+                            if !are_types_known {
+                                continue;
+                            }
+                        }
                         *argument = Argument::Typed(function.compile(cx, parameter)?);
                     }
                     _ => {}

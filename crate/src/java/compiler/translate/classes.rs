@@ -9,7 +9,7 @@ use crate::java::bytecode::{Address, Op};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Body, Code, code};
 use crate::java::compiler::resolver::enclosing;
-use crate::java::compiler::symbols::{Class, ClassId, FieldId, MethodId, Symbols, Type};
+use crate::java::compiler::symbols::{Class, ClassId, FieldId, MethodId, Symbols, Type, VariableId};
 use crate::java::compiler::typing::CLASS_STEPS;
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
@@ -72,22 +72,22 @@ pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer
     code.push(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, None))]);
 
     let symbols = &*cx.symbols;
-    // The candidates for an enclosing instance, and the operation that loads the object from which their paths start.
-    let mut instances = cx.resolver.enclosing(symbols);
-    let mut object = cx.frame.this().map(Op::Load);
+    let mut outer_candidates = cx.resolver.enclosing(symbols);
+    // Loads the object from which the paths of the candidates start.
+    let mut load_start = cx.frame.this().map(Op::Load);
     for ancestor in symbols.class(class).ancestors.iter().copied() {
         let Class { declaration, outer_field, place, is_local, captures, .. } = symbols.class(ancestor);
-        if let Some((field, wanted)) = outer_field.zip(place.class) {
+        if let Some((field, outer_class)) = outer_field.zip(place.class) {
             // A member class can be enclosed by an instance of any subclass of its outer class. A local class needs
             // exactly the class in which it is declared (JLS 15.9.2).
-            let is_member = !is_local || symbols.class(wanted).nested.contains(&ancestor);
-            let found = instances
+            let is_member = !is_local || symbols.class(outer_class).nested.contains(&ancestor);
+            let found = outer_candidates
                 .iter()
-                .find(|(class, _)| *class == wanted || (is_member && symbols.inherits(*class, wanted)));
+                .find(|(class, _)| *class == outer_class || (is_member && symbols.inherits(*class, outer_class)));
             let instance = if is_member && let Some(outer) = explicit_outer.take() {
                 outer
             } else if let Some((_, Some(implicit))) = found {
-                Code::from(object).get_fields(symbols, &implicit.path)
+                Code::from(load_start).get_fields(symbols, &implicit.path)
             } else {
                 return cx.error(at, message!("java-needs-outer", name = &*declaration.name));
             };
@@ -97,23 +97,29 @@ pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer
         // The superclass finds its enclosing instance among those that enclose this class (JLS 8.8.7.1). They are
         // reached through the new object, which is on top of the stack. The first entry is that object itself.
         let has_this = true;
-        instances = enclosing(symbols, ancestor, has_this).split_off(1);
-        object = Some(Op::Duplicate);
+        outer_candidates = enclosing(symbols, ancestor, has_this).split_off(1);
+        load_start = Some(Op::Duplicate);
 
         for (field, variable) in captures {
-            let local = cx.resolver.locals().iter().find(|local| local.variable == *variable);
-            let value = if let Some(local) = local {
-                Op::Load(local.slot).into()
-            } else if let Some(path) = cx.resolver.copy_of(symbols, *variable) {
-                cx.frame.load(symbols, &path)
-            } else {
-                return cx.error(at, message!("java-too-complex"));
-            };
+            let value = load_captured(cx, at, *variable)?;
             code.push(code![Op::Duplicate, value, Op::PutField(symbols.slot(*field))]);
         }
     }
 
     Ok(code)
+}
+
+/// The code that loads a variable for a new object that captures it: from its slot, or else from the copy that an
+/// enclosing class has captured.
+fn load_captured(cx: &Translator<'_, '_>, at: Position, variable: VariableId) -> Checked<Code> {
+    if let Some(local) = cx.resolver.locals().iter().find(|local| local.variable == variable) {
+        return Ok(Op::Load(local.slot).into());
+    }
+
+    match cx.resolver.copy_of(cx.symbols, variable) {
+        Some(path) => Ok(cx.frame.load(cx.symbols, &path)),
+        None => cx.error(at, message!("java-too-complex")),
+    }
 }
 
 /// What Java initializes before a class: its superclass, and then its interfaces that have a default method
@@ -208,11 +214,19 @@ impl Translator<'_, '_> {
             return true;
         }
 
-        class.fields.clone().into_iter().any(|id| {
+        for id in class.fields.clone() {
             let field = self.symbols.field(id);
             let has_value = field.declaration.is_some_and(|field| field.value.is_some());
-            has_value && field.is_static() == is_static && (!is_static || self.constant_of(id).is_none())
-        })
+            if !has_value || field.is_static() != is_static {
+                continue;
+            }
+
+            let is_static_constant = is_static && self.constant_of(id).is_some();
+            if !is_static_constant {
+                return true;
+            }
+        }
+        false
     }
 
     /// The value of a `final` field with a constant initializer (JLS 15.29).
@@ -221,12 +235,11 @@ impl Translator<'_, '_> {
         let owner = field.owner;
         let of = field.declared.clone();
         let is_static = field.is_static();
-        let value = field
-            .declaration
-            .filter(|field| field.modifiers.is_final)?
-            .value
-            .as_ref()
-            .filter(|value| may_be_constant(value))?;
+        let declaration = field.declaration?;
+        let value = declaration.value.as_ref()?;
+        if !declaration.modifiers.is_final || !may_be_constant(value) {
+            return None;
+        }
 
         if let Some(known) = self.variables.field_constant(id) {
             return known.clone();

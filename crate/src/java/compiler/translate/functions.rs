@@ -167,7 +167,8 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
             }
             Member::Field(Variable { value, modifiers, at, .. }) => {
                 // `fields` is in the order of the declarations. It must advance for each, also for one that is skipped.
-                let Some((field, value)) = fields.next().zip(value.as_ref()) else { continue };
+                let field = fields.next();
+                let (Some(field), Some(value)) = (field, value) else { continue };
                 if modifiers.is_static != is_static {
                     continue;
                 }
@@ -193,19 +194,20 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
         code = code.guarded(&Code::default(), handler, 0);
     }
 
-    // An instance initializer may throw the exceptions that every constructor declares (JLS 11.2.3). As a
-    // simplification, only the first constructor is consulted. A static initializer may throw none.
-    let constructors = cx
-        .symbols
-        .find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| !is_static);
-    let throws = constructors
-        .first()
-        .map(|first| cx.symbols.method(*first).signature.throws.clone())
-        .unwrap_or_default();
-
+    let throws = if is_static { Vec::new() } else { constructor_exceptions(&cx, class) };
     let function = cx.finish(declaration.at, parameters, code![code, Op::Push(Value::Null), Op::Return], &throws)?;
     let initializes = is_static.then(|| outside.emitter.class(outside.symbols, &Type::raw(class)));
     Ok(Function { initializes, ..function })
+}
+
+/// The checked exceptions that an instance initializer may throw: those that every constructor declares (JLS 11.2.3).
+/// As a simplification, only the first constructor is consulted.
+fn constructor_exceptions(cx: &Translator<'_, '_>, class: ClassId) -> Vec<Type> {
+    let constructors = cx.symbols.find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| true);
+    match constructors.first() {
+        Some(first) => cx.symbols.method(*first).signature.throws.clone(),
+        None => Vec::new(),
+    }
 }
 
 /// A function that creates an instance of `class`.
@@ -216,10 +218,12 @@ fn factory(outside: &mut Translator<'_, '_>, class: ClassId) -> Checked<Function
     let declared = cx.symbols.class(class);
     let can_create = !declared.is_abstract() && declared.declaration.modifiers.access == Access::Public;
     // The constructors of inner classes and enums have hidden parameters.
-    let is_plain = declared.outer_field.is_none() && declared.declaration.kind != ClassKind::Enum;
-    let constructors = cx
-        .symbols
-        .find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| is_plain);
+    let has_hidden_parameters = declared.outer_field.is_some() || declared.declaration.kind == ClassKind::Enum;
+    let constructors = if has_hidden_parameters {
+        Vec::new()
+    } else {
+        cx.symbols.find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| true)
+    };
 
     let without_parameters = constructors
         .into_iter()

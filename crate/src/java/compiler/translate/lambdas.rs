@@ -102,7 +102,7 @@ impl<'a> Functional<'a> {
     ///
     /// A lambda contributes its declared parameter types. A method reference contributes those of its method, if it can
     /// mean only one.
-    pub fn has_parameter_types(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> bool {
+    pub fn infer_parameter_types(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> bool {
         let Some(Signature { parameters, .. }) = cx.inference.function_type(cx.symbols, interface) else {
             return false;
         };
@@ -148,32 +148,31 @@ impl<'a> Functional<'a> {
         };
 
         cx.inference.spend(CLASS_STEPS);
-        // Called for its effect: it adds the function's own parameter types to the inference.
-        self.has_parameter_types(cx, &interface);
-        signature.parameters = signature
-            .parameters
-            .iter()
-            .map(|of| cx.inference.resolve(cx.symbols, of))
-            .map(|of| cx.symbols.readable(&of))
-            .collect();
+        self.infer_parameter_types(cx, &interface);
+        for parameter in &mut signature.parameters {
+            let resolved = cx.inference.resolve(cx.symbols, parameter);
+            *parameter = cx.symbols.readable(&resolved);
+        }
 
-        let Captures { receiver, this, locals } = match &self.kind {
+        let captures = match &self.kind {
             Form::Lambda(lambda) => Captures::of_names(cx, &lambda.mentioned),
             Form::Reference(of, name) => Captures::of_reference(cx, of, name),
             Form::Choice(choice) => return Ok(Typed::new(at, cx.expression_as(choice, &interface)?, Type::Null)),
         };
 
-        let loads = this
-            .into_iter()
-            .chain(locals.iter().map(|local| local.slot))
-            .map(|slot| Op::Load(slot).into());
-        let captured: Vec<Code> = receiver.into_iter().chain(loads).collect();
+        let function = self.add_function(cx, &signature, &captures)?;
+        let code = captures.into_object(cx, &interface, function)?;
+        Ok(Typed::new(at, code, Type::Null))
+    }
 
+    /// Compiles the body as a function of its own, and returns that function's number.
+    fn add_function(&self, cx: &mut Translator<'_, 'a>, signature: &Signature, captures: &Captures) -> Checked<u32> {
+        let at = self.at;
         let parameters = signature.parameters.len();
-        let mut inner = cx.enter(cx.resolver.place().clone(), cx.frame.lambda(parameters, this.is_some()));
+        let mut inner = cx.enter(cx.resolver.place().clone(), cx.frame.lambda(parameters, captures.this.is_some()));
         let mark = inner.findings.flow.mark();
         let line = inner.main_line(at);
-        let body = inner.nested(at, |inner| self.body(inner, &signature, &locals))?;
+        let body = inner.nested(at, |inner| self.body(inner, signature, &captures.locals))?;
 
         match signature.result {
             // A predicate counts as a decision here, because the code that branches on it is often in the library, as
@@ -184,23 +183,10 @@ impl<'a> Functional<'a> {
             }
             _ => inner.findings.flow.move_to(mark, self.result),
         }
+
+        // The lambda's object is an additional parameter.
         let function = inner.finish(at, 1 + parameters, body, &signature.throws)?;
-        let number = cx.emitter.add_function(function);
-
-        let mut code = new_lambda(cx, cx.symbols.erasure(&interface), captured.len(), number)?;
-        // What a lambda uses must be assigned before the lambda, not only before its call (JLS 15.27.2).
-        for Local { name, slot, variable, .. } in locals.iter().filter(|local| !local.is_captured) {
-            if let Some(at) = cx.variables.captured_at(*variable)
-                && cx.variables.starts_unset(*variable)
-            {
-                code.push(Step::Use(*slot, at, name.clone()));
-            }
-        }
-
-        for (slot, value) in (0..).zip(captured) {
-            code.push(code![Op::Duplicate, value, Op::PutField(slot)]);
-        }
-        Ok(Typed::new(at, code, Type::Null))
+        Ok(cx.emitter.add_function(function))
     }
 
     /// The code of the function. Slot 0 is the lambda's object, and the code begins by copying its fields to locals.
@@ -287,6 +273,29 @@ impl Captures {
             }
             Qualifier::Type(_) => Captures::default(),
         }
+    }
+
+    /// The code that creates an object which implements `interface` by `function`, and stores the captures in it.
+    fn into_object(self, cx: &mut Translator<'_, '_>, interface: &Type, function: u32) -> Checked<Code> {
+        let Captures { receiver, this, locals } = self;
+        let slots = this.into_iter().chain(locals.iter().map(|local| local.slot));
+        let mut field_values = Vec::from_iter(receiver);
+        field_values.extend(slots.map(|slot| Code::from(Op::Load(slot))));
+
+        let mut code = new_lambda(cx, cx.symbols.erasure(interface), field_values.len(), function)?;
+        // What a lambda uses must be assigned before the lambda, not only before its call (JLS 15.27.2).
+        for Local { name, slot, variable, .. } in locals.iter().filter(|local| !local.is_captured) {
+            if let Some(at) = cx.variables.captured_at(*variable)
+                && cx.variables.starts_unset(*variable)
+            {
+                code.push(Step::Use(*slot, at, name.clone()));
+            }
+        }
+
+        for (field, value) in (0..).zip(field_values) {
+            code.push(code![Op::Duplicate, value, Op::PutField(field)]);
+        }
+        Ok(code)
     }
 }
 
@@ -380,12 +389,15 @@ fn unbound_call<'a>(
 ) -> Checked<Call<'a>> {
     let mark = cx.inference.mark();
     let static_call = Call::of_method(cx, at, Qualifier::Type(class.clone()), name, Vec::new(), as_arguments(values));
+    if static_call.is_ok() {
+        return static_call;
+    }
+
     let Some((first, others)) = values.split_first() else { return static_call };
-    if static_call.is_ok()
-        || !cx
-            .inference
-            .is_convertible_with_boxing(cx.symbols, &first.of, &cx.symbols.erasure(class))
-    {
+    let can_be_receiver = cx
+        .inference
+        .is_convertible_with_boxing(cx.symbols, &first.of, &cx.symbols.erasure(class));
+    if !can_be_receiver {
         return static_call;
     }
 

@@ -117,7 +117,8 @@ impl<'c, 'a> Translator<'c, 'a> {
         let too_complex = || place.error(at, message!("java-too-complex"));
         self.thrown.check(self.symbols, place, throws)?;
 
-        if self.inference.spend(code.analysis_steps()) {
+        let is_over_limit = self.inference.spend(code.analysis_steps());
+        if is_over_limit {
             return Err(too_complex());
         }
         if let Some((at, name)) = code.unassigned_use() {

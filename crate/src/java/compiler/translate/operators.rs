@@ -182,23 +182,18 @@ pub fn conditional<'a>(
     let then = cx.scoped(&condition.bindings.when_true, |cx| cx.value(then, wanted))?;
     let otherwise = cx.scoped(&condition.bindings.when_false, |cx| cx.value(otherwise, wanted))?;
 
-    let is_number = |side: &&Typed| {
-        !side.is_poly
-            && side
-                .alternatives()
-                .iter()
-                .all(|of| *of == Type::Null || cx.symbols.unboxed(of).is_some())
-    };
     let sides = [&then, &otherwise];
+    let are_numbers_or_booleans = sides.iter().all(|side| is_number_or_boolean(cx, side));
     // The branches of a numeric conditional have no target type. A nested `switch` has already used `wanted` for its
     // results, so everything is compiled again without it.
-    if sides.iter().all(is_number) && wanted.is_some() && sides.iter().any(|side| !side.branches.is_empty()) {
+    let has_nested_branches = sides.iter().any(|side| !side.branches.is_empty());
+    if are_numbers_or_booleans && has_nested_branches && wanted.is_some() {
         return conditional(cx, at, parts, None);
     }
 
     let joined = typing::joined_type(cx.symbols, &sides.map(Typed::operand)).unwrap_or(Type::Null);
     // Numbers are promoted whatever the target: `Object o = c ? 1 : 2.0` is always a `Double` (JLS 15.25.2).
-    let is_poly = !sides.iter().all(is_number) || cx.symbols.unboxed(&joined).is_none();
+    let is_poly = !are_numbers_or_booleans || cx.symbols.unboxed(&joined).is_none();
     let branches = if is_poly { sides.into_iter().flat_map(Typed::alternatives).collect() } else { Vec::new() };
     let of = match wanted {
         Some(wanted) if is_poly && !wanted.has_unknowns() => wanted.without_wildcard().clone(),
@@ -213,6 +208,12 @@ pub fn conditional<'a>(
         return Ok(if *value == true.into() { then } else { otherwise });
     }
     Ok(Typed { is_poly, branches, ..Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), of) })
+}
+
+/// Whether a branch of a conditional has a type of its own, which is primitive, a box or that of `null`.
+fn is_number_or_boolean(cx: &Translator<'_, '_>, branch: &Typed) -> bool {
+    let is_primitive_or_box = |of: &Type| *of == Type::Null || cx.symbols.unboxed(of).is_some();
+    !branch.is_poly && branch.alternatives().iter().all(is_primitive_or_box)
 }
 
 /// The text of a constant in a string concatenation.

@@ -84,15 +84,19 @@ fn resolve<'a>(
         let mark = cx.inference.mark();
         // If the lambdas also compile for a later method of the same rank, Java would decide by their result types
         // (JLS 15.12.2.5). That rule is not implemented, so the call is then reported as ambiguous.
-        let has_rival = methods
+        let mut has_rival = false;
+        for (_, rival) in methods
             .iter()
             .filter(|(other_rank, other)| other_rank == rank && other > method)
-            .any(|(_, other)| {
-                let rival = candidates.apply(cx.symbols, cx.inference, *other, &types, phase);
-                let fits = rival.is_some_and(|rival| try_functions(cx, &rival, arguments).is_ok());
-                cx.inference.undo(mark);
-                fits
-            });
+        {
+            if let Some(applied) = candidates.apply(cx.symbols, cx.inference, *rival, &types, phase) {
+                has_rival = try_functions(cx, &applied, arguments).is_ok();
+            }
+            cx.inference.undo(mark);
+            if has_rival {
+                break;
+            }
+        }
 
         let Some(selected) = candidates.apply(cx.symbols, cx.inference, *method, &types, phase) else { continue };
         match try_functions(cx, &selected, arguments) {
@@ -107,7 +111,11 @@ fn resolve<'a>(
         }
         cx.inference.undo(mark);
     }
-    first_error.map_or_else(|| cx.error(at, ambiguity), Err)
+
+    match first_error {
+        Some(error) => Err(error),
+        None => cx.error(at, ambiguity),
+    }
 }
 
 /// Compiles each lambda as an argument of the selected method, and returns it with its index.

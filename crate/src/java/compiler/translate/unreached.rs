@@ -27,17 +27,16 @@ enum Use {
 
 /// Reports the unresolved names in `body` besides that of the error `first`, and returns `first`.
 pub fn report_others(cx: &mut Translator<'_, '_>, body: &[Statement], first: Error) -> Error {
+    let Some(reported) = &first.unresolved else { return first };
     let mut names = Names::default();
-    if let Some(known) = &first.unresolved {
-        names.statements(body);
-        names.used.retain(|(_, name, how)| {
-            let is_reported = ***name == known.name;
-            let is_declared_variable = *how == Use::Variable && names.declared.contains(name);
-            !is_reported && !is_declared_variable
-        });
-    }
+    names.statements(body);
 
     for (at, name, how) in names.used {
+        let is_declared_variable = how == Use::Variable && names.declared.contains(&name);
+        if **name == reported.name || is_declared_variable {
+            continue;
+        }
+
         let error = match how {
             Use::Variable if cx.symbols.find_simple(name, cx.resolver.place()).is_some() => None,
             Use::Variable => cx.resolver.variable(cx.symbols, at, name).err(),

@@ -121,14 +121,10 @@ impl<'a> Translator<'_, 'a> {
             {
                 unresolved.wanted.push(self.symbols.text(selected.parameter(index)));
                 // The JDK's names of parameters, such as `value`, say nothing about the argument.
-                if self.is_beyond_jdk(method.owner) {
-                    names.extend(
-                        method
-                            .declaration
-                            .parameters
-                            .get(index)
-                            .map(|parameter| parameter.name.to_string()),
-                    );
+                if self.is_beyond_jdk(method.owner)
+                    && let Some(parameter) = method.declaration.parameters.get(index)
+                {
+                    names.push(parameter.name.to_string());
                 }
             }
             self.inference.undo(mark);

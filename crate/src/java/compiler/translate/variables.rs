@@ -241,7 +241,8 @@ impl VariableAccess {
                 return cx.error(at, message!("java-not-effectively-final", name = &**name));
             }
             Storage::Local(Local { name, slot, variable, .. }) => {
-                if !cx.variables.assign(*variable, is_read) {
+                let is_allowed = cx.variables.assign(*variable, is_read);
+                if !is_allowed {
                     return cx.error(at, message!("java-final", name = &**name));
                 }
                 (Code::default(), Op::Store(*slot).into())
@@ -331,10 +332,11 @@ fn read_element(cx: &Translator<'_, '_>, array: Typed, index: Typed) -> Read {
 }
 
 fn assign_field(cx: &mut Translator<'_, '_>, at: Position, id: FieldId) -> Checked<()> {
-    if cx.variables.assign_field(cx.symbols, id, cx.initializes) {
-        return Ok(());
+    let is_allowed = cx.variables.assign_field(cx.symbols, id, cx.initializes);
+    if !is_allowed {
+        return cx.error(at, message!("java-final", name = &*cx.symbols.field(id).name));
     }
-    cx.error(at, message!("java-final", name = &*cx.symbols.field(id).name))
+    Ok(())
 }
 
 fn element_message(cx: &Translator<'_, '_>, array: &Typed, action: &str) -> Option<Step> {

@@ -21,9 +21,10 @@ fn fits(operand: Operand<'_>, to: Primitive) -> bool {
 
 /// The type that a constant takes when it is assigned: `Byte b = 1` is valid, but `Integer i = 'a'` is not (JLS 5.2).
 pub fn narrowed_type(symbols: &Symbols<'_>, operand: Operand<'_>, to: &Type) -> Option<Primitive> {
-    symbols
-        .unboxed(to)
-        .filter(|narrow| fits(operand, *narrow) && (*narrow < Primitive::Int || !to.is_reference()))
+    let primitive = symbols.unboxed(to)?;
+    // Only `Byte`, `Short` and `Character` take a constant of another type.
+    let is_wide_box = to.is_reference() && primitive >= Primitive::Int;
+    (fits(operand, primitive) && !is_wide_box).then_some(primitive)
 }
 
 /// Whether references of the two types can be the same object (JLS 5.1.6.1).
@@ -71,38 +72,53 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
         return Some(first.clone());
     }
 
-    // Unless the values are all numbers or all booleans, they are boxed, and their common supertype is the result.
     let primitives: Option<Vec<Primitive>> = values.iter().map(|value| symbols.unboxed(value.of)).collect();
-    let is_boolean = |primitive: &Primitive| *primitive == Primitive::Boolean;
-    let Some(primitives) = primitives.filter(|all| all.iter().all(is_boolean) || !all.iter().any(is_boolean)) else {
-        return values
-            .iter()
-            .map(|value| symbols.boxed(value.of))
-            .reduce(|first, second| symbols.common_type(&first, &second));
-    };
+    if let Some(primitives) = primitives {
+        let are_booleans = primitives.iter().all(|primitive| *primitive == Primitive::Boolean);
+        let are_numbers = !primitives.contains(&Primitive::Boolean);
+        if are_booleans || are_numbers {
+            return Some(Type::Primitive(joined_primitive(symbols, values, &primitives)));
+        }
+    }
 
+    // Any other mix of values is boxed, and their common supertype is the result.
+    values
+        .iter()
+        .map(|value| symbols.boxed(value.of))
+        .reduce(|first, second| symbols.common_type(&first, &second))
+}
+
+/// The narrowest of the values' types that can hold them all, or else `int`, as for `byte` and `char`.
+///
+/// `primitives` has the unboxed type of each value.
+fn joined_primitive(symbols: &Symbols<'_>, values: &[Operand<'_>], primitives: &[Primitive]) -> Primitive {
     // An `int` constant may be narrowed to the type of the other values: `c ? aByte : 1` is a `byte`. If there are
     // several other values, javac does this only if they have the same type and none is a constant.
-    let others: Vec<_> = values
+    let non_ints: Vec<_> = values
         .iter()
-        .zip(&primitives)
+        .zip(primitives)
         .filter(|(value, _)| *value.of != INT)
         .collect();
-    let narrows = others.len() == 1
-        || others
+    let may_narrow_ints = match &non_ints[..] {
+        [] | [_] => true,
+        [(_, first_type), ..] => non_ints
             .iter()
-            .all(|(value, of)| value.constant.is_none() && *of == others[0].1);
-
-    // The result is the narrowest of the values' types that can hold them all. For `byte` and `char` it is `int`.
-    let holds_all = |to: &Primitive| {
-        let holds = |(value, from): (&Operand<'_>, &Primitive)| {
-            symbols.is_erased_subtype(&Type::Primitive(*from), &Type::Primitive(*to))
-                || (narrows && *value.of == INT && fits(*value, *to))
-        };
-        values.iter().zip(&primitives).all(holds)
+            .all(|(value, of)| value.constant.is_none() && of == first_type),
     };
-    let narrowest = primitives.iter().copied().filter(holds_all).min();
-    Some(Type::Primitive(narrowest.unwrap_or(Primitive::Int)))
+
+    let holds_all = |to: &Primitive| {
+        values.iter().zip(primitives).all(|(value, from)| {
+            let can_widen = symbols.is_erased_subtype(&Type::Primitive(*from), &Type::Primitive(*to));
+            let can_narrow = may_narrow_ints && *value.of == INT && fits(*value, *to);
+            can_widen || can_narrow
+        })
+    };
+    primitives
+        .iter()
+        .copied()
+        .filter(holds_all)
+        .min()
+        .unwrap_or(Primitive::Int)
 }
 
 #[cfg(test)]

@@ -48,12 +48,12 @@ impl Inference {
 
     /// Adds an unknown for each type parameter in `variables`, with that parameter's bounds.
     ///
-    /// `seen` maps each bound first, so that the receiver's type arguments can be put into it.
+    /// `as_member` maps each bound first, so that the receiver's type arguments can be put into it.
     pub fn unknowns_for(
         &mut self,
         symbols: &Symbols<'_>,
         variables: &[Type],
-        seen: &dyn Fn(&Type) -> Type,
+        as_member: &dyn Fn(&Type) -> Type,
     ) -> Vec<Type> {
         let first = self.unknowns.len();
         self.unknowns.resize(first + variables.len(), Bounds::default());
@@ -62,7 +62,8 @@ impl Inference {
         for (variable, unknown) in variables.iter().zip(&unknowns) {
             let Type::Variable(index) = variable else { continue };
             for bound in &symbols.variable(*index).bounds {
-                self.is_subtype(symbols, unknown, &symbols.substitute(&seen(bound), variables, &unknowns));
+                let bound = symbols.substitute(&as_member(bound), variables, &unknowns);
+                self.require_subtype(symbols, unknown, &bound);
             }
         }
         unknowns
@@ -114,48 +115,59 @@ impl Inference {
         holds
     }
 
-    /// Tests for a subtype like [`Inference::is_subtype`], but adds no bound if the test fails.
+    /// Tests for a subtype like [`Inference::require_subtype`], but adds no bound if the test fails.
     pub fn try_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
         let mark = self.mark();
-        let is_subtype = self.is_subtype(symbols, sub, of);
+        let is_subtype = self.require_subtype(symbols, sub, of);
         if !is_subtype {
             self.undo(mark);
         }
         is_subtype
     }
 
-    /// Whether `sub` is a subtype of `of`. It adds the bounds that make it so.
+    /// Adds the bounds that make `sub` a subtype of `of`, and returns whether it can be one.
     ///
     /// A raw type fits any type arguments (unchecked conversion, JLS 5.1.9).
-    fn is_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
+    fn require_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
         let sub = self.current(&symbols.readable(sub));
         let of = self.current(of.without_wildcard());
-        self.nested(|this| match (&sub, &of) {
-            _ if sub == of => true,
-            // A primitive type is a subtype only of a wider primitive type.
-            _ if !sub.is_reference() || !of.is_reference() => {
-                !of.is_reference() && symbols.is_erased_subtype(&sub, &of) && sub != Type::Null
-            }
-            (Type::Null, _) => true,
-            _ if of == symbols.object() => true,
-            (Type::Unknown(_), _) | (_, Type::Unknown(_)) => this.add_bound(symbols, &sub, &of),
-            (Type::Array(sub), Type::Array(of)) => {
-                sub.is_reference() && of.is_reference() && this.is_subtype(symbols, sub, of)
-            }
-            (Type::Array(_), _) => of.class().is_some() && symbols.is_erased_subtype(&sub, &of),
-            (_, Type::Class(class, formal)) => symbols.as_ancestor(&sub, *class).is_some_and(|seen| {
-                seen.parts()
-                    .iter()
-                    .zip(formal.iter())
-                    .all(|(actual, formal)| this.fits_argument(symbols, actual, formal))
-            }),
-            (Type::Variable(variable), _) => this.is_subtype(symbols, &symbols.variable(*variable).bounds[0], &of),
-            _ => false,
-        })
+        self.nested(|this| this.require_subtype_step(symbols, &sub, &of))
     }
 
-    /// Whether the type argument `actual` is contained in `formal` (JLS 4.5.1).
-    fn fits_argument(&mut self, symbols: &Symbols<'_>, actual: &Type, formal: &Type) -> bool {
+    /// One step of [`Inference::require_subtype`]. Neither type is an unknown that has a value.
+    fn require_subtype_step(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
+        if sub == of {
+            return true;
+        }
+        // A primitive type is a subtype only of a wider primitive type.
+        if !of.is_reference() {
+            return *sub != Type::Null && symbols.is_erased_subtype(sub, of);
+        }
+        if !sub.is_reference() {
+            return false;
+        }
+        if *sub == Type::Null || *of == symbols.object() {
+            return true;
+        }
+
+        match (sub, of) {
+            (Type::Unknown(_), _) | (_, Type::Unknown(_)) => self.add_bound(symbols, sub, of),
+            (Type::Array(sub), Type::Array(of)) => {
+                sub.is_reference() && of.is_reference() && self.require_subtype(symbols, sub, of)
+            }
+            (Type::Array(_), _) => of.class().is_some() && symbols.is_erased_subtype(sub, of),
+            (_, Type::Class(class, formal_arguments)) => {
+                let Some(ancestor) = symbols.as_ancestor(sub, *class) else { return false };
+                let mut pairs = ancestor.parts().iter().zip(formal_arguments.iter());
+                pairs.all(|(actual, formal)| self.require_contained(symbols, actual, formal))
+            }
+            (Type::Variable(variable), _) => self.require_subtype(symbols, &symbols.variable(*variable).bounds[0], of),
+            _ => false,
+        }
+    }
+
+    /// Adds the bounds that make `formal` contain the type argument `actual` (JLS 4.5.1), and returns whether it can.
+    fn require_contained(&mut self, symbols: &Symbols<'_>, actual: &Type, formal: &Type) -> bool {
         let has_unknowns = formal.has_unknowns() || actual.has_unknowns();
         match (actual, formal) {
             // This is the lenient case: a wildcard is accepted for anything. `? extends T` for a specific type is a
@@ -166,35 +178,36 @@ impl Inference {
                 }
                 true
             }
-            (_, Type::Wildcard { bound, is_lower: true }) => self.is_subtype(symbols, bound, actual),
-            (_, Type::Wildcard { bound, .. }) => self.is_subtype(symbols, actual, bound),
+            (_, Type::Wildcard { bound, is_lower: true }) => self.require_subtype(symbols, bound, actual),
+            (_, Type::Wildcard { bound, .. }) => self.require_subtype(symbols, actual, bound),
             // A wildcard is accepted here too. The test serves only to record a bound.
             (Type::Wildcard { bound, .. }, _) => {
                 self.try_subtype(symbols, bound, formal);
                 true
             }
-            _ => self.is_same(symbols, actual, formal),
+            _ => self.require_same(symbols, actual, formal),
         }
     }
 
-    fn is_same(&mut self, symbols: &Symbols<'_>, first: &Type, second: &Type) -> bool {
+    /// Gives unknowns the values that make two types equal, and returns whether they can be.
+    fn require_same(&mut self, symbols: &Symbols<'_>, first: &Type, second: &Type) -> bool {
         let first = self.current(first);
         let second = self.current(second);
         self.nested(|this| match (&first, &second) {
             _ if first == second => true,
-            (Type::Array(first), Type::Array(second)) => this.is_same(symbols, first, second),
+            (Type::Array(first), Type::Array(second)) => this.require_same(symbols, first, second),
             // Two wildcards always pass. Their bounds are compared only for what that says about unknowns.
             (Type::Wildcard { bound: first, .. }, Type::Wildcard { bound: second, .. }) => {
-                this.is_same(symbols, first, second);
+                this.require_same(symbols, first, second);
                 true
             }
             (wildcard @ Type::Wildcard { .. }, other) | (other, wildcard @ Type::Wildcard { .. }) => {
-                this.fits_argument(symbols, wildcard, other)
+                this.require_contained(symbols, wildcard, other)
             }
             (Type::Unknown(unknown), other) | (other, Type::Unknown(unknown)) => this.set(symbols, *unknown, other),
             (Type::Class(first_class, first_arguments), Type::Class(second_class, second_arguments)) => {
                 let mut pairs = first_arguments.iter().zip(second_arguments.iter());
-                first_class == second_class && pairs.all(|(first, second)| this.is_same(symbols, first, second))
+                first_class == second_class && pairs.all(|(first, second)| this.require_same(symbols, first, second))
             }
             _ => false,
         })
@@ -214,7 +227,10 @@ impl Inference {
 
             self.change(unknown).upper.push(of.clone());
             let lower_bounds = self.unknowns[unknown].lower.clone();
-            if !lower_bounds.iter().all(|lower| self.is_subtype(symbols, lower, of)) {
+            if !lower_bounds
+                .iter()
+                .all(|lower| self.require_subtype(symbols, lower, of))
+            {
                 return false;
             }
         }
@@ -224,7 +240,9 @@ impl Inference {
         {
             self.change(unknown).lower.push(sub.clone());
             let upper_bounds = self.unknowns[unknown].upper.clone();
-            return upper_bounds.iter().all(|upper| self.is_subtype(symbols, sub, upper));
+            return upper_bounds
+                .iter()
+                .all(|upper| self.require_subtype(symbols, sub, upper));
         }
         true
     }
@@ -252,11 +270,11 @@ impl Inference {
 
         let Bounds { lower, upper, .. } = self.unknowns[unknown].clone();
         self.change(unknown).value = Some(value.clone());
-        lower.iter().all(|lower| self.is_subtype(symbols, lower, value))
-            && upper.iter().all(|upper| self.is_subtype(symbols, value, upper))
+        lower.iter().all(|lower| self.require_subtype(symbols, lower, value))
+            && upper.iter().all(|upper| self.require_subtype(symbols, value, upper))
     }
 
-    /// Whether nothing is known yet about some unknown in `of`, so that resolving it would be a guess.
+    /// Whether nothing is known yet about some unknown in `of`, so that resolving it would choose an arbitrary type.
     pub fn is_open(&self, of: &Type) -> bool {
         of.contains(&mut |part| {
             let Type::Unknown(unknown) = part else { return false };
@@ -278,51 +296,50 @@ impl Inference {
 
     /// Chooses a value for each unknown in `of`.
     pub fn resolve(&mut self, symbols: &Symbols<'_>, of: &Type) -> Type {
-        symbols.replace(of, &mut |part| {
-            let Type::Unknown(unknown) = *part else { return None };
-            // An unknown whose bounds refer to itself becomes `?` there. So does any unknown past the limits.
-            if self.resolving.contains(&unknown) || self.depth > DEPTH_MAX || self.spend(1) {
-                return Some(symbols.any());
-            }
-
-            self.depth += 1;
-            if self.unknowns[unknown].value.is_none() {
-                self.resolving.push(unknown);
-                let chosen = self.choose(symbols, unknown);
-                self.resolving.pop();
-                // Choosing resolves the bounds, which may already have given this unknown a value.
-                if self.unknowns[unknown].value.is_none() {
-                    self.set(symbols, unknown, &chosen);
-                }
-            }
-            let value = self.unknowns[unknown]
-                .value
-                .clone()
-                .unwrap_or_else(|| symbols.object());
-            let value = self.resolve(symbols, &value);
-            self.depth -= 1;
-            Some(value)
+        symbols.replace(of, &mut |part| match part {
+            Type::Unknown(unknown) => Some(self.resolve_unknown(symbols, *unknown)),
+            _ => None,
         })
     }
 
+    /// The resolved value of an unknown, which is chosen now if it has none.
+    fn resolve_unknown(&mut self, symbols: &Symbols<'_>, unknown: usize) -> Type {
+        // An unknown whose bounds refer to itself becomes `?` there. So does any unknown past the limits.
+        if self.resolving.contains(&unknown) || self.depth > DEPTH_MAX {
+            return symbols.any();
+        }
+        let is_over_limit = self.spend(1);
+        if is_over_limit {
+            return symbols.any();
+        }
+
+        self.depth += 1;
+        if self.unknowns[unknown].value.is_none() {
+            self.resolving.push(unknown);
+            let chosen = self.choose(symbols, unknown);
+            self.resolving.pop();
+            // Choosing resolves the bounds, which may already have given this unknown a value.
+            if self.unknowns[unknown].value.is_none() {
+                self.set(symbols, unknown, &chosen);
+            }
+        }
+
+        let value = self.unknowns[unknown]
+            .value
+            .clone()
+            .unwrap_or_else(|| symbols.object());
+        let resolved = self.resolve(symbols, &value);
+        self.depth -= 1;
+        resolved
+    }
+
     /// The value for an unknown, from its bounds.
-    ///
-    /// A bound that is itself an unknown is skipped, because `add_bound` has already passed its bounds on to this one.
     fn choose(&mut self, symbols: &Symbols<'_>, unknown: usize) -> Type {
         let Bounds { lower, upper, .. } = self.unknowns[unknown].clone();
-        let mut resolved = |bounds: Vec<Type>| -> Vec<Type> {
-            let useful: Vec<Type> = bounds
-                .into_iter()
-                .filter(|bound| !matches!(self.current(bound), Type::Unknown(_)))
-                .collect();
-            useful
-                .iter()
-                .map(|bound| symbols.readable(&self.resolve(symbols, bound)))
-                .collect()
-        };
 
         // The lower bounds decide if there are any, and otherwise the upper ones (JLS 18.4).
-        let common = resolved(lower)
+        let common = self
+            .resolve_bounds(symbols, lower)
             .into_iter()
             .reduce(|first, second| symbols.common_type(&first, &second));
         let is_within = |chosen: &Type| upper.iter().all(|bound| symbols.is_erased_subtype(chosen, bound));
@@ -332,10 +349,21 @@ impl Inference {
 
         let narrower =
             |first: Type, second: Type| if symbols.is_erased_subtype(&first, &second) { first } else { second };
-        resolved(upper)
+        self.resolve_bounds(symbols, upper)
             .into_iter()
             .reduce(narrower)
             .unwrap_or_else(|| symbols.object())
+    }
+
+    /// Resolves the bounds of an unknown.
+    ///
+    /// A bound that is itself an unknown is skipped, because `add_bound` has already passed its bounds on.
+    fn resolve_bounds(&mut self, symbols: &Symbols<'_>, mut bounds: Vec<Type>) -> Vec<Type> {
+        bounds.retain(|bound| !matches!(self.current(bound), Type::Unknown(_)));
+        for bound in &mut bounds {
+            *bound = symbols.readable(&self.resolve(symbols, bound));
+        }
+        bounds
     }
 
     /// Whether a value converts to the type `to`, with boxing or unboxing if needed.
@@ -358,7 +386,7 @@ impl Inference {
             // A type that cannot be unboxed becomes `Null`, which is a subtype of no primitive type.
             symbols.unboxed(from).map_or(Type::Null, Type::Primitive)
         };
-        self.is_subtype(symbols, &from, to)
+        self.require_subtype(symbols, &from, to)
     }
 
     /// The signature of a lambda for a parameter of this type, as far as it has been inferred.

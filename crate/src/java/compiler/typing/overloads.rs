@@ -179,28 +179,16 @@ impl Candidates {
             for method in &self.methods {
                 let mark = inference.mark();
                 match self.apply(symbols, inference, *method, arguments, phase) {
+                    // A sole candidate needs no comparison, so its bounds are kept.
                     Some(selected) if self.methods.len() == 1 => return Ok(Resolution::Selected(selected)),
                     Some(_) => applicable.push(*method),
                     None => {}
                 }
                 inference.undo(mark);
             }
-            if applicable.is_empty() {
-                continue;
+            if !applicable.is_empty() {
+                return self.choose_among(symbols, inference, &applicable, arguments, phase);
             }
-
-            let methods = self.most_specific(symbols, &applicable, arguments, phase);
-            let [(_, method)] = methods[..] else {
-                // Without lambdas the tie cannot be broken. The call may then mean an overload that our library lacks.
-                let has_no_lambda = arguments.iter().all(|argument| argument.known().is_some());
-                let absent = if has_no_lambda { self.absent(symbols, arguments) } else { None };
-                let ambiguity = absent.unwrap_or_else(|| self.ambiguity(symbols, &applicable));
-                return Ok(Resolution::Tie(Tie { methods, phase, ambiguity }));
-            };
-            return match self.apply(symbols, inference, method, arguments, phase) {
-                Some(selected) if applicable.len() == 1 || !selected.is_guess => Ok(Resolution::Selected(selected)),
-                _ => Err(self.ambiguity(symbols, &applicable)),
-            };
         }
 
         let found = arguments.iter().map(|argument| {
@@ -213,6 +201,32 @@ impl Candidates {
         Err(self
             .absent(symbols, arguments)
             .unwrap_or_else(|| message!("java-no-overload", found, methods)))
+    }
+
+    /// Chooses among the methods that are applicable in `phase`, of which there is at least one.
+    fn choose_among(
+        &self,
+        symbols: &Symbols<'_>,
+        inference: &mut Inference,
+        applicable: &[MethodId],
+        arguments: &[ArgumentType<'_>],
+        phase: Phase,
+    ) -> Result<Resolution, Message> {
+        let methods = self.most_specific(symbols, applicable, arguments, phase);
+        let [(_, method)] = methods[..] else {
+            // Without lambdas the tie cannot be broken. The call may then mean an overload that our library lacks.
+            let has_no_lambda = arguments.iter().all(|argument| argument.known().is_some());
+            let absent = if has_no_lambda { self.absent(symbols, arguments) } else { None };
+            let ambiguity = absent.unwrap_or_else(|| self.ambiguity(symbols, applicable));
+            return Ok(Resolution::Tie(Tie { methods, phase, ambiguity }));
+        };
+
+        // The method is applied again, because the search has undone its bounds. If it applies only by a guess, javac
+        // might select another of the applicable methods.
+        match self.apply(symbols, inference, method, arguments, phase) {
+            Some(selected) if applicable.len() == 1 || !selected.is_guess => Ok(Resolution::Selected(selected)),
+            _ => Err(self.ambiguity(symbols, applicable)),
+        }
     }
 
     /// The error if the arguments fit an overload that our library lacks, or that Kafka has removed.
@@ -254,21 +268,28 @@ impl Candidates {
         if !method.type_parameters.is_empty() {
             // The method's type parameters are replaced first, and the receiver's afterwards. In a recursive call, the
             // receiver's type arguments may mention the method's own parameters, which must then not be replaced.
-            let seen = |declared: &Type| {
+            let as_member = |declared: &Type| {
                 if method.is_static() {
                     declared.clone()
                 } else {
                     symbols.member_type(declared, method.owner, &self.receiver)
                 }
             };
-            let values = match &self.type_arguments {
-                given if symbols.violated_bound(&method.type_parameters, given).is_some() => return None,
-                given if given.len() == method.type_parameters.len() => given.clone(),
-                _ => inference.unknowns_for(symbols, &method.type_parameters, &seen),
+            if symbols
+                .violated_bound(&method.type_parameters, &self.type_arguments)
+                .is_some()
+            {
+                return None;
+            }
+
+            let values = if self.type_arguments.len() == method.type_parameters.len() {
+                self.type_arguments.clone()
+            } else {
+                inference.unknowns_for(symbols, &method.type_parameters, &as_member)
             };
             signature = method
                 .signature
-                .map(&mut |declared| seen(&symbols.substitute(declared, &method.type_parameters, &values)));
+                .map(&mut |declared| as_member(&symbols.substitute(declared, &method.type_parameters, &values)));
         }
 
         let may_box = phase != Phase::Strict;

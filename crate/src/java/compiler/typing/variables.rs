@@ -62,8 +62,10 @@ impl Variables {
     /// A plain assignment to a variable that starts unset counts as its first, and not as a change.
     pub fn assign(&mut self, id: VariableId, is_compound: bool) -> bool {
         let state = &mut self.locals[id];
-        state.is_changed |= is_compound || !state.starts_unset;
-        !(state.is_final && state.is_changed)
+        if is_compound || !state.starts_unset {
+            state.is_changed = true;
+        }
+        !state.is_final || !state.is_changed
     }
 
     /// Records that a lambda or local class uses the variable. Only the first such use is kept.

@@ -51,11 +51,11 @@ impl<'a> Statements<'_, '_, 'a> {
         }
 
         // A `finally` block is copied to each exit, so nested ones can make the code grow exponentially.
-        if self.cx.inference.spend(flow.code.len() as usize) {
-            self.cx.error(at, message!("java-too-complex"))
-        } else {
-            Ok(flow)
+        let is_over_limit = self.cx.inference.spend(flow.code.len() as usize);
+        if is_over_limit {
+            return self.cx.error(at, message!("java-too-complex"));
         }
+        Ok(flow)
     }
 
     /// Compiles the resources and the body of a `try`.

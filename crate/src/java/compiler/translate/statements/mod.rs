@@ -69,6 +69,14 @@ struct Iteration {
     step: Code,
 }
 
+/// The code of a loop.
+struct CompiledLoop {
+    code: Code,
+    has_break: bool,
+    /// Whether the loop has a test after its body, and the body can reach it.
+    reaches_test_after: bool,
+}
+
 /// The code of a statement.
 struct Flow {
     code: Code,
@@ -188,7 +196,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
                 labels.push(label.clone());
                 let Flow { mut code, completes } =
                     self.within(Target::Label(label.clone(), target), |this| this.labeled(body, labels))?;
-                return Ok(Flow { completes: code.link(target) || completes, code });
+                let has_break = code.link(target);
+                return Ok(Flow { code, completes: completes || has_break });
             }
             Kind::Break(label) => self.jump(at, label.as_ref(), Jump::Break)?,
             Kind::Continue(label) => self.jump(at, label.as_ref(), Jump::Continue)?,
@@ -298,52 +307,54 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
     ) -> Checked<(Flow, Vec<Local>)> {
         let start = self.sequence(start)?.code;
         let first_reference = self.cx.findings.references.len();
-        // A loop such as `for (…; i < n; i++)` is taken to run a given number of times.
         let has_comparison = condition.is_some_and(|condition| matches!(condition.kind, ExpressionKind::Binary(..)));
+        // A loop such as `for (…; i < n; i++)` is taken to run a given number of times.
         let is_counting = has_comparison && !steps.is_empty();
 
-        let test = condition.map(|condition| self.cx.condition(condition)).transpose()?;
-        let bindings = test.as_ref().map(|test| test.bindings.when_false.clone());
-        // A loop whose condition is the constant `true` completes only by a `break` (JLS 14.22).
-        let is_true = |test: &Typed| matches!(test.constant, Some(Constant::Number(_, Value::Int(1))));
-        let test = match test {
-            Some(test) if !is_true(&test) => {
-                let line = self.cx.statement_line(test.at);
+        let mut test = None;
+        let mut bindings_after = Vec::new();
+        if let Some(condition) = condition {
+            let Typed { at, code, constant, bindings, .. } = self.cx.condition(condition)?;
+            bindings_after = bindings.when_false;
+            // A loop whose condition is the constant `true` has no test, and completes only by a `break` (JLS 14.22).
+            let is_always_true = matches!(constant, Some(Constant::Number(_, Value::Int(1))));
+            if !is_always_true {
+                test = Some(code![self.cx.statement_line(at), code]);
                 if tests_first {
-                    self.cx.resolver.add_locals(&test.bindings.when_true);
+                    self.cx.resolver.add_locals(&bindings.when_true);
                 }
-                Some(code![line, test.code])
             }
-            _ => None,
-        };
+        }
         let may_skip_body = test.is_some() && tests_first;
 
         let steps = self.sequence(steps)?.code;
         let (test_before, test_after) = if tests_first { (test, None) } else { (None, test) };
         let parts = LoopParts { test_before, enter: Code::default(), steps, test_after };
-        let (flow, has_break) = self.loop_body(labels, body, parts)?;
+        let CompiledLoop { code, has_break, reaches_test_after } = self.loop_body(labels, body, parts)?;
 
         for reference in &mut self.cx.findings.references[first_reference..] {
             reference.is_in_open_loop |= !is_counting || has_break;
             reference.is_in_endless_loop |= !has_comparison && !has_break;
         }
 
-        let flow = Flow { code: start.then(flow.code), completes: flow.completes || may_skip_body };
-        let bindings = if has_break { Vec::new() } else { bindings.unwrap_or_default() };
-        Ok((flow, bindings))
+        // A `break` leaves the loop without the condition being false.
+        if has_break {
+            bindings_after.clear();
+        }
+        let completes = has_break || reaches_test_after || may_skip_body;
+        Ok((Flow { code: start.then(code), completes }, bindings_after))
     }
 
-    /// Compiles a loop's body together with its `parts`, and also returns whether the loop has a `break`.
-    ///
-    /// The returned `completes` covers a `break` and `test_after`. The caller must add the case of `test_before`.
-    fn loop_body(&mut self, labels: Vec<Name>, body: &'a Statement, parts: LoopParts) -> Checked<(Flow, bool)> {
+    /// Compiles a loop's body together with its `parts`.
+    fn loop_body(&mut self, labels: Vec<Name>, body: &'a Statement, parts: LoopParts) -> Checked<CompiledLoop> {
         let LoopParts { test_before, enter, steps, test_after } = parts;
         let on_break = self.cx.frame.label();
         let on_continue = self.cx.frame.label();
         let on_end = self.cx.frame.label();
         let Flow { code: mut body, completes } =
             self.within(Target::Loop { labels, on_break, on_continue }, |this| this.statement(body))?;
-        let reaches_end_of_body = body.link(on_continue) || completes;
+        let has_continue = body.link(on_continue);
+        let reaches_end_of_body = completes || has_continue;
         let reaches_test_after = reaches_end_of_body && test_after.is_some();
 
         // If the test is true, it jumps over the exit.
@@ -354,7 +365,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         code.push(Op::Jump(-code.len() - 1));
         code.link(on_end);
         let has_break = code.link(on_break);
-        Ok((Flow { code, completes: has_break || reaches_test_after }, has_break))
+        Ok(CompiledLoop { code, has_break, reaches_test_after })
     }
 
     fn for_each(
@@ -387,8 +398,8 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
 
         let enter = code![next, Op::Store(local.slot)];
         let parts = LoopParts { test_before: Some(test), enter, steps: step, test_after: None };
-        let (flow, _) = self.loop_body(labels, body, parts)?;
-        Ok(Flow::plain(start.then(flow.code)))
+        let compiled = self.loop_body(labels, body, parts)?;
+        Ok(Flow::plain(start.then(compiled.code)))
     }
 
     /// The code that walks the value `of`, which must be an array or an `Iterable`.

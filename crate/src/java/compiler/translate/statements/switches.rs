@@ -12,12 +12,20 @@ use crate::java::compiler::typing;
 use crate::java::syntax::tree::*;
 use crate::message::message;
 
+/// The code of a `switch`'s cases.
+struct CompiledCases {
+    flow: Flow,
+    /// Whether one of the cases always matches.
+    is_exhaustive: bool,
+}
+
 impl<'a> Statements<'_, '_, 'a> {
     pub(super) fn switch_statement(&mut self, switch: &'a Switch) -> Checked<Flow> {
         let end = self.cx.frame.label();
-        let (Flow { mut code, completes }, _) =
-            self.within(Target::Switch(end), |this| this.scoped(|this| this.cases(switch, end)))?;
-        Ok(Flow { completes: code.link(end) || completes, code })
+        let cases = self.within(Target::Switch(end), |this| this.scoped(|this| this.cases(switch, end)))?;
+        let Flow { mut code, completes } = cases.flow;
+        let jumps_to_end = code.link(end);
+        Ok(Flow { code, completes: completes || jumps_to_end })
     }
 
     pub fn switch_expression(
@@ -30,7 +38,8 @@ impl<'a> Statements<'_, '_, 'a> {
         let end = cx.frame.label();
         let mut yields = Vec::new();
         let mut body = Statements::new(cx, Owner::SwitchExpression { wanted, yields: &mut yields });
-        let (Flow { mut code, completes }, is_exhaustive) = body.scoped(|body| body.cases(switch, unmatched))?;
+        let CompiledCases { flow, is_exhaustive } = body.scoped(|body| body.cases(switch, unmatched))?;
+        let Flow { mut code, completes } = flow;
 
         // Unlike a numeric conditional, a `switch` converts each result to its target separately (JLS 15.28.1).
         let values: Vec<_> = yields.iter().map(|(_, value)| value.operand()).collect();
@@ -71,10 +80,8 @@ impl<'a> Statements<'_, '_, 'a> {
         Ok(Flow::abrupt(code))
     }
 
-    /// Compiles the cases, and also returns whether one of them always matches.
-    ///
-    /// The code jumps to `end` after a case with an arrow, and if no case matches.
-    fn cases(&mut self, Switch { on, cases }: &'a Switch, end: Label) -> Checked<(Flow, bool)> {
+    /// Compiles the cases. The code jumps to `end` after a case with an arrow, and if no case matches.
+    fn cases(&mut self, Switch { on, cases }: &'a Switch, end: Label) -> Checked<CompiledCases> {
         // Linking a case takes a pass over the code before it, so the work grows with the square of their number.
         self.cx.inference.spend(cases.len() * cases.len() / 8);
         let on = self.cx.deciding_value(on, None)?;
@@ -125,7 +132,7 @@ impl<'a> Statements<'_, '_, 'a> {
 
         let flow = self.case_bodies(code, cases, targets, end)?;
         let has_all_constants = enumeration.is_some_and(|class| self.constant_count(class) == seen.len());
-        Ok((flow, default.is_some() || has_all_constants))
+        Ok(CompiledCases { flow, is_exhaustive: default.is_some() || has_all_constants })
     }
 
     /// Appends the body of each case to `code`, whose jumps to `targets` select one of them.
