@@ -85,6 +85,8 @@ enum HostPower {
 }
 
 impl<M: Machine> World<M> {
+    /// Records a fault as an event, and applies it. `cause` is the event's direct cause, and `earlier` has the earlier
+    /// events that also led to it.
     pub(super) fn inject_fault(
         &mut self,
         fault: Fault,
@@ -100,21 +102,21 @@ impl<M: Machine> World<M> {
         let mut stepped = self.record_event(cause, earlier, EventKind::Fault(fault), trace);
         stepped.change = Some(Change::Fault(fault));
 
-        let because = Cause::from(stepped.event);
+        let fault_cause = Cause::from(stepped.event);
         match fault {
-            Fault::Kill(process) | Fault::LoseDisk(process) => self.kill(process, HostPower::On, because),
+            Fault::Kill(process) | Fault::LoseDisk(process) => self.kill(process, HostPower::On, fault_cause),
             Fault::Die { process, dying } => {
                 self.stop(process);
                 let kill = Item::Fault { fault: Fault::Kill(process), earlier: Vec::new() };
-                self.queue.push(self.now + dying, Some(because), kill);
+                self.queue.push(self.now + dying, Some(fault_cause), kill);
             }
             Fault::Start { process, boot } => self.spawn(process, boot, stepped.event),
             Fault::Stop(process) => self.stop(process),
             Fault::Continue(process) => self.resume(process),
-            Fault::Frame { write, action } => self.mark(write, action, stepped.event),
-            Fault::Shutdown(process) => self.shut_down(process, because),
+            Fault::Frame { write, action } => self.mark_frame_for_fault(write, action, stepped.event),
+            Fault::Shutdown(process) => self.shut_down(process, fault_cause),
             Fault::PowerCut { process, .. } | Fault::TornWrite { process, .. } => {
-                self.kill(process, HostPower::Off, because)
+                self.kill(process, HostPower::Off, fault_cause)
             }
             Fault::CutLink { between: (from, to), one_way } => {
                 self.cut_link(from, to, stepped.event);
@@ -153,21 +155,21 @@ impl<M: Machine> World<M> {
         let run = owner.run_number();
         owner.go_down(now);
 
-        let mut broken = Vec::new();
+        let mut open_ends = Vec::new();
         for (number, connection) in self.connections.iter() {
             for (side, end) in connection.ends.iter().enumerate() {
                 // The kernel still completes a graceful close that has begun. A handshake in progress is rejected when
                 // its next segment arrives.
                 if end.open && end.process == process && end.run == run {
-                    broken.push((*number, side));
+                    open_ends.push((*number, side));
                 }
             }
         }
-        for (connection, side) in broken {
-            if let Some(link) = self.connections.get_mut(&connection) {
-                link.ends[side].silent = powered_off;
+        for (number, side) in open_ends {
+            if let Some(connection) = self.connections.get_mut(&number) {
+                connection.ends[side].silent = powered_off;
             }
-            self.abort_end(connection, side, LostWhy::ReceiverDied, cause);
+            self.abort_end(number, side, LostWhy::ReceiverDied, cause);
         }
     }
 
@@ -204,7 +206,7 @@ impl<M: Machine> World<M> {
     ///
     /// It does nothing if the process is up, since a second instance would fail on the directory lock. If the process
     /// is shutting down, the start is deferred until it exits.
-    fn spawn(&mut self, process: ProcessId, boot: Duration, by: EventId) {
+    fn spawn(&mut self, process: ProcessId, boot: Duration, fault_event: EventId) {
         let now = self.now;
         let Some(owner) = self.process_mut(process) else { return };
         if owner.state != ProcessState::Down {
@@ -214,8 +216,9 @@ impl<M: Machine> World<M> {
             return;
         }
 
-        if std::mem::take(&mut owner.powered_off) {
-            self.restore_power(process, by);
+        if owner.powered_off {
+            owner.powered_off = false;
+            self.restore_power(process, fault_event);
         }
 
         let Some(owner) = self.process_mut(process) else { return };
@@ -230,7 +233,7 @@ impl<M: Machine> World<M> {
 
         let run = owner.run_number();
         self.queue
-            .push(now + boot, Some(by.into()), Item::Boot { process, run });
+            .push(now + boot, Some(fault_event.into()), Item::Boot { process, run });
     }
 
     /// Creates the node of a booting process, unless that run has been killed in the meantime.

@@ -66,7 +66,7 @@ pub(super) struct Hold {
     /// The fault event that began the hold.
     by: EventId,
     /// The number of arrivals postponed so far, including that of the held frame.
-    due: u32,
+    postponed_arrivals: u32,
 }
 
 /// The point in a stream after which all data is dropped.
@@ -117,7 +117,7 @@ impl<M: Machine> World<M> {
     }
 
     /// Marks a frame in transit with the action to apply when it arrives.
-    pub(super) fn mark(&mut self, write: WriteId, action: FrameAction, by: EventId) {
+    pub(super) fn mark_frame_for_fault(&mut self, write: WriteId, action: FrameAction, by: EventId) {
         let pipes = self
             .connections
             .values_mut()
@@ -136,7 +136,7 @@ impl<M: Machine> World<M> {
         let Some(link) = self.connections.get_mut(&connection) else { return false };
         let pipe = &mut link.pipes[side];
         if let Some(hold) = &mut pipe.hold {
-            hold.due += 1;
+            hold.postponed_arrivals += 1;
             return true;
         }
 
@@ -145,7 +145,7 @@ impl<M: Machine> World<M> {
         first.marked = None;
 
         let until = now + span;
-        pipe.hold = Some(Hold { until, by, due: 1 });
+        pipe.hold = Some(Hold { until, by, postponed_arrivals: 1 });
         pipe.last_arrival = pipe.last_arrival.max(until + AFTER_HOLD);
         self.queue
             .push(until, Some(by.into()), Item::Release { connection, side });
@@ -165,7 +165,7 @@ impl<M: Machine> World<M> {
         for write in &mut pipe.in_flight {
             write.held_by = Some(hold.by);
         }
-        for _ in 0..hold.due {
+        for _ in 0..hold.postponed_arrivals {
             self.queue.push(self.now, None, Item::Arrive { connection, side });
         }
     }
@@ -194,7 +194,7 @@ impl<M: Machine> World<M> {
         let pipe = &mut link.pipes[side];
         let lost = match pipe.cut.filter(|cut| cut.loses(&write)) {
             Some(cut) => Some((cut.by, LostWhy::Cut)),
-            None => match_duplicate_response(&mut pipe.duplicate_responses, &write).map(|by| (by, LostWhy::Swallowed)),
+            None => track_duplicate_response(&mut pipe.duplicate_responses, &write).map(|by| (by, LostWhy::Swallowed)),
         };
         let Some((by, why)) = lost else { return Ok(write) };
 
@@ -264,8 +264,9 @@ impl<M: Machine> World<M> {
     }
 }
 
-/// If `write` is the response to a duplicated request, returns the fault event that made the duplicate.
-fn match_duplicate_response(duplicate_responses: &mut Vec<DuplicateResponse>, write: &Write) -> Option<EventId> {
+/// Counts `write` if it responds to a duplicated request. The first response passes. For the second, which must be
+/// dropped, this returns the fault event that made the duplicate.
+fn track_duplicate_response(duplicate_responses: &mut Vec<DuplicateResponse>, write: &Write) -> Option<EventId> {
     let correlation_id = int_at(&write.bytes, RESPONSE_CORRELATION_ID_AT)?;
     let index = duplicate_responses
         .iter()

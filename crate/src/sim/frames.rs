@@ -141,17 +141,24 @@ impl Frames {
 
     /// Keeps only the latest requests of each connection, and none of a connection that has been removed.
     fn prune_open_requests(&mut self) {
-        let mut remaining: BTreeMap<ConnId, usize> = BTreeMap::new();
+        let mut counts: BTreeMap<ConnId, usize> = BTreeMap::new();
         for (conn, _) in self.open_requests.keys() {
-            *remaining.entry(*conn).or_default() += 1;
+            *counts.entry(*conn).or_default() += 1;
         }
 
-        // Each connection's requests are visited oldest first, so the count becomes the number of later requests.
-        self.open_requests.retain(|(conn, _), _| {
-            let later = remaining.entry(*conn).or_default();
-            *later -= 1;
-            *later < OPEN_REQUESTS_MAX && self.wires.contains_key(&connection_number(*conn))
-        });
+        // Each connection's requests are visited oldest first, so the oldest are the ones over the limit.
+        let mut obsolete = Vec::new();
+        for &(conn, correlation_id) in self.open_requests.keys() {
+            let count = counts.entry(conn).or_default();
+            if *count > OPEN_REQUESTS_MAX || !self.has_connection(conn) {
+                obsolete.push((conn, correlation_id));
+            }
+            *count -= 1;
+        }
+
+        for key in obsolete {
+            self.open_requests.remove(&key);
+        }
     }
 
     /// Keeps the frames that are pending or recent, the originals and requests of those, and the open requests.

@@ -62,11 +62,13 @@ impl Replica {
     fn truncate(&mut self, log_end: i64) {
         let kept = self.batches.partition_point(|batch| batch.last_offset < log_end);
         // The truncation point can fall inside a merged batch, whose first part is then kept.
-        let straddling = self
-            .batches
-            .get(kept)
-            .filter(|batch| batch.base_offset < log_end.min(self.merged_end));
-        let first_part = straddling.map(|batch| Batch { last_offset: log_end - 1, ..*batch });
+        let mut first_part = None;
+        if let Some(batch) = self.batches.get(kept) {
+            let is_merged = batch.base_offset < self.merged_end;
+            if is_merged && batch.base_offset < log_end {
+                first_part = Some(Batch { last_offset: log_end - 1, ..*batch });
+            }
+        }
 
         self.batches.truncate(kept);
         self.batches.extend(first_part);
@@ -80,11 +82,13 @@ impl Replica {
             return true;
         }
 
-        match self.at(offset) {
-            Some(batch) => batch.leader_epoch == leader_epoch,
-            // Below `compacted_to`, a gap is a batch that the leader had removed before this replica fetched it.
-            None => offset < compacted_to && self.batches.last().is_some_and(|last| last.base_offset > offset),
+        if let Some(batch) = self.at(offset) {
+            return batch.leader_epoch == leader_epoch;
         }
+
+        // Below `compacted_to`, a gap is a batch that the leader had removed before this replica fetched it.
+        let is_in_gap = self.batches.last().is_some_and(|last| last.base_offset > offset);
+        is_in_gap && offset < compacted_to
     }
 
     fn at(&self, offset: i64) -> Option<&Batch> {
@@ -175,16 +179,42 @@ impl Partition {
     }
 }
 
+/// Tells which broker has sent the response that a producer reports as an acknowledgement. The producer's event names
+/// only the event that caused it, so this remembers the process of each event that may be such a cause.
+#[derive(Debug, Clone, Default)]
+struct Responders {
+    /// The process of each event from `first_ordinal` on. `None` for an event that was not recorded.
+    processes: Vec<Option<ProcessId>>,
+    first_ordinal: u64,
+}
+
+impl Responders {
+    fn record(&mut self, event: EventId, process: ProcessId) {
+        let index = (event.ordinal - self.first_ordinal) as usize;
+        if self.processes.len() <= index {
+            self.processes.resize(index + 1, None);
+        }
+        self.processes[index] = Some(process);
+    }
+
+    fn process_of(&self, event: EventId) -> Option<ProcessId> {
+        let index = event.ordinal.checked_sub(self.first_ordinal)? as usize;
+        self.processes.get(index).copied().flatten()
+    }
+
+    fn forget_before(&mut self, ordinal: u64) {
+        let count = ordinal.saturating_sub(self.first_ordinal);
+        self.processes.drain(..self.processes.len().min(count as usize));
+        self.first_ordinal += count;
+    }
+}
+
 /// The invariant checker. It must observe a run from the first event.
 #[derive(Debug, Clone, Default)]
 pub struct Invariants {
     partitions: BTreeMap<TopicPartition, Partition>,
-    /// The process that handled each event, by ordinal. `None` unless the event sent data or emitted a log note. It
-    /// tells which broker has sent the response that a producer reports as an acknowledgement.
-    nodes: Vec<Option<ProcessId>>,
-    /// The ordinal of `nodes[0]`.
-    first_event: u64,
-    broken: Vec<InvariantViolation>,
+    responders: Responders,
+    violations: Vec<InvariantViolation>,
     deleted_topics: BTreeSet<String>,
     /// The brokers that have reported the creation of each topic.
     created_topics: BTreeSet<(String, ProcessId)>,
@@ -193,12 +223,12 @@ pub struct Invariants {
 impl Invariants {
     /// The violations so far, in chronological order.
     pub fn broken(&self) -> &[InvariantViolation] {
-        &self.broken
+        &self.violations
     }
 
     /// Removes and returns the violations found since the last call.
     pub fn take_violations(&mut self) -> Vec<InvariantViolation> {
-        std::mem::take(&mut self.broken)
+        std::mem::take(&mut self.violations)
     }
 
     /// Whether the node's log has the record written at `offset` in `leader_epoch`, or has removed it through deletion
@@ -237,14 +267,12 @@ impl Invariants {
         Some((last.last_offset, last.leader_epoch))
     }
 
-    /// Reduces the log models to one entry per leader epoch, and drops the entries of `nodes` before the ordinal
-    /// `recent`. Afterwards logs are compared by epoch rather than by batch, and [`Invariants::last_committed`] is
-    /// reset.
+    /// Bounds the checker's memory: reduces the log models to one entry per leader epoch, and forgets the responders
+    /// of events before the ordinal `recent`. Afterwards logs are compared by epoch rather than by batch, and
+    /// [`Invariants::last_committed`] is reset.
     pub(crate) fn merge(&mut self, recent: u64) {
         self.partitions.values_mut().for_each(Partition::merge);
-        let old = recent.saturating_sub(self.first_event);
-        self.nodes.drain(..self.nodes.len().min(old as usize));
-        self.first_event += old;
+        self.responders.forget_before(recent);
     }
 
     /// Checks the next event.
@@ -269,49 +297,40 @@ impl Invariants {
             _ => return,
         };
 
-        let mut may_be_responder = false;
         for effect in effects {
             match &effect.kind {
+                // Any send may be a Produce response.
+                EffectKind::Send { .. } => self.responders.record(event.id, *process),
                 EffectKind::Note(note) => {
-                    may_be_responder |= self.apply_note(event.id, *process, note);
+                    let has_updated_model = self.apply_note(event.id, *process, note);
+                    // A trace without sends, as in this file's tests, has the broker's note as the cause of an
+                    // acknowledgement.
+                    if has_updated_model {
+                        self.responders.record(event.id, *process);
+                    }
                 }
                 EffectKind::Reply(_, Reply::Acked(metadata)) if metadata.offset >= 0 => {
-                    let responder = event.cause.and_then(|cause| self.node_of(cause.event));
+                    let responder = event.cause.and_then(|cause| self.responders.process_of(cause.event));
                     self.acknowledge(event.id, &metadata.partition, metadata.offset, responder);
                 }
                 _ => {}
             }
         }
-
-        // Any send may be a Produce response, whose sender is looked up when the client reports the acknowledgement.
-        may_be_responder |= effects
-            .iter()
-            .any(|effect| matches!(effect.kind, EffectKind::Send { .. }));
-        if may_be_responder {
-            let at = (event.id.ordinal - self.first_event) as usize;
-            if self.nodes.len() <= at {
-                self.nodes.resize(at + 1, None);
-            }
-            self.nodes[at] = Some(*process);
-        }
     }
 
-    fn node_of(&self, event: EventId) -> Option<ProcessId> {
-        self.nodes
-            .get(event.ordinal.checked_sub(self.first_event)? as usize)
-            .copied()
-            .flatten()
-    }
-
-    /// Applies a note to the model. Returns whether it is one of the server notes that the checker tracks.
+    /// Applies a note to the model. Returns `false` if the note says nothing about a log, a leader or a deleted topic.
     fn apply_note(&mut self, event: EventId, node: ProcessId, note: &Note) -> bool {
         match note {
             Note::Appended { partition, base_offset, last_offset, leader_epoch, .. } => {
                 let batch = Batch { base_offset: *base_offset, last_offset: *last_offset, leader_epoch: *leader_epoch };
                 self.replica(partition, node).batches.push(batch);
             }
-            // A second creation means that the topic was deleted by a console tool, without an admin command.
-            Note::TopicCreated { topic, .. } if !self.created_topics.insert((topic.clone(), node)) => {
+            Note::TopicCreated { topic, .. } => {
+                let is_first_creation = self.created_topics.insert((topic.clone(), node));
+                if is_first_creation {
+                    return false;
+                }
+                // A second creation means that the topic was deleted by a console tool, without an admin command.
                 self.deleted_topics.insert(topic.clone());
             }
             // A follower whose log ends before the leader's log start offset restarts its log at that offset.
@@ -445,10 +464,10 @@ impl Invariants {
         }
     }
 
-    fn report_violation(&mut self, event: EventId, partition: &TopicPartition, how: Violation) {
+    fn report_violation(&mut self, event: EventId, partition: &TopicPartition, violation: Violation) {
         if self.covers(partition) {
-            self.broken
-                .push(InvariantViolation { event, partition: partition.clone(), how });
+            self.violations
+                .push(InvariantViolation { event, partition: partition.clone(), how: violation });
         }
     }
 }

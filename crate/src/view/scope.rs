@@ -1,4 +1,7 @@
 //! The part of an application that the reader has selected, and which frames and marks belong to it.
+//!
+//! In the sequence view, each process has a vertical line, its *lane*. A frame is an arrow between two lanes, and a
+//! *mark* is an event on one lane.
 
 use serde::Deserialize;
 
@@ -18,39 +21,36 @@ pub struct Scope {
     lanes: Vec<usize>,
 }
 
+/// Where the topic or group of a note is, relative to a scope.
+enum Subject {
+    Inside,
+    Outside,
+    /// The note is about no user topic and no group.
+    Neither,
+}
+
 impl Scope {
-    /// Removes the exchanges of other clients, and those about only other topics or groups.
+    /// Removes the frames of other clients, and the exchanges about other topics or groups.
     pub(super) fn retain_frames(&self, run: &Run, frames: &mut Vec<usize>) {
         let story = run.story();
-        let mut excluded = BTreeSet::new();
-        let exchange = |frame: &FrameRow| (frame.conn, frame.correlation_id);
-        frames.retain(|id| {
-            let Some(frame) = story.frame(*id) else { return false };
-            let has_lanes = self.has_lane(run, frame.from) && self.has_lane(run, frame.to);
-            if has_lanes && self.is_about_others(run, frame) {
-                excluded.insert(exchange(frame));
-            }
-            has_lanes
-        });
+        let is_between_own_lanes = |frame: &FrameRow| self.has_lane(run, frame.from) && self.has_lane(run, frame.to);
+        frames.retain(|id| story.frame(*id).is_some_and(is_between_own_lanes));
 
-        // A request and its response are removed together.
+        // Several clients can share a lane, so the remaining frames are also judged by their topics and groups. An
+        // exchange is a request and its response, which are removed together.
+        let exchange = |frame: &FrameRow| (frame.conn, frame.correlation_id);
+        let mut outside_exchanges = BTreeSet::new();
+        for frame in frames.iter().filter_map(|id| story.frame(*id)) {
+            if self.is_frame_outside(run, frame) {
+                outside_exchanges.insert(exchange(frame));
+            }
+        }
+
         frames.retain(|id| {
             story
                 .frame(*id)
-                .is_some_and(|frame| !excluded.contains(&exchange(frame)))
+                .is_some_and(|frame| !outside_exchanges.contains(&exchange(frame)))
         });
-    }
-
-    /// Whether a frame is only about other topics or groups.
-    fn is_about_others(&self, run: &Run, frame: &FrameRow) -> bool {
-        // The frame's subject is taken from the client's event, which sends the request or receives the response. A
-        // broker's event would not do, because it can concern many requests.
-        let event = match frame.kind {
-            FrameKind::Request if !is_node(run, frame.from) => Some(frame.event),
-            FrameKind::Response => frame.delivered_in(),
-            _ => None,
-        };
-        event.is_some_and(|event| !self.has_event(run, event)) || !self.has_request(run, frame)
     }
 
     pub(super) fn has_mark(&self, run: &Run, mark: &MarkRow) -> bool {
@@ -59,7 +59,7 @@ impl Scope {
         }
         match run.story().partition_of(mark) {
             Some(partition) => self.topics.contains(&partition.topic),
-            None => self.has_event(run, mark.event),
+            None => !self.is_event_outside(run, mark.event),
         }
     }
 
@@ -67,51 +67,75 @@ impl Scope {
         self.lanes.contains(&lane) || is_node(run, lane)
     }
 
-    /// Whether a frame is in the scope, judged by the topics and groups that it names. Only a client's request that
-    /// names nothing but other topics or groups is outside. Its lane cannot decide that, because several clients can
-    /// share a lane.
-    fn has_request(&self, run: &Run, frame: &FrameRow) -> bool {
-        // A Produce or a Fetch is not decoded here, because its event tells its topics at less cost.
-        let has_records = [ApiKey::PRODUCE, ApiKey::FETCH].contains(&ApiKey(frame.api_key));
-        if frame.kind != FrameKind::Request || is_node(run, frame.from) || has_records {
-            return true;
+    /// Whether a frame is known to be about other topics or groups.
+    ///
+    /// It is judged by the event that sends a client's request, or that receives a response. The broker's side of the
+    /// exchange would not do, because one event there can concern many requests.
+    fn is_frame_outside(&self, run: &Run, frame: &FrameRow) -> bool {
+        match frame.kind {
+            FrameKind::Request if !is_node(run, frame.from) => {
+                self.is_event_outside(run, frame.event) || self.is_request_body_outside(run, frame)
+            }
+            FrameKind::Response => frame
+                .delivered_in()
+                .is_some_and(|event| self.is_event_outside(run, event)),
+            _ => false,
         }
-        let Some(request) = run.payload(frame).and_then(|payload| RequestFrame::new(payload).ok()) else { return true };
+    }
+
+    /// Whether a request names topics and none is in the scope, or names groups and none is in the scope.
+    fn is_request_body_outside(&self, run: &Run, frame: &FrameRow) -> bool {
+        // A Produce or a Fetch is not decoded here, because its event tells its topics at less cost.
+        if [ApiKey::PRODUCE, ApiKey::FETCH].contains(&ApiKey(frame.api_key)) {
+            return false;
+        }
+        let Some(request) = run.payload(frame).and_then(|payload| RequestFrame::new(payload).ok()) else {
+            return false;
+        };
 
         let resources = Resources::of_request(&request);
         let topics = resources.topic_names(&|id| Some(run.lab().metadata()?.topic_by_id(id)?.name.clone()));
-        let has_topic = topics.is_empty() || self.topics.iter().any(|topic| topics.contains(topic));
-        let has_group = resources.groups.is_empty() || self.groups.iter().any(|group| resources.groups.contains(group));
-        has_topic && has_group
+        let names_own_topic = self.topics.iter().any(|topic| topics.contains(topic));
+        let names_own_group = self.groups.iter().any(|group| resources.groups.contains(group));
+
+        let names_only_other_topics = !topics.is_empty() && !names_own_topic;
+        let names_only_other_groups = !resources.groups.is_empty() && !names_own_group;
+        names_only_other_topics || names_only_other_groups
     }
 
-    /// Whether an event is in the scope. It is, unless it is only about other topics or groups.
-    fn has_event(&self, run: &Run, event: u64) -> bool {
-        let notes = run.event(event).into_iter().flat_map(|event| event.notes());
-        notes
-            .filter_map(|note| self.has_subject(note))
-            .reduce(|any, this| any || this)
-            .unwrap_or(true)
+    /// Whether an event has notes about topics or groups, and all of those notes are outside the scope.
+    fn is_event_outside(&self, run: &Run, event: u64) -> bool {
+        let Some(event) = run.event(event) else { return false };
+
+        let mut has_outside_note = false;
+        for note in event.notes() {
+            match self.subject_of(note) {
+                Subject::Inside => return false,
+                Subject::Outside => has_outside_note = true,
+                Subject::Neither => {}
+            }
+        }
+        has_outside_note
     }
 
-    /// Whether a note's topic or group is in the scope. Returns `None` if it is about no user topic or group.
-    fn has_subject(&self, note: &Note) -> Option<bool> {
-        match note {
-            Note::Appended { partition, .. } if partition.topic.starts_with("__") => None,
+    fn subject_of(&self, note: &Note) -> Subject {
+        let is_inside = match note {
+            Note::Appended { partition, .. } if partition.topic.starts_with("__") => return Subject::Neither,
             Note::Appended { partition, .. }
             | Note::Observed(Observation::Batch { partition, .. } | Observation::Fetched { partition, .. }) => {
-                Some(self.topics.contains(&partition.topic))
+                self.topics.contains(&partition.topic)
             }
             Note::OffsetCommitted { group, partition, .. } => {
-                Some(self.groups.contains(group) && self.topics.contains(&partition.topic))
+                self.groups.contains(group) && self.topics.contains(&partition.topic)
             }
             Note::GroupStateChanged { group, .. }
             | Note::MemberJoined { group, .. }
             | Note::MemberRemoved { group, .. }
             | Note::MemberAssigned { group, .. }
-            | Note::ShareStartOffset { group, .. } => Some(self.groups.contains(group)),
-            _ => None,
-        }
+            | Note::ShareStartOffset { group, .. } => self.groups.contains(group),
+            _ => return Subject::Neither,
+        };
+        if is_inside { Subject::Inside } else { Subject::Outside }
     }
 }
 

@@ -91,7 +91,8 @@ impl Step<'_, '_> {
             Verb::Kill if self.ends_by_itself(mark) => false,
             // A program's `restart` kills its client even after `close`. That kill is no fault.
             Verb::Kill => {
-                earlier.rfind(|kind| matches!(kind, MarkKind::Closed | MarkKind::Started)) != Some(MarkKind::Closed)
+                let last_start_or_close = earlier.rfind(|kind| matches!(kind, MarkKind::Closed | MarkKind::Started));
+                last_start_or_close != Some(MarkKind::Closed)
             }
             // A start that is the lane's first mark is a Java program creating its client, and no restart.
             Verb::Restart => earlier.next().is_some(),
@@ -132,7 +133,7 @@ impl Step<'_, '_> {
     /// as an append or a poll.
     fn send(&self) -> Option<StepAction> {
         use MarkEvent::{Appended, Failed, Ok, Polled, Processed, SendCalled, SessionTimedOut};
-        let first = self.marks(self.marks.clone()).find(|mark| match mark.what {
+        let is_send_or_visible_result = |mark: &&MarkRow| match mark.what {
             SendCalled { .. } => true,
             Polled { records: 1.., .. }
             | Processed { .. }
@@ -141,8 +142,11 @@ impl Step<'_, '_> {
             | Failed { .. }
             | SessionTimedOut { .. } => !mark.background && self.card(mark).is_some(),
             _ => false,
-        });
-        let first = first.filter(|mark| matches!(mark.what, SendCalled { .. }))?;
+        };
+        let first = self.marks(self.marks.clone()).find(is_send_or_visible_result)?;
+        if !matches!(first.what, SendCalled { .. }) {
+            return None;
+        }
 
         let send = |mark: &MarkRow| match mark.what {
             SendCalled { record_id } if mark.lane == first.lane => self.snapshot.history.sends.get(record_id?),

@@ -71,18 +71,25 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
 /// of a path, so `partitions.error_code` matches `body.responses.[0].partitions.[1].error_code`.
 fn has_path(fields: &[Field], path: &str) -> bool {
     let is_named = |field: &Field| !field.name.ends_with(']') && field.name != "tagged_fields";
+    if !fields.last().is_some_and(is_named) {
+        return false;
+    }
 
     // A parent comes before its children, so going backwards, each field that is less deep is the next ancestor.
+    let mut innermost_first = Vec::new();
     let mut depth = u8::MAX;
-    let mut ancestry = fields.iter().rev().filter(|field| {
-        let is_ancestor = field.depth < depth;
-        depth = depth.min(field.depth);
-        is_ancestor && is_named(field)
-    });
-    fields.last().is_some_and(is_named)
-        && path
-            .rsplit('.')
-            .all(|name| ancestry.next().is_some_and(|field| field.name == name))
+    for field in fields.iter().rev() {
+        if field.depth >= depth {
+            continue;
+        }
+        depth = field.depth;
+        if is_named(field) {
+            innermost_first.push(field.name.as_str());
+        }
+    }
+
+    let wanted: Vec<&str> = path.rsplit('.').collect();
+    innermost_first.starts_with(&wanted)
 }
 
 /// A field's value, with the contents of an array or a struct.

@@ -3,6 +3,8 @@
 //! [`Replicas`] replays the partition's events, and tracks which replicas have the record and who leads. If disk faults
 //! destroyed every copy, the last of them is the cause. Otherwise the cause is the fault that led to the election of a
 //! leader without the record.
+//!
+//! A [`Link`] is one step of the explanation, not a network link.
 
 use super::past::{Past, cuts};
 use super::{Finding, Link, LinkEvent, WhyReason};
@@ -18,11 +20,14 @@ use crate::wire::ApiKey;
 /// A replica's copy of the record.
 #[derive(Clone, Copy)]
 enum RecordCopy<'a> {
-    /// The replica has the record. If its disk has had a fault since it last loaded its log, this is that event, and
-    /// the next load shows whether the copy has survived.
-    Kept(Option<&'a Event>),
-    /// This disk fault destroyed the copy.
-    Destroyed(&'a Event),
+    /// The replica has the record.
+    Kept,
+    /// The replica had the record when this fault affected its disk. Its next load of the log shows whether the copy
+    /// has survived.
+    AtRisk { disk_fault: &'a Event },
+    /// This fault destroyed the copy.
+    Destroyed { disk_fault: &'a Event },
+    /// The replica removed the record from its log.
     Truncated,
 }
 
@@ -34,11 +39,27 @@ struct Election<'a> {
     /// The last leader before it.
     previous: Option<i32>,
     /// The leader was neither in the ISR nor an eligible leader replica.
-    is_unclean: bool,
-    /// An ElectLeaders request arrived since the election before.
+    was_ineligible: bool,
+    /// An ElectLeaders request arrived since the previous election.
     is_requested: bool,
     /// The last time before it that the ISR shrank under a leader.
     isr_shrank: Option<Link>,
+}
+
+impl Election<'_> {
+    /// Whether an ineligible replica was elected. With ELR, the last known leader is elected again from outside the ISR
+    /// whatever the topic's setting. That does not count as unclean, unless an administrator requested the election.
+    fn is_unclean(&self) -> bool {
+        let is_automatic_reelection = self.previous == Some(self.leader) && !self.is_requested;
+        self.was_ineligible && !is_automatic_reelection
+    }
+}
+
+/// The election of a leader that lacked the record.
+struct Loss<'a> {
+    election: Election<'a>,
+    /// What had become of the new leader's copy. `None` if it had never received the record.
+    leader_copy: Option<RecordCopy<'a>>,
 }
 
 /// A fold over the events of one partition.
@@ -53,9 +74,9 @@ struct Replicas<'b, 'a> {
     isr_shrank: Option<Link>,
     is_election_requested: bool,
     /// An election that the new leader has not applied yet.
-    pending: Option<Election<'a>>,
-    /// The election that lost the record, with its leader's copy at the time. No leader since has had the record.
-    loss: Option<(Election<'a>, Option<RecordCopy<'a>>)>,
+    pending_election: Option<Election<'a>>,
+    /// The election that lost the record. No leader since has had the record.
+    loss: Option<Loss<'a>>,
     links: Vec<Link>,
 }
 
@@ -76,15 +97,17 @@ pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
         leadership,
         isr_shrank: None,
         is_election_requested: false,
-        pending: None,
+        pending_election: None,
         loss: None,
         links: Vec::new(),
     };
 
     past.events().for_each(|event| replicas.observe(event));
-    replicas.finish(log);
+    replicas.apply_unreported_disk_faults(log);
+    replicas.apply_unreported_election(log);
+
     let cause = replicas.cause(send, log);
-    let mut links = replicas.context();
+    let mut links = replicas.background_links();
     links.extend(replicas.upcoming_truncations());
     links.extend(replicas.links);
     Some(match cause {
@@ -96,10 +119,9 @@ pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
 impl<'a> Replicas<'_, 'a> {
     fn observe(&mut self, event: &'a Event) {
         let Some(node) = event.process().and_then(|process| node_of(self.past.lab(), process)) else { return };
-        if matches!(event.what, EventKind::Fault(fault) if fault.disk_loss().is_some())
-            && let Some(RecordCopy::Kept(fault)) = self.copies.get_mut(&node)
-        {
-            *fault = Some(event);
+        let is_disk_fault = matches!(event.what, EventKind::Fault(fault) if fault.disk_loss().is_some());
+        if is_disk_fault && self.has_copy(node) {
+            self.copies.insert(node, RecordCopy::AtRisk { disk_fault: event });
         }
 
         let name = self.partition;
@@ -111,12 +133,15 @@ impl<'a> Replicas<'_, 'a> {
                         && *leader_epoch == epoch
                         && (*base_offset..=*last_offset).contains(&offset) =>
                 {
-                    self.copies.insert(node, RecordCopy::Kept(None));
+                    self.copies.insert(node, RecordCopy::Kept);
                 }
                 Note::LogLoaded { partition, log_end, truncated, .. } if partition == name => {
-                    self.load(event, node, *log_end, *truncated);
+                    self.handle_log_loaded(event, node, *log_end, *truncated);
                 }
-                Note::LogCreated { partition } if partition == name => self.load(event, node, 0, 0),
+                Note::LogCreated { partition } if partition == name => {
+                    // A new log is handled like an empty one that was loaded intact.
+                    self.handle_log_loaded(event, node, 0, 0);
+                }
                 Note::Truncated { partition, log_end, .. }
                     if partition == name && *log_end <= offset && self.has_copy(node) =>
                 {
@@ -128,7 +153,7 @@ impl<'a> Replicas<'_, 'a> {
                 }
                 Note::PartitionChanged { partition, .. } if partition == name => {
                     if let Some(leadership) = Leadership::of(note) {
-                        self.change(event, leadership);
+                        self.handle_partition_change(event, leadership);
                     }
                 }
                 Note::BecameLeader { partition, leader_epoch, .. } if partition == name => {
@@ -136,8 +161,10 @@ impl<'a> Replicas<'_, 'a> {
                         .leadership
                         .as_ref()
                         .is_some_and(|known| known.leader_epoch == *leader_epoch);
-                    if let Some(election) = self.pending.take_if(|election| is_current && election.leader == node) {
-                        self.lead(election, event, *leader_epoch);
+                    if is_current
+                        && let Some(election) = self.pending_election.take_if(|election| election.leader == node)
+                    {
+                        self.handle_new_leader(election, event, *leader_epoch);
                     }
                 }
                 Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::ELECT_LEADERS => {
@@ -149,24 +176,31 @@ impl<'a> Replicas<'_, 'a> {
     }
 
     fn has_copy(&self, node: i32) -> bool {
-        matches!(self.copies.get(&node), Some(RecordCopy::Kept(_)))
+        matches!(self.copies.get(&node), Some(RecordCopy::Kept | RecordCopy::AtRisk { .. }))
     }
 
     /// Handles a node that loads its log. If the log now ends before the record, that node's copy is gone.
-    fn load(&mut self, event: &Event, node: i32, log_end: i64, torn_bytes: u64) {
-        let Some(&RecordCopy::Kept(fault)) = self.copies.get(&node) else { return };
-        if log_end > self.append.offset {
-            self.copies.insert(node, RecordCopy::Kept(None));
+    fn handle_log_loaded(&mut self, event: &Event, node: i32, log_end: i64, torn_bytes: u64) {
+        if !self.has_copy(node) {
             return;
         }
-        self.copies
-            .insert(node, fault.map_or(RecordCopy::Truncated, RecordCopy::Destroyed));
+        if log_end > self.append.offset {
+            self.copies.insert(node, RecordCopy::Kept);
+            return;
+        }
+
+        let lost_copy = match self.copies.get(&node) {
+            Some(&RecordCopy::AtRisk { disk_fault }) => RecordCopy::Destroyed { disk_fault },
+            _ => RecordCopy::Truncated,
+        };
+        self.copies.insert(node, lost_copy);
+
         let what = LinkEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes };
         self.links.push(self.past.link(event, what));
     }
 
-    /// Handles a change of the partition's leader or ISR.
-    fn change(&mut self, event: &'a Event, new: Leadership) {
+    /// Handles a change of the partition's leader or ISR. A change of leader becomes the pending election.
+    fn handle_partition_change(&mut self, event: &'a Event, new: Leadership) {
         // Every broker reports the same change, and reports it again after a restart.
         let is_known = self
             .leadership
@@ -179,11 +213,11 @@ impl<'a> Replicas<'_, 'a> {
         let old = self.leadership.replace(new.clone()).unwrap_or_else(|| new.clone());
         let Some(leader) = new.leader else { return };
         if old.leader != new.leader {
-            self.pending = Some(Election {
+            self.pending_election = Some(Election {
                 event,
                 leader,
                 previous: self.last_leader,
-                is_unclean: !old.isr.contains(&leader) && !old.elr.contains(&leader),
+                was_ineligible: !old.isr.contains(&leader) && !old.elr.contains(&leader),
                 is_requested: std::mem::take(&mut self.is_election_requested),
                 isr_shrank: self.isr_shrank.take(),
             });
@@ -200,7 +234,7 @@ impl<'a> Replicas<'_, 'a> {
 
     /// Handles a broker that takes up the leadership. If it is the first leader without the record, its election is the
     /// loss. A leader that has the record, or that was elected before the append, cancels an earlier loss.
-    fn lead(&mut self, election: Election<'a>, event: &Event, leader_epoch: i32) {
+    fn handle_new_leader(&mut self, election: Election<'a>, event: &Event, leader_epoch: i32) {
         if event.id.ordinal < self.append.event || self.has_copy(election.leader) {
             self.loss = None;
         } else if self.loss.is_none()
@@ -210,32 +244,37 @@ impl<'a> Replicas<'_, 'a> {
                 .past
                 .link_of(leader, event, LinkEvent::NewLeader { leader_epoch });
             self.links.push(link);
-            let copy = self.copies.get(&election.leader).copied();
-            self.loss = Some((election, copy));
+            let leader_copy = self.copies.get(&election.leader).copied();
+            self.loss = Some(Loss { election, leader_copy });
         }
     }
 
-    /// Adds what no broker has reported yet: the effect of a disk fault, and the last election.
-    fn finish(&mut self, log: &PartitionLog) {
+    /// Marks the copies that a disk fault has destroyed on replicas that have not loaded their log again yet.
+    fn apply_unreported_disk_faults(&mut self, log: &PartitionLog) {
         for (node, copy) in &mut self.copies {
             let ends_before_record = |replica: &ReplicaLog| replica.node == *node && replica.end <= self.append.offset;
-            if let RecordCopy::Kept(Some(fault)) = *copy
+            if let RecordCopy::AtRisk { disk_fault } = *copy
                 && log.replicas.iter().any(ends_before_record)
             {
-                *copy = RecordCopy::Destroyed(fault);
+                *copy = RecordCopy::Destroyed { disk_fault };
             }
         }
+    }
 
+    /// Completes an election that the controller has committed, but that its new leader has not applied yet.
+    fn apply_unreported_election(&mut self, log: &PartitionLog) {
+        // The metadata may have a leader that no broker has reported. If so, this makes it the pending election.
         let is_commit = |note: &Note| matches!(note, Note::MetadataCommitted { .. });
-        let mut events = self.past.events().rev();
-        if let Some(event) = events.find(|event| event.notes().any(is_commit)) {
-            self.change(event, log.metadata.leadership.clone());
+        let last_commit = self.past.events().rfind(|event| event.notes().any(is_commit));
+        if let Some(event) = last_commit {
+            self.handle_partition_change(event, log.metadata.leadership.clone());
         }
-        if let Some((election, known)) = self.pending.take().zip(self.leadership.as_ref()) {
-            let event = election.event;
-            let leader_epoch = known.leader_epoch;
-            self.lead(election, event, leader_epoch);
-        }
+
+        let Some(election) = self.pending_election.take() else { return };
+        let Some(leadership) = &self.leadership else { return };
+        let event = election.event;
+        let leader_epoch = leadership.leader_epoch;
+        self.handle_new_leader(election, event, leader_epoch);
     }
 
     fn process(&self, node: i32) -> Option<ProcessId> {
@@ -247,7 +286,7 @@ impl<'a> Replicas<'_, 'a> {
         let end = self
             .loss
             .as_ref()
-            .map_or(u64::MAX, |(election, _)| election.event.id.ordinal);
+            .map_or(u64::MAX, |loss| loss.election.event.id.ordinal);
         self.past.outages(self.append.event, end)
     }
 
@@ -259,7 +298,7 @@ impl<'a> Replicas<'_, 'a> {
     }
 
     /// The links that give the background of the loss: the last fault of each replica, and the last shrink of the ISR.
-    fn context(&self) -> Vec<Link> {
+    fn background_links(&self) -> Vec<Link> {
         let outages = self.outages();
         let history = self.past.observer.history.partitions.get(self.partition);
         let nodes = history.into_iter().flat_map(|history| history.replicas.keys());
@@ -267,7 +306,7 @@ impl<'a> Replicas<'_, 'a> {
         let isr_shrank = self
             .loss
             .as_ref()
-            .map_or(&self.isr_shrank, |(election, _)| &election.isr_shrank);
+            .map_or(&self.isr_shrank, |loss| &loss.election.isr_shrank);
         faults
             .filter_map(|(_, event)| self.past.fault(event))
             .chain(isr_shrank.clone())
@@ -307,17 +346,20 @@ impl<'a> Replicas<'_, 'a> {
         links
     }
 
+    /// The fault that lost the record, and what allowed it to.
     fn cause(&self, send: &Send, log: &PartitionLog) -> Option<(Link, WhyReason)> {
-        let destroyed = self.copies.values().filter_map(|copy| match copy {
-            RecordCopy::Destroyed(fault) => Some(*fault),
-            _ => None,
-        });
-        // Every copy was destroyed, so the election is not the cause.
-        if destroyed.clone().count() == self.copies.len() {
-            let last_fault = destroyed.max_by_key(|fault| fault.id.ordinal)?;
-            return Some((self.past.fault(last_fault)?, self.destruction_reason(send, log)));
+        let mut disk_faults = Vec::new();
+        for copy in self.copies.values() {
+            match *copy {
+                RecordCopy::Destroyed { disk_fault } => disk_faults.push(disk_fault),
+                // This copy was not destroyed, so disk faults alone do not explain the loss.
+                _ => return self.election_cause(send, log),
+            }
         }
-        self.election_cause(send, log)
+
+        // If the replayed events show no copy at all, there is no fault, and the cause is unknown.
+        let last_fault = disk_faults.into_iter().max_by_key(|fault| fault.id.ordinal)?;
+        Some((self.past.fault(last_fault)?, self.destruction_reason(send, log)))
     }
 
     /// Why disk faults could destroy every copy.
@@ -335,55 +377,54 @@ impl<'a> Replicas<'_, 'a> {
 
     /// The fault that led to the election of a leader without the record, and what allowed that election.
     fn election_cause(&self, send: &Send, log: &PartitionLog) -> Option<(Link, WhyReason)> {
-        let (election, copy) = self.loss.as_ref()?;
-        let leader = election.leader;
-        let rules_off = &self.past.lab().experiment().cluster.rules_off;
+        let loss = self.loss.as_ref()?;
+        let reason = self.election_reason(loss, send, log)?;
+
+        let fault = match loss.leader_copy {
+            Some(RecordCopy::Destroyed { disk_fault }) if !loss.election.is_unclean() => self.past.fault(disk_fault),
+            _ => self.failover_fault(&loss.election),
+        };
+        Some((fault?, reason))
+    }
+
+    /// What allowed the election of a leader without the record.
+    fn election_reason(&self, loss: &Loss<'_>, send: &Send, log: &PartitionLog) -> Option<WhyReason> {
+        let leader = loss.election.leader;
+        // An experiment can disable rules of the protocol, to show their purpose.
+        let disabled_rules = &self.past.lab().experiment().cluster.rules_off;
         let (image, config) = servers(self.past.lab())
             .filter_map(|(_, server)| Some((server.metadata()?, server.config())))
             .max_by_key(|(image, _)| image.end_offset)?;
-        let allows_unclean = image
-            .topic_configs(&self.partition.topic, config)
-            .get(topic_key!("unclean.leader.election.enable" as bool));
 
-        // With ELR, the last known leader is elected again from outside the ISR whatever the setting. That does not
-        // count as unclean, unless an administrator requested the election.
-        let is_unclean = election.is_unclean && (election.previous != Some(leader) || election.is_requested);
-        let is_off = |rule| rules_off.contains(&rule);
-        let rule_off = |rule: &Rule| {
-            let text = Rule::ALL.iter().find(|text| text.rule == *rule)?;
-            Some(WhyReason::RuleOff { leader, rule: text.name })
-        };
-
-        // `copy` is what the new leader had of the record. `rules_off` are the rules of the protocol that the
-        // experiment has disabled to show their purpose.
-        let reason = match copy {
-            _ if is_unclean && is_off(Rule::CleanElections) => rule_off(&Rule::CleanElections)?,
-            _ if is_unclean => WhyReason::UncleanElection {
-                leader,
-                is_requested: election.is_requested && !allows_unclean,
-                was_alone: send.acks_all && self.copies.len() == 1,
-            },
-            // The new leader had lost the record from its disk.
-            Some(RecordCopy::Destroyed(_)) if is_off(Rule::UncleanStopCostsEligibility) => {
-                rule_off(&Rule::UncleanStopCostsEligibility)?
+        if loss.election.is_unclean() {
+            if disabled_rules.contains(&Rule::CleanElections) {
+                return blame_disabled_rule(Rule::CleanElections, leader);
             }
-            Some(RecordCopy::Destroyed(_)) => WhyReason::NoEligibleFollower {
+
+            let topic_allows_unclean = image
+                .topic_configs(&self.partition.topic, config)
+                .get(topic_key!("unclean.leader.election.enable" as bool));
+            // A request is the reason only if the topic's setting would not have allowed the election anyway.
+            let is_due_to_request = loss.election.is_requested && !topic_allows_unclean;
+            let was_alone = send.acks_all && self.copies.len() == 1;
+            return Some(WhyReason::UncleanElection { leader, is_requested: is_due_to_request, was_alone });
+        }
+
+        match loss.leader_copy {
+            Some(RecordCopy::Destroyed { .. }) if disabled_rules.contains(&Rule::UncleanStopCostsEligibility) => {
+                blame_disabled_rule(Rule::UncleanStopCostsEligibility, leader)
+            }
+            Some(RecordCopy::Destroyed { .. }) => Some(WhyReason::NoEligibleFollower {
                 is_elr_off: !image.is_elr_enabled(),
                 is_min_isr_1: log.metadata.min_isr == 1,
-            },
-            // The new leader had truncated the record.
-            Some(_) if is_off(Rule::TruncationByLeaderEpoch) => WhyReason::TruncatedToHighWatermark { leader },
-            // The new leader had never received the record.
-            None if !send.acks_all => WhyReason::NotReplicated { acks: self.acks(send), leader: Some(leader) },
+            }),
+            Some(RecordCopy::Truncated) if disabled_rules.contains(&Rule::TruncationByLeaderEpoch) => {
+                Some(WhyReason::TruncatedToHighWatermark { leader })
+            }
+            None if !send.acks_all => Some(WhyReason::NotReplicated { acks: self.acks(send), leader: Some(leader) }),
             // The protocol allows no other loss, so a disabled rule must be the reason.
-            _ => rule_off(rules_off.first()?)?,
-        };
-
-        let fault = match copy {
-            Some(RecordCopy::Destroyed(fault)) if !is_unclean => self.past.fault(fault),
-            _ => self.failover_fault(election),
-        };
-        Some((fault?, reason))
+            _ => blame_disabled_rule(*disabled_rules.first()?, leader),
+        }
     }
 
     /// Why the leader before an election was replaced.
@@ -404,4 +445,10 @@ impl<'a> Replicas<'_, 'a> {
         let has_no_offset = callback.is_some_and(|(_, offset)| offset < 0);
         if has_no_offset { 0 } else { 1 }
     }
+}
+
+/// The reason that `leader` was elected without the record because `rule` is disabled.
+fn blame_disabled_rule(rule: Rule, leader: i32) -> Option<WhyReason> {
+    let text = Rule::ALL.iter().find(|text| text.rule == rule)?;
+    Some(WhyReason::RuleOff { leader, rule: text.name })
 }

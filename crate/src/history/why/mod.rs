@@ -46,15 +46,15 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
     // If a share group has delivered the record twice, that explains its duplicate, and the rules of consumer groups
     // do not apply.
     let in_share_group = shares::explain(&past, query).unwrap_or_default();
-    let is_explained =
+    let is_share_duplicate =
         in_share_group.cause.is_some() && query.group.is_some() && query.anomaly == Some(Anomaly::Duplicate);
-    let diagnosis = if is_explained { Finding::default() } else { diagnose(&past, query).unwrap_or_default() };
+    let diagnosis = if is_share_duplicate { Finding::default() } else { diagnose(&past, query).unwrap_or_default() };
     let mut cause = diagnosis.cause.or(in_share_group.cause);
-    let mut found = diagnosis.links;
-    found.extend(in_share_group.links);
+    let mut anomaly_links = diagnosis.links;
+    anomaly_links.extend(in_share_group.links);
 
     if let Some(marker) = abort_marker(&past, query) {
-        found.push(marker.clone());
+        anomaly_links.push(marker.clone());
         cause.get_or_insert((marker, WhyReason::Aborted));
     }
 
@@ -64,13 +64,14 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
         .unwrap_or_default();
     // If the cause is that the application sent the record again, it replaces the plain link of that `send` call.
     if let Some((Link { what: LinkEvent::SentByApplication, event, .. }, _)) = cause {
-        links.retain(|link| link.event != event || !matches!(link.what, LinkEvent::SendCalled { .. }));
+        let is_replaced = |link: &Link| link.event == event && matches!(link.what, LinkEvent::SendCalled { .. });
+        links.retain(|link| !is_replaced(link));
     }
 
     // The links are sorted newest first. A lost request is the exception: it and the callback have separate chains of
     // causes, which sorting would interleave.
     let is_lost_request = matches!(links.first(), Some(Link { what: LinkEvent::FrameLost | LinkEvent::FrameCut, .. }));
-    for link in found {
+    for link in anomaly_links {
         if !links.contains(&link) {
             links.push(link);
         }

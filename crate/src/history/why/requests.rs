@@ -12,8 +12,15 @@ use crate::wire::ErrorCode;
 struct Attempt<'a> {
     producer: ProcessId,
     write: WriteId,
-    /// When the producer retried it or gave up, and the error code if there was one.
-    failed: Option<(&'a Event, Option<i16>)>,
+    /// The point at which the producer retried it or gave up.
+    failed: Option<Failure<'a>>,
+}
+
+#[derive(Clone, Copy)]
+struct Failure<'a> {
+    event: &'a Event,
+    /// `None` if the batch expired.
+    error_code: Option<i16>,
 }
 
 /// The requests that carried a record, oldest first.
@@ -55,7 +62,7 @@ fn attempts<'a>(past: &Past<'a>, send: &Send) -> Option<Vec<Attempt<'a>>> {
 /// Records the first failure of the latest attempt.
 fn fail_last<'a>(attempts: &mut [Attempt<'a>], event: &'a Event, error_code: Option<i16>) {
     if let Some(attempt) = attempts.last_mut() {
-        attempt.failed.get_or_insert((event, error_code));
+        attempt.failed.get_or_insert(Failure { event, error_code });
     }
 }
 
@@ -86,18 +93,19 @@ impl Attempt<'_> {
             return past.fault(event);
         }
 
-        let is_end = |process| process == broker || process == self.producer;
-        let affects_ends = |fault: &Fault| fault.process().is_some_and(is_end) || cuts(fault, self.producer, broker);
+        let is_endpoint = |process| process == broker || process == self.producer;
+        let affects_endpoints =
+            |fault: &Fault| fault.process().is_some_and(is_endpoint) || cuts(fault, self.producer, broker);
         let (_, event) = past
             .outages(self.write.ordinal, end)
             .into_iter()
-            .rfind(|(fault, _)| affects_ends(fault))?;
+            .rfind(|(fault, _)| affects_endpoints(fault))?;
         past.fault(event)
     }
 
     /// Why the producer retried the request or gave up. If it did neither, returns the fault before event `end`.
     fn failure(&self, past: &Past<'_>, end: u64) -> Option<Link> {
-        let Some((event, error_code)) = self.failed else { return self.fault(past, end) };
+        let Some(Failure { event, error_code }) = self.failed else { return self.fault(past, end) };
         let error = NamedError(error_code.unwrap_or(ErrorCode::REQUEST_TIMED_OUT.0));
         let fault = self.fault(past, event.id.ordinal);
         Some(fault.unwrap_or_else(|| past.link(event, LinkEvent::RequestFailed { error })))

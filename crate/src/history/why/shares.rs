@@ -111,18 +111,22 @@ impl Chain {
         let process = past.observer.history.shares.process_of(&transition.member_id);
         let lane = process.and_then(|process| past.lane(process));
         let link = Link { lane, ..past.link(event, what) };
-        let acquired_in = std::mem::replace(&mut self.acquired_in, is_acquired.then_some(link.event));
+        let previous_acquisition = self.acquired_in;
+        self.acquired_in = is_acquired.then_some(link.event);
 
         // A member that did not acknowledge the record may have crashed or closed while it held it.
         let is_unacknowledged =
             matches!(transition.cause, TransitionCause::LockExpired | TransitionCause::SessionClosed);
-        let stop = match (process, acquired_in) {
+        let stop = match (process, previous_acquisition) {
             (Some(process), Some(from)) if is_unacknowledged => first_stop_of(past, process, from, link.event),
             _ => None,
         };
-        self.finding.links.extend(stop.iter().chain([&link]).cloned());
-        let fault = stop.unwrap_or(link);
+        self.finding.links.extend(stop.clone());
+        self.finding.links.push(link.clone());
 
+        // A record that is rejected or archived has its cause now. One that is available again gets it only when it is
+        // acquired again.
+        let fault = stop.unwrap_or(link);
         match reason {
             Some(WhyReason::Rejected) => self.finding.cause = Some((fault, WhyReason::Rejected)),
             Some(_) if transition.state == RecordState::Archived => {

@@ -53,12 +53,17 @@ pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
 fn of_send(past: &Past<'_>, index: usize) -> Vec<Link> {
     let story = past.story();
     let Some(record) = story.record(index) else { return Vec::new() };
-    let lost = if record.landings.is_empty() { record.lost } else { None };
-    let appends = record.landings.iter().rev().map(|landing| landing.event);
-    let callback = [record.failed.map(|(event, _)| event), record.ok.map(|(event, _)| event)];
+
+    let mut start_events = Vec::new();
+    if record.landings.is_empty() {
+        start_events.extend(record.lost);
+    }
+    start_events.extend(record.landings.iter().rev().map(|landing| landing.event));
+    start_events.extend(record.failed.map(|(event, _)| event));
+    start_events.extend(record.ok.map(|(event, _)| event));
 
     let mut walk = Walk { past, story, record, index, seen: BTreeSet::new(), links: Vec::new() };
-    for start in lost.into_iter().chain(appends).chain(callback.into_iter().flatten()) {
+    for start in start_events {
         if let Some(event) = past.event(start) {
             walk.visit(event.id, 0);
         }
@@ -93,11 +98,14 @@ impl Walk<'_, '_> {
 
         let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
         for cause in causes(past, event, |effect| self.is_about_record(effect)) {
-            // Events of the warm-up explain nothing. The cause of a fault is followed only if it is another fault.
-            let is_relevant = |cause: &Event| past.at(cause) >= 0 && (!is_fault(event) || is_fault(cause));
-            if past.get(cause).is_some_and(is_relevant) {
-                self.visit(cause, unrelated);
+            let Some(cause_event) = past.get(cause) else { continue };
+            let is_in_warm_up = past.at(cause_event) < 0;
+            // The cause of a fault is followed only if it is another fault.
+            let leaves_faults = is_fault(event) && !is_fault(cause_event);
+            if is_in_warm_up || leaves_faults {
+                continue;
             }
+            self.visit(cause, unrelated);
         }
     }
 
@@ -105,12 +113,12 @@ impl Walk<'_, '_> {
     fn is_about_record(&self, effect: &EffectKind) -> bool {
         match effect {
             EffectKind::Reply(call, Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_)) => *call == self.record.call,
-            _ => self.append(effect).is_some(),
+            _ => self.appended_link_event(effect).is_some(),
         }
     }
 
     /// The link event of an effect that appends the record.
-    fn append(&self, effect: &EffectKind) -> Option<LinkEvent> {
+    fn appended_link_event(&self, effect: &EffectKind) -> Option<LinkEvent> {
         let EffectKind::Note(Note::Appended { partition, base_offset, last_offset, .. }) = effect else { return None };
         let index = self.record.partition?;
         let shown = self.story.partitions.get(index)?;
@@ -149,7 +157,7 @@ impl Walk<'_, '_> {
             EventKind::Fault(_) => self.links.extend(self.past.fault(event)),
             EventKind::Handled { input, effects, .. } => {
                 for effect in effects {
-                    if let Some(append) = self.append(&effect.kind) {
+                    if let Some(append) = self.appended_link_event(&effect.kind) {
                         self.link(event, lane, append, None);
                     }
                     match &effect.kind {
@@ -183,8 +191,8 @@ impl Walk<'_, '_> {
     }
 
     fn carries(&self, frame: &FrameRow) -> bool {
-        let record = self.index as i64;
-        frame.records.0 <= record && record <= frame.records.1
+        let (first, last) = frame.records;
+        (first..=last).contains(&(self.index as i64))
     }
 
     /// Whether a frame carries the record, or is the response to one that does.

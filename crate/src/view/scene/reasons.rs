@@ -175,11 +175,15 @@ impl Finder<'_, '_> {
             return self.until_refresh(why, producer.metadata_refresh);
         }
 
-        let has_no_sticky_partition = producer.is_some_and(|producer| producer.sticky.is_none());
-        let sticky = newest
+        if count <= 1 || producer.is_some_and(|producer| producer.sticky.is_none()) {
+            return None;
+        }
+
+        // The partitioner chooses for the sends that have neither a key nor an explicit partition.
+        let sticky_sends = newest
             .iter()
             .filter(|send| send.key.is_none() && !send.has_partition && send.partition.as_ref() == Some(partition));
-        if has_no_sticky_partition || count <= 1 || sticky.count() != STICKY_RECORDS_MIN {
+        if sticky_sends.count() != STICKY_RECORDS_MIN {
             return None;
         }
 
