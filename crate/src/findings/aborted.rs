@@ -14,8 +14,14 @@ struct Offsets {
     /// The offsets of each open transaction, by producer id.
     open: BTreeMap<i64, Ranges>,
     aborted: Ranges,
-    /// The offsets that each `read_uncommitted` group has fetched, and its client that fetched last.
-    fetched: BTreeMap<String, (ClientKey, Ranges)>,
+    /// What each `read_uncommitted` group has fetched, by group id.
+    fetches: BTreeMap<String, GroupFetches>,
+}
+
+struct GroupFetches {
+    /// The group's client that fetched last.
+    reader: ClientKey,
+    offsets: Ranges,
 }
 
 impl Aborted {
@@ -41,41 +47,44 @@ impl Aborted {
                 is_read_committed: false,
                 ..
             }) => {
-                let Offsets { aborted, fetched, .. } = self.0.get_mut(partition)?;
-                let client = (cx.process, *client);
-                let (reader, fetched) = fetched.entry(group.clone()).or_insert((client, Ranges::default()));
+                let Offsets { aborted, fetches, .. } = self.0.get_mut(partition)?;
+                let reader = (cx.process, *client);
+                let fetched = fetches
+                    .entry(group.clone())
+                    .or_insert(GroupFetches { reader, offsets: Ranges::default() });
 
-                let mut new = Ranges::of(*fetch_offset..*next_offset);
-                new.subtract(fetched);
-                report(cx, partition, group, client, &new, aborted);
+                let mut newly_fetched = Ranges::of(*fetch_offset..*next_offset);
+                newly_fetched.subtract(&fetched.offsets);
+                report_overlap(cx, partition, group, reader, &newly_fetched, aborted);
 
-                fetched.insert(*fetch_offset..*next_offset);
-                *reader = client;
+                fetched.offsets.insert(*fetch_offset..*next_offset);
+                fetched.reader = reader;
             }
+            // The coordinator has decided a transaction's outcome: the state is PrepareCommit or PrepareAbort.
             Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
-                for (partition, Offsets { open, aborted, fetched }) in &mut self.0 {
+                for (partition, Offsets { open, aborted, fetches }) in &mut self.0 {
                     let Some(ended) = open.remove(producer_id) else { continue };
                     if state == "PrepareCommit" {
                         continue;
                     }
 
                     ended.within(0..i64::MAX).for_each(|range| aborted.insert(range));
-                    for (group, (reader, fetched)) in &*fetched {
-                        report(cx, partition, group, *reader, &ended, fetched);
+                    for (group, fetched) in &*fetches {
+                        report_overlap(cx, partition, group, fetched.reader, &ended, &fetched.offsets);
                     }
                 }
             }
             // After an election, new records reuse the offsets beyond the new leader's log end, so those are forgotten.
             Note::BecameLeader { partition, .. } => {
-                let Offsets { open, aborted, fetched } = self.0.get_mut(partition)?;
+                let Offsets { open, aborted, fetches } = self.0.get_mut(partition)?;
                 let log_end = cx.led_by(cx.process, partition)?.log.log_end_offset();
 
                 aborted.remove(log_end..i64::MAX);
                 for ranges in open.values_mut() {
                     ranges.remove(log_end..i64::MAX);
                 }
-                for (_, ranges) in fetched.values_mut() {
-                    ranges.remove(log_end..i64::MAX);
+                for fetched in fetches.values_mut() {
+                    fetched.offsets.remove(log_end..i64::MAX);
                 }
             }
             _ => {}
@@ -108,19 +117,16 @@ impl Aborted {
     }
 }
 
-/// Reports the offsets that are both aborted and fetched.
-///
-/// After a fetch, `new` has the newly fetched offsets and `all` the aborted ones. After an abort, `new` has the newly
-/// aborted offsets and `all` the fetched ones.
-fn report(
+/// Reports the offsets that are in both sets, of which one has aborted offsets and the other fetched ones.
+fn report_overlap(
     cx: &mut Context<'_>,
     partition: &TopicPartition,
     group: &str,
     reader: ClientKey,
-    new: &Ranges,
-    all: &Ranges,
+    one: &Ranges,
+    other: &Ranges,
 ) {
-    for range in new.within(0..i64::MAX).flat_map(|range| all.within(range)) {
+    for range in one.within(0..i64::MAX).flat_map(|range| other.within(range)) {
         cx.report(Finding {
             group: Some(group.to_owned()),
             partition: Some(partition.clone()),

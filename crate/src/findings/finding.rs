@@ -142,12 +142,10 @@ impl Finding {
 
     /// Undoes [`Finding::merge_into`], because a later event has disproved it.
     pub(super) fn withdraw_from(&self, list: &mut Vec<Finding>) {
-        list.retain_mut(|known| {
-            if known.has_subject_of(self) {
-                known.count = known.count.saturating_sub(self.count);
-            }
-            known.count > 0
-        });
+        for known in list.iter_mut().filter(|known| known.has_subject_of(self)) {
+            known.count = known.count.saturating_sub(self.count);
+        }
+        list.retain(|known| known.count > 0);
     }
 
     /// Adds its count to the finding with the same subject, or appends it. A count of 0 is no finding.
@@ -156,17 +154,15 @@ impl Finding {
             return;
         }
 
-        let mut of_kind = 0;
-        for known in list.iter_mut().filter(|known| known.kind == self.kind) {
-            if known.has_subject_of(&self) {
-                if self.kind != FindingKind::Incomplete {
-                    known.count = known.count.saturating_add(self.count);
-                }
-                return;
+        if let Some(known) = list.iter_mut().find(|known| known.has_subject_of(&self)) {
+            // The count of `Incomplete` is always 1.
+            if self.kind != FindingKind::Incomplete {
+                known.count = known.count.saturating_add(self.count);
             }
-            of_kind += 1;
+            return;
         }
 
+        let of_kind = list.iter().filter(|known| known.kind == self.kind).count();
         if of_kind < FINDINGS_PER_KIND_MAX {
             list.push(self);
         } else {

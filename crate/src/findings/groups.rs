@@ -140,13 +140,15 @@ impl Group {
     /// Counts a completed rebalance as a repeat if it has replaced a member, or if no change of members explains it.
     fn complete_rebalance(&mut self, cx: &mut Context<'_>, id: &str, generation: i32) {
         // A new coordinator announces the stable generation that it has loaded, which is not a rebalance.
-        if std::mem::replace(&mut self.stable_generation, generation) == generation {
+        if generation == self.stable_generation {
             return;
         }
+        self.stable_generation = generation;
 
         self.rebalances_with_same_members += 1;
         // A cooperative assignor takes two rebalances for one change of members.
-        let is_repeat = std::mem::take(&mut self.has_replacement) || self.rebalances_with_same_members > 2;
+        let is_repeat = self.has_replacement || self.rebalances_with_same_members > 2;
+        self.has_replacement = false;
 
         if is_repeat && !self.members.is_empty() && !is_share_group(cx, id) {
             let count = self.rebalances.add(cx.event.at, REBALANCES_MIN, WINDOW);

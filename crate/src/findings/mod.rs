@@ -155,6 +155,12 @@ impl Findings {
 /// A real client: the process of its `client.id`, and its number among those that share the id.
 type ClientKey = (ProcessId, usize);
 
+/// An offset that a transaction has committed, and that takes effect only if the transaction commits.
+struct PendingCommit {
+    producer_id: i64,
+    offset: i64,
+}
+
 /// The event that a rule looks at, and where it reports.
 struct Context<'a> {
     event: &'a Event,

@@ -6,7 +6,7 @@
 use super::aborted::Aborted;
 use super::groups::Groups;
 use super::reads::Reads;
-use super::{ClientKey, Context, Finding, FindingKind};
+use super::{ClientKey, Context, Finding, FindingKind, PendingCommit};
 use crate::node::{Duration, GroupState, Instant, Note, Observation, TopicPartition};
 use crate::ordered::BTreeMap;
 
@@ -28,8 +28,7 @@ struct GroupOffset {
     /// The last commit that did not move back. A later commit below it is a suspect. It is `None` before the first
     /// commit, and after the group has begun to fetch records below it again.
     reached: Option<i64>,
-    /// The producer id and offset of a commit in an open transaction.
-    pending: Option<(i64, i64)>,
+    pending: Option<PendingCommit>,
 }
 
 /// A commit that has moved back, and that nothing has corrected yet.
@@ -65,11 +64,13 @@ impl MovedBack {
             }
             Note::OffsetCommitted { group, partition, offset, producer_id } => {
                 // A plain commit also overrides the earlier commit of a transaction that ends later.
-                self.offset(group, partition).pending = producer_id.map(|id| (id, *offset));
+                self.offset(group, partition).pending =
+                    producer_id.map(|producer_id| PendingCommit { producer_id, offset: *offset });
                 if producer_id.is_none() {
                     return vec![Commit { group: group.clone(), partition: partition.clone(), offset: *offset }];
                 }
             }
+            // The coordinator has decided a transaction's outcome: the state is PrepareCommit or PrepareAbort.
             Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
                 let commits = self.take_pending(*producer_id);
                 if state == "PrepareCommit" {
@@ -149,7 +150,9 @@ impl MovedBack {
     /// `fetcher` is the group that fetches. If it is unknown, the fetch counts for every group.
     fn accept_replay(&mut self, cx: &mut Context<'_>, fetcher: Option<&str>, partition: &TopicPartition, from: i64) {
         for (group, known) in self.offsets.get_mut(partition).into_iter().flatten() {
-            if fetcher.is_none_or(|fetcher| fetcher == group) && Some(from) < known.reached {
+            let is_fetcher = fetcher.is_none_or(|fetcher| fetcher == group);
+            let is_replay = known.reached.is_some_and(|reached| from < reached);
+            if is_fetcher && is_replay {
                 known.reached = None;
                 clear_suspect(&mut self.suspects, cx, group, partition);
             }
@@ -160,8 +163,8 @@ impl MovedBack {
         let mut commits = Vec::new();
         for (partition, groups) in &mut self.offsets {
             for (group, known) in groups {
-                if let Some((_, offset)) = known.pending.take_if(|(id, _)| *id == producer_id) {
-                    commits.push(Commit { group: group.clone(), partition: partition.clone(), offset });
+                if let Some(pending) = known.pending.take_if(|pending| pending.producer_id == producer_id) {
+                    commits.push(Commit { group: group.clone(), partition: partition.clone(), offset: pending.offset });
                 }
             }
         }
@@ -188,7 +191,8 @@ fn clear_suspect(suspects: &mut Vec<Suspect>, cx: &mut Context<'_>, group: &str,
     let Some(index) = suspects.iter().position(|suspect| suspect.is_about(group, partition)) else { return };
 
     let suspect = suspects.remove(index);
-    if suspect.due.is_none() {
+    let was_reported = suspect.due.is_none();
+    if was_reported {
         cx.withdraw(&suspect.finding);
     }
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::groups::{Groups, timeout_of};
 use super::ranges::Ranges;
-use super::{ClientKey, Context, Finding, FindingCause, FindingKind, Severity};
+use super::{ClientKey, Context, Finding, FindingCause, FindingKind, PendingCommit, Severity};
 use crate::node::{Note, Observation, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::record::MARKER_BYTES;
@@ -31,16 +31,21 @@ struct Progress {
     position: i64,
     /// The committed offset. Until the group's first fetch it is the last commit, and from then on the highest one.
     committed: Option<i64>,
-    /// The producer id and offset of a commit in an open transaction.
-    pending: Option<(i64, i64)>,
+    pending: Option<PendingCommit>,
     /// The end of the offsets that were checked for skips.
     checked: i64,
     /// Why fetched records were left uncommitted. Without a cause, they may only have been prefetched.
     interruption: Option<FindingCause>,
     /// Whether the last failed commit came from a member that the group had already removed.
     was_removed: bool,
-    /// The previous reader, and the uncommitted offsets that its successor has fetched again without a known cause.
-    handover: Option<(ClientKey, Ranges)>,
+    handover: Option<Handover>,
+}
+
+/// A partition that has passed from one of a group's clients to another.
+struct Handover {
+    previous_reader: ClientKey,
+    /// The uncommitted offsets that the new reader has fetched again without a known cause.
+    repeated: Ranges,
 }
 
 impl Reads {
@@ -78,7 +83,10 @@ impl Reads {
 
                 // A slow member's commit can fail after another member has taken over. The records below its offset
                 // that the successor has already fetched again then prove to be repeats.
-                let (_, mut repeated) = progress.handover.take_if(|(previous, _)| *previous == client)?;
+                let mut repeated = progress
+                    .handover
+                    .take_if(|handover| handover.previous_reader == client)?
+                    .repeated;
                 repeated.remove(*offset..i64::MAX);
                 repeated.subtract(&reads.exempt);
 
@@ -102,11 +110,14 @@ impl Reads {
                 let reads = self.partition(partition);
                 let progress = reads.groups.entry(group.clone()).or_default();
                 match producer_id {
-                    Some(producer_id) => progress.pending = Some((*producer_id, *offset)),
+                    Some(producer_id) => {
+                        progress.pending = Some(PendingCommit { producer_id: *producer_id, offset: *offset })
+                    }
                     None => progress.commit(*offset),
                 }
                 progress.check_skip(cx, groups, group, partition, &reads.exempt);
             }
+            // The coordinator has decided a transaction's outcome: the state is PrepareCommit or PrepareAbort.
             Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
                 self.end_transaction(cx, groups, *producer_id, state == "PrepareCommit");
             }
@@ -169,13 +180,14 @@ impl Reads {
         self.0.entry(partition.clone()).or_default()
     }
 
-    fn end_transaction(&mut self, cx: &mut Context<'_>, groups: &Groups, producer_id: i64, commits: bool) {
+    fn end_transaction(&mut self, cx: &mut Context<'_>, groups: &Groups, producer_id: i64, is_commit: bool) {
         for (partition, reads) in &mut self.0 {
             for (group, progress) in &mut reads.groups {
-                if let Some((_, offset)) = progress.pending.take_if(|(id, _)| *id == producer_id)
-                    && commits
-                {
-                    progress.commit(offset);
+                let Some(pending) = progress.pending.take_if(|pending| pending.producer_id == producer_id) else {
+                    continue;
+                };
+                if is_commit {
+                    progress.commit(pending.offset);
                     progress.check_skip(cx, groups, group, partition, &reads.exempt);
                 }
             }
@@ -211,14 +223,16 @@ impl Progress {
                 self.committed = self.committed.min(Some(offsets.start));
                 self.checked = self.committed.unwrap_or(offsets.start);
             }
-            Some(previous) if previous != client => self.handover = Some((previous, Ranges::default())),
+            Some(previous_reader) if previous_reader != client => {
+                self.handover = Some(Handover { previous_reader, repeated: Ranges::default() });
+            }
             Some(_) => {}
         }
 
         // After a handover, remember the uncommitted records that are fetched again. They are reported if a commit of
         // the previous reader fails later.
         if self.interruption.is_none()
-            && let Some((_, repeated)) = &mut self.handover
+            && let Some(Handover { repeated, .. }) = &mut self.handover
         {
             let uncommitted = offsets.start.max(self.committed.unwrap_or(0))..offsets.end;
             self.fetched

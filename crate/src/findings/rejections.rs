@@ -30,19 +30,21 @@ impl Rejections {
     pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
         match note {
             Note::Observed(Observation::Batch { records, .. }) => {
-                self.0.retain(|_, rejected| {
-                    rejected.remove(cx, records);
-                    !rejected.payloads.is_empty()
-                });
+                for rejected in self.0.values_mut() {
+                    rejected.forget_resent(cx, records);
+                }
+                self.0.retain(|_, rejected| !rejected.payloads.is_empty());
             }
             Note::Observed(Observation::Rejected { client, partition, error_code, is_retriable, payloads }) => {
                 let error = ErrorCode(*error_code);
-                let client = (cx.process, *client);
+                let client_number = *client;
+                let client = (cx.process, client_number);
                 if NO_REJECTIONS.contains(&error) {
                     return None;
                 }
                 // A transaction with a rejected batch cannot commit, so its application notices.
-                if cx.lab.real_client(cx.process, client.1)?.transactional_id.is_some() {
+                let producer = cx.lab.real_client(cx.process, client_number)?;
+                if producer.transactional_id.is_some() {
                     return None;
                 }
 
@@ -89,12 +91,13 @@ impl Rejections {
 
 impl Rejected {
     /// Forgets the records that are being sent again, and withdraws them from the finding.
-    fn remove(&mut self, cx: &mut Context<'_>, records: &[ObservedRecord]) {
-        let resent: u32 = records
-            .iter()
-            .filter_map(|record| self.payloads.remove(&record.payload))
-            .sum();
-        let count = resent.min(self.finding.count);
+    fn forget_resent(&mut self, cx: &mut Context<'_>, records: &[ObservedRecord]) {
+        let mut resent = 0;
+        for record in records {
+            resent += self.payloads.remove(&record.payload).unwrap_or(0);
+        }
+
+        let count = self.finding.count.min(resent);
         if count > 0 {
             self.finding.count -= count;
             cx.withdraw(&Finding { count, ..self.finding.clone() });

@@ -91,17 +91,23 @@ impl Republished {
                     self.recent.insert(record.payload, Chain { newest: copy, ..chain });
                 }
             }
-            // A group that commits past the newest copy has ended the circulation, so its finding is withdrawn.
-            Note::OffsetCommitted { group, .. } => self.reported.retain(|payload, finding| {
-                let chain = self.recent.get(payload).or_else(|| self.older.get(payload));
-                let has_ended = finding.group.as_ref() == Some(group)
-                    && chain.is_some_and(|chain| chain.newest.is_committed_by(group, writes, reads));
-                if has_ended {
-                    cx.withdraw(finding);
-                }
-                !has_ended
-            }),
+            Note::OffsetCommitted { group, .. } => self.withdraw_ended(cx, group, writes, reads),
             _ => {}
+        }
+    }
+
+    /// Withdraws a group's findings whose newest copy it has committed, because that ends the circulation.
+    fn withdraw_ended(&mut self, cx: &mut Context<'_>, group: &str, writes: &Writes, reads: &Reads) {
+        let mut ended = Vec::new();
+        for (payload, finding) in &self.reported {
+            let Some(chain) = self.recent.get(payload).or_else(|| self.older.get(payload)) else { continue };
+            if finding.group.as_deref() == Some(group) && chain.newest.is_committed_by(group, writes, reads) {
+                ended.push(*payload);
+            }
+        }
+
+        for payload in ended {
+            self.set_finding(cx, payload, None);
         }
     }
 
@@ -148,14 +154,16 @@ impl Chain {
         writes: &Writes,
         reads: &Reads,
     ) -> Option<Finding> {
-        let previous = self.previous.replace(self.newest);
-        let rounds = std::mem::take(&mut self.rounds);
+        let copy_before_newest = self.previous.replace(self.newest);
+        // Any return without a round resets the count, unless it restores it.
+        let earlier_rounds = std::mem::take(&mut self.rounds);
 
         let fetched = self
             .newest
             .locate(writes)
             .filter(|(partition, offset)| reads.is_fetched(partition, *offset));
-        if fetched.is_none() || self.source == Source::Once(Some(copy.client.0)) {
+        let is_from_first_sender = self.source == Source::Once(Some(copy.client.0));
+        if fetched.is_none() || is_from_first_sender {
             self.source = Source::Repeating;
         }
 
@@ -164,7 +172,7 @@ impl Chain {
         // Periodic records also alternate with their fetches, but are not sent just between a fetch and its commit.
         // So with a repeating source, a round counts only if the group no longer holds the copy before the fetched one.
         let has_released_previous = |group: &&str| {
-            let previous = previous.and_then(|copy| copy.locate(writes));
+            let previous = copy_before_newest.and_then(|copy| copy.locate(writes));
             previous.is_some_and(|(partition, offset)| reads.holders(partition, offset).all(|other| other != *group))
         };
         let is_repeating = self.source == Source::Repeating;
@@ -172,14 +180,15 @@ impl Chain {
         let Some(group) = holders.find(|group| !is_repeating || has_released_previous(group)) else {
             // This is not a round. A record that was produced once keeps its count, because a periodic commit can
             // overtake the asynchronous send of its next copy.
-            self.rounds = if is_repeating { 0 } else { rounds };
+            self.rounds = if is_repeating { 0 } else { earlier_rounds };
             return None;
         };
 
         if !self.topics.contains(&partition.topic) {
             self.topics.push(partition.topic.clone());
         }
-        self.rounds = if self.topics.iter().any(|known| known == topic) { rounds.saturating_add(1) } else { 0 };
+        let has_returned = self.topics.iter().any(|known| known == topic);
+        self.rounds = if has_returned { earlier_rounds.saturating_add(1) } else { 0 };
 
         (self.rounds >= ROUNDS_MIN).then(|| Finding {
             group: Some(group.into()),

@@ -24,6 +24,27 @@ struct Block {
     deadline: Option<Instant>,
 }
 
+impl Block {
+    /// Whether the leader's last stable offset has moved, or there is no leader. This looks at the leader's log,
+    /// because a fetch session omits a partition whose offsets have not changed.
+    fn has_ended(&self, cx: &Context<'_>) -> bool {
+        let brokers = cx.lab.servers().values();
+        let leaders = brokers.filter_map(|broker| cx.led_by(*broker, &self.partition));
+        leaders.map(|leader| leader.last_stable_offset()).max() != Some(self.last_stable_offset)
+    }
+
+    fn report(&mut self, cx: &mut Context<'_>, writes: &Writes) {
+        self.deadline = None;
+        let producer = writes.writer_at(&self.partition, self.last_stable_offset);
+        cx.report(Finding {
+            group: self.group.take(),
+            partition: Some(self.partition.clone()),
+            offset: Some(self.last_stable_offset),
+            ..cx.finding(FindingKind::OpenTransaction, producer, 1)
+        });
+    }
+}
+
 impl Transactions {
     pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) {
         let Note::Observed(observation) = note else { return };
@@ -62,29 +83,17 @@ impl Transactions {
 
     /// Reports the blocks whose deadline has passed, or forgets them if their transaction has ended.
     pub fn check_blocked_readers(&mut self, cx: &mut Context<'_>, writes: &Writes) {
-        self.blocks.retain_mut(|block| {
-            let is_due = block.deadline.take_if(|deadline| *deadline <= cx.event.at).is_some();
-            if !is_due {
-                return true;
+        let mut remaining = Vec::new();
+        for mut block in std::mem::take(&mut self.blocks) {
+            if block.deadline.is_some_and(|deadline| deadline <= cx.event.at) {
+                if block.has_ended(cx) {
+                    continue;
+                }
+                block.report(cx, writes);
             }
-
-            // This looks at the leader's log, because a fetch session omits a partition whose offsets have not changed.
-            let brokers = cx.lab.servers().values();
-            let leaders = brokers.filter_map(|broker| cx.led_by(*broker, &block.partition));
-            let offset = leaders.map(|leader| leader.last_stable_offset()).max();
-            if offset != Some(block.last_stable_offset) {
-                return false;
-            }
-
-            let producer = writes.writer_at(&block.partition, block.last_stable_offset);
-            cx.report(Finding {
-                group: block.group.take(),
-                partition: Some(block.partition.clone()),
-                offset,
-                ..cx.finding(FindingKind::OpenTransaction, producer, 1)
-            });
-            true
-        });
+            remaining.push(block);
+        }
+        self.blocks = remaining;
     }
 
     pub fn forget(&mut self, topic: &str) {

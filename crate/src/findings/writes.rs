@@ -85,18 +85,24 @@ struct PartitionWrites {
     /// The positions of the batches above the high watermark, in the order of the log.
     uncommitted: VecDeque<usize>,
     /// The highest record number of each client below the high watermark.
-    newest: BTreeMap<ClientKey, i64>,
+    highest_committed_record: BTreeMap<ClientKey, i64>,
     /// The base offset and leader epoch of the last forgotten batch in the log.
-    forgotten: Option<(i64, i32)>,
+    last_forgotten: Option<(i64, i32)>,
 }
 
 impl Batch {
+    /// The process that stands for its producer's `client.id`.
+    fn process(&self) -> ProcessId {
+        let (process, _) = self.client;
+        process
+    }
+
     fn is_in_log(&self) -> bool {
         matches!(self.state, State::Appended | State::Committed)
     }
 
     fn shares_records_with(&self, other: &Batch) -> bool {
-        self.client.0 == other.client.0 && self.records.overlaps(&other.records)
+        self.process() == other.process() && self.records.overlaps(&other.records)
     }
 
     fn report(&self, cx: &mut Context<'_>, kind: FindingKind, count: i64, cause: Option<FindingCause>) {
@@ -262,14 +268,17 @@ impl Writes {
             cx.report_incomplete();
         }
 
-        self.positions.remove(&(batch.client.0, batch.id));
+        self.positions.remove(&(batch.process(), batch.id));
         if let Some(partition) = self.partitions.get_mut(&batch.partition) {
             partition.all.pop_front_if(|position| *position < self.forgotten);
-            let in_log = batch.is_in_log().then_some((batch.base_offset, batch.leader_epoch));
-            partition.forgotten = in_log.max(partition.forgotten);
+            if batch.is_in_log() {
+                partition.last_forgotten = partition
+                    .last_forgotten
+                    .max(Some((batch.base_offset, batch.leader_epoch)));
+            }
         }
 
-        let highest = self.forgotten_records.entry(batch.client.0).or_default();
+        let highest = self.forgotten_records.entry(batch.process()).or_default();
         *highest = batch.records.last()?.max(*highest);
         Some(())
     }
@@ -339,14 +348,14 @@ impl Writes {
         self.written += batch.records.count();
 
         let partition = self.partitions.get_mut(&batch.partition)?;
-        let newest = partition.newest.entry(batch.client).or_default();
-        let newest_before = *newest;
-        *newest = batch.records.last()?.max(newest_before);
+        let highest = partition.highest_committed_record.entry(batch.client).or_default();
+        let highest_before = *highest;
+        *highest = batch.records.last()?.max(highest_before);
 
         // An application sends the records of an aborted transaction again on purpose.
         if batch.is_repeated && batch.transaction.is_none() {
             // An earlier copy may be in a forgotten batch, where it cannot be found.
-            if batch.records.first() <= self.forgotten_records.get(&batch.client.0).copied() {
+            if batch.records.first() <= self.forgotten_records.get(&batch.process()).copied() {
                 cx.report_incomplete();
             }
             let first_copies = self.records_only_in(batch, |other| other.state == State::Committed);
@@ -359,7 +368,7 @@ impl Writes {
             };
             let duplicate_count = batch.records.count() - first_copies.count();
             // A record is out of order if the log already had a record with a higher number from the same client.
-            let reordered_count = first_copies.count_in(0..newest_before);
+            let reordered_count = first_copies.count_in(0..highest_before);
             batch.report(cx, FindingKind::Duplicate, duplicate_count, cause);
             batch.report(cx, FindingKind::Reordered, reordered_count, cause);
         }
@@ -379,7 +388,8 @@ impl Writes {
         let index = self.indexes_in(&attempt.partition).rfind(|index| {
             self.batches[*index].base_offset == base_offset && self.batches[*index].shares_records_with(attempt)
         })?;
-        if !std::mem::replace(&mut self.batches[index].is_acknowledged, true) {
+        if !self.batches[index].is_acknowledged {
+            self.batches[index].is_acknowledged = true;
             self.check_loss(cx, index);
         }
 
@@ -397,15 +407,16 @@ impl Writes {
         partition.leader = Some(cx.process);
         partition.leader_epoch = leader_epoch;
 
-        let is_truncated = |(offset, epoch)| {
+        let is_missing_from_leader = |(offset, epoch)| {
             offset >= leader.log.log_start_offset()
                 && leader.log.leader_epochs().epoch_for_offset(offset) != Some(epoch)
         };
-        if partition.forgotten.is_some_and(is_truncated) {
+        if partition.last_forgotten.is_some_and(is_missing_from_leader) {
             cx.report_incomplete();
         }
 
-        let was_truncated = |batch: &Batch| batch.is_in_log() && is_truncated((batch.base_offset, batch.leader_epoch));
+        let was_truncated =
+            |batch: &Batch| batch.is_in_log() && is_missing_from_leader((batch.base_offset, batch.leader_epoch));
         let truncated: Vec<usize> = self
             .indexes_in(name)
             .filter(|index| was_truncated(&self.batches[*index]))
@@ -438,7 +449,7 @@ impl Writes {
         let mut records = batch.records.clone();
         if batch.is_repeated {
             for other in &self.batches {
-                let is_sibling = other.client.0 == batch.client.0 && other.id != batch.id;
+                let is_sibling = other.process() == batch.process() && other.id != batch.id;
                 if is_sibling && other.is_repeated && counts(other) {
                     records.subtract(&other.records);
                 }

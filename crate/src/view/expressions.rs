@@ -31,8 +31,13 @@ impl Context for Observer<'_> {
             Ids::Log | Ids::Landed | Ids::FailedButLanded if self.history.is_summarized => return None,
             Ids::Log => self.ids_in_logs().collect(),
             Ids::Landed => {
-                let mut seen = BTreeSet::new();
-                self.ids_in_logs().filter(|id| seen.insert(*id)).collect()
+                let mut first_copies = Vec::new();
+                for id in self.ids_in_logs() {
+                    if seen.insert(id) {
+                        first_copies.push(id);
+                    }
+                }
+                first_copies
             }
             Ids::LandedTwice => padded(self.duplicate_ids(), self.log_totals().duplicates),
             Ids::Lost => padded(self.ids_of_sends(&|send| self.logs().is_lost(send.id)), self.log_totals().lost),
@@ -335,25 +340,26 @@ impl Observer<'_> {
         }
     }
 
-    /// The lane of an optional party. It is `Some(None)` without a party, and `None` if the party has no lane.
-    pub(crate) fn lane(&self, party: Option<&Party>) -> Option<Option<usize>> {
-        let Some(party) = party else { return Some(None) };
+    /// The lane of a party, if it has one.
+    pub(crate) fn lane_of_party(&self, party: &Party) -> Option<usize> {
         let lab = self.snapshot.lab;
         let process = match party {
             Party::Node(node) => lab.servers().get(node)?,
             client => lab.clients().get(self.client(client)?)?,
         };
-        let lane = self
-            .snapshot
+        self.snapshot
             .story
             .lanes
             .iter()
-            .position(|lane| lane.process == *process)?;
-        Some(Some(lane))
+            .position(|lane| lane.process == *process)
     }
 
     fn count_marks(&self, kind: u8, party: Option<&Party>) -> Option<Value> {
-        let lane = self.lane(party)?;
+        let lane = match party {
+            Some(party) => Some(self.lane_of_party(party)?),
+            None => None,
+        };
+
         let marks = self.snapshot.story.mark_rows.iter().filter(|mark| {
             mark.what.kind() as u8 == kind
                 && (self.history.first_event..self.snapshot.ordinal).contains(&mark.event)
@@ -365,7 +371,11 @@ impl Observer<'_> {
     /// Counts the requests or the responses of an API since t = 0. A request counts when it is sent, and a response
     /// when it arrives.
     fn count_frames(&self, kind: FrameKind, api_key: i16, party: Option<&Party>) -> Option<Value> {
-        let lane = self.lane(party)?;
+        let lane = match party {
+            Some(party) => Some(self.lane_of_party(party)?),
+            None => None,
+        };
+
         let frames = self.snapshot.story.frames.iter().filter(|frame| {
             let event = if kind == FrameKind::Request { Some(frame.event) } else { frame.delivered_in() };
             frame.api_key == api_key

@@ -104,15 +104,13 @@ impl FlowClients {
 
     /// The link to a topic, which is added if it is new.
     fn link(&mut self, topic: &str) -> &mut FlowLink {
-        let index = self
-            .links
-            .iter()
-            .position(|link| link.topic == topic)
-            .unwrap_or(self.links.len());
-        if index == self.links.len() {
-            self.links
-                .push(FlowLink { topic: topic.to_owned(), ..FlowLink::default() });
+        if let Some(index) = self.links.iter().position(|link| link.topic == topic) {
+            return &mut self.links[index];
         }
+
+        let index = self.links.len();
+        self.links
+            .push(FlowLink { topic: topic.to_owned(), ..FlowLink::default() });
         &mut self.links[index]
     }
 
@@ -227,6 +225,7 @@ fn topics(observer: &Observer<'_>, now: Instant) -> Vec<FlowTopic> {
     let mut topics = Vec::<FlowTopic>::new();
     for (name, log) in &observer.logs().partitions {
         let Some(history) = observer.history.partitions.get(name) else { continue };
+        // The partitions of one topic are consecutive, so only the last topic can be this partition's.
         let same = topics.pop_if(|last| last.name == name.topic);
         let mut topic = same.unwrap_or_else(|| FlowTopic { name: name.topic.clone(), ..FlowTopic::default() });
 

@@ -59,7 +59,7 @@ pub struct QuestionView {
 pub(crate) struct Narrator {
     presentation: Presentation,
     /// The end of the newest committed metadata when the current step's condition was last evaluated.
-    evaluated_at: Option<i64>,
+    last_evaluated_metadata_end: Option<i64>,
     steps: Vec<StepView>,
     answer: Option<usize>,
     outcome: Option<Outcome>,
@@ -77,13 +77,14 @@ impl Narrator {
             Some(Anchor::Start) => true,
             Some(Anchor::When(condition)) => {
                 // Evaluating is costly, so it is skipped if nothing that the condition reads can have changed.
-                let metadata = newest_metadata_end(snapshot);
-                if self.evaluated_at == metadata && is_unaffected_by_last_event(condition, snapshot) {
+                let metadata_end = newest_metadata_end(snapshot);
+                if self.last_evaluated_metadata_end == metadata_end && is_unaffected_by_last_event(condition, snapshot)
+                {
                     return;
                 }
 
                 let condition = condition.clone();
-                self.evaluated_at = metadata;
+                self.last_evaluated_metadata_end = metadata_end;
                 holds(&condition, &Observer::new(*snapshot))
             }
             Some(Anchor::End) | None => false,
@@ -142,7 +143,7 @@ impl Narrator {
         let mut problems = Vec::new();
         let view = self.step_view(step, &observer, &mut problems);
         self.steps.push(view);
-        self.evaluated_at = None;
+        self.last_evaluated_metadata_end = None;
 
         let number = self.steps.len();
         for problem in &problems {

@@ -40,7 +40,7 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
             focus
                 .ends
                 .iter()
-                .all(|end| observer.lane(Some(end)).flatten().is_some_and(is_end))
+                .all(|end| observer.lane_of_party(end).is_some_and(is_end))
         };
         let has_happened = (observer.history.first_event..snapshot.ordinal).contains(&frame.event);
         frame.api_key == api.0 && frame.kind == kind && has_happened && has_ends()
@@ -71,7 +71,8 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
 /// of a path, so `partitions.error_code` matches `body.responses.[0].partitions.[1].error_code`.
 fn has_path(fields: &[Field], path: &str) -> bool {
     let is_named = |field: &Field| !field.name.ends_with(']') && field.name != "tagged_fields";
-    if !fields.last().is_some_and(is_named) {
+    let Some(last) = fields.last() else { return false };
+    if !is_named(last) || !path.ends_with(last.name.as_str()) {
         return false;
     }
 

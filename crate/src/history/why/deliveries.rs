@@ -75,7 +75,7 @@ pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Optio
     }
 
     let poll = consumer.polls().into_iter().rfind(|poll| poll.client == client)?;
-    let mut commits = between(past, poll.event.id.ordinal, u64::MAX).filter_map(|event| consumer.commit(event));
+    let mut commits = between(past, poll.event.id.ordinal, u64::MAX).filter_map(|event| consumer.commit_link(event));
     let commit = commits.find(|commit| consumer.is_covered_by(commit))?;
 
     let is_commit_call = |event: &Event| {
@@ -194,7 +194,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
     }
 
     /// The link of an event that commits an offset of the partition for the group, outside a transaction or in one.
-    fn commit(&self, event: &Event) -> Option<Link> {
+    fn commit_link(&self, event: &Event) -> Option<Link> {
         event.notes().find_map(|note| match note {
             Note::OffsetCommitted { group, partition, offset, .. } if self.is_queried(group, partition) => Some(
                 self.past
@@ -226,28 +226,28 @@ impl<'b, 'a> Consumer<'b, 'a> {
         let from = first.event.id.ordinal;
         let to = second.event.id.ordinal;
         let mut links = vec![past.link(second.event, LinkEvent::Polled), past.link(first.event, LinkEvent::Polled)];
-        let last_commit = between(past, 0, to).rev().find_map(|event| self.commit(event));
+        let last_commit = between(past, 0, to).rev().find_map(|event| self.commit_link(event));
         let stop = first_stop(past, first, to);
 
-        let (fault, reason) = if let Some(seek) = self.seek(second, from) {
+        let (fault, reason) = if let Some(seek) = self.last_seek(second, from) {
             links.push(seek.clone());
             // A close or a crash before the seek is why the application had to seek.
             let fault = stop.filter(|stop| stop.event < seek.event).unwrap_or(seek);
             (fault, WhyReason::Sought)
-        } else if let Some(reset) = self.reset(from, to) {
+        } else if let Some(reset) = self.last_reset(from, to) {
             (reset, WhyReason::OffsetReset)
         } else {
             links.extend(last_commit.clone());
             let fault = stop.or_else(|| self.removal(first, to));
             let fault = fault.unwrap_or_else(|| past.link(second.event, LinkEvent::Rebalanced));
-            let reason = self.uncommitted(first, &fault, last_commit.as_ref())?;
+            let reason = self.reason_for_missing_commit(first, &fault, last_commit.as_ref())?;
             (fault, reason)
         };
         Some(Finding::new(fault, reason, links))
     }
 
     /// The last seek in the partition from event `from` to a poll, by the process that made that poll.
-    fn seek(&self, poll: Delivery<'_>, from: u64) -> Option<Link> {
+    fn last_seek(&self, poll: Delivery<'_>, from: u64) -> Option<Link> {
         let events =
             between(self.past, from, poll.event.id.ordinal).filter(|event| event.process() == Some(poll.process));
         let mut since_start = events
@@ -263,7 +263,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
 
     /// The last event from `from` to `to` that moved the committed offset from beyond the record back to or before it,
     /// or deleted it.
-    fn reset(&self, from: u64, to: u64) -> Option<Link> {
+    fn last_reset(&self, from: u64, to: u64) -> Option<Link> {
         let mut is_beyond = false;
         let mut reset = None;
         for event in between(self.past, from, to) {
@@ -318,11 +318,17 @@ impl<'b, 'a> Consumer<'b, 'a> {
     }
 
     /// Why the group's committed offset was not beyond the record when the fault happened. Returns `None` if it was.
-    fn uncommitted(&self, poll: Delivery<'_>, fault: &Link, last_commit: Option<&Link>) -> Option<WhyReason> {
+    fn reason_for_missing_commit(
+        &self,
+        poll: Delivery<'_>,
+        fault: &Link,
+        last_commit: Option<&Link>,
+    ) -> Option<WhyReason> {
         let past = self.past;
         let from = poll.event.id.ordinal;
         let joined = self.membership(poll.client, from).map(|(group, _)| group);
-        if self.group.is_none() || joined.is_some_and(|joined| Some(joined) != self.group.as_deref()) {
+        let was_in_other_group = joined.is_some_and(|joined| Some(joined) != self.group.as_deref());
+        if self.group.is_none() || was_in_other_group {
             return Some(WhyReason::NoCommittedOffset);
         }
 
@@ -338,6 +344,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
             return None;
         }
 
+        // A consumer leaves its group if it has not polled for `max.poll.interval.ms`.
         let is_poll = |event: &&Event| {
             let polled = |effect: &EffectKind| matches!(effect, EffectKind::Reply(_, Reply::Polled { .. }));
             event.process() == Some(poll.process) && event.effects().iter().any(|effect| polled(&effect.kind))

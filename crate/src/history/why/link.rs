@@ -1,4 +1,4 @@
-//! The links of a chain of causes. The page has a text for each variant.
+//! The links of a chain of causes. A link is one step of an explanation. The page has a text for each variant.
 
 use serde::Serialize;
 

@@ -139,12 +139,8 @@ fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
     let page_end = entries_end.min(header_size + (first_index + PAGE_ENTRIES) * size);
 
     // If the file ends inside an entry, the bytes of that incomplete entry are shown on the last page.
-    let incomplete_size = file
-        .bytes
-        .len()
-        .checked_sub(page_end)
-        .filter(|rest| *rest < size)
-        .unwrap_or(0);
+    let bytes_after_page = file.bytes.len().saturating_sub(page_end);
+    let incomplete_size = if bytes_after_page < size { bytes_after_page } else { 0 };
     let mut part = FilePart::new(file, start, page_end + incomplete_size - start, entries_end.min(file.bytes.len()));
     if first_index == 0 {
         part.push_integers(layout.header, 0, 0);

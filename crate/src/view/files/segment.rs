@@ -142,10 +142,14 @@ impl<'a> Iterator for Scan<'a> {
 
     fn next(&mut self) -> Option<Self::Item> {
         let position = self.position;
-        let batch = self.read().unwrap_or_else(|kind| {
-            self.damage = Some(Damage { position, kind });
-            None
-        })?;
+        let batch = match self.read() {
+            Ok(batch) => batch?,
+            Err(kind) => {
+                self.damage = Some(Damage { position, kind });
+                return None;
+            }
+        };
+
         self.position += batch.bytes().len();
         Some((position, batch))
     }
@@ -165,7 +169,8 @@ impl Directory {
         let length = length.get();
         let mut scan = file.scan(0);
         let positions: Vec<usize> = scan.by_ref().map(|(position, _)| position).collect();
-        let skipped = if position < scan.position {
+        let is_within_batches = position < scan.position;
+        let skipped = if is_within_batches {
             let holder = positions
                 .partition_point(|start| *start <= position)
                 .saturating_sub(1);

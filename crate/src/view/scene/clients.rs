@@ -147,7 +147,7 @@ impl Card<'_, '_> {
     /// A card with the lists and counts from the client's history. The caller fills in the other fields.
     pub fn records(&self, name: &str, kind: ClientKind) -> ClientView {
         let Card { observer, sender, history, is_drawn, .. } = *self;
-        let sends = |states: &[SendState], older| {
+        let send_list = |states: &[SendState], older| {
             let is_listed =
                 |send: &Send| send.sender == Some(sender) && states.contains(&send.state) && is_drawn(&send.topic);
             sends(observer, &is_listed, self.limits(older))
@@ -174,10 +174,10 @@ impl Card<'_, '_> {
             transactional_id: None,
             producer_id_and_epoch: None,
             read_committed: false,
-            buffered: sends(&[SendState::Buffered], |_| 0),
-            in_flight: sends(&[SendState::InFlight], |_| 0),
-            acknowledged: sends(&[SendState::Acknowledged], |older| older.acknowledged),
-            failed: sends(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
+            buffered: send_list(&[SendState::Buffered], |_| 0),
+            in_flight: send_list(&[SendState::InFlight], |_| 0),
+            acknowledged: send_list(&[SendState::Acknowledged], |older| older.acknowledged),
+            failed: send_list(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
             received: received(observer, sender, polled.collect(), self.limits(|older| older.received)),
             processed: None,
             threads: Vec::new(),
@@ -394,7 +394,7 @@ pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response:
 
     let has_arrived = |frame: &FrameRow| frame.delivered_in().is_some_and(|event| event < ordinal);
     // For each API key, the event that sent the latest frame that shows a success.
-    let mut succeeded = BTreeMap::new();
+    let mut last_success_by_api = BTreeMap::new();
     let mut affected: Vec<&FrameRow> = Vec::new();
     for frame in frames {
         if !has_arrived(frame) {
@@ -403,14 +403,20 @@ pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response:
                 affected.push(frame);
             }
         } else if frame.to == lane || expects_no_response {
-            succeeded.insert(frame.api_key, frame.event);
+            last_success_by_api.insert(frame.api_key, frame.event);
         }
     }
 
     affected.into_iter().rev().find_map(|frame| {
         let fault = match frame.ended.filter(|ended| *ended < ordinal) {
             None => NetworkFault::Held,
-            Some(lost) if succeeded.get(&frame.api_key).is_some_and(|sent| *sent > lost) => return None,
+            Some(lost)
+                if last_success_by_api
+                    .get(&frame.api_key)
+                    .is_some_and(|sent| *sent > lost) =>
+            {
+                return None;
+            }
             Some(_) => NetworkFault::Lost,
         };
         Some(NetworkView { fault, api: ApiKey(frame.api_key).name(), response: frame.kind == FrameKind::Response })

@@ -76,7 +76,9 @@ pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<R
 
     let mut cells = BTreeSet::new();
     for position in candidates.filter(|position| allowed.contains(position)) {
-        if cells.insert(position) && ranges(&all, &cells).len() > width {
+        cells.insert(position);
+        let fits = ranges(&all, &cells).len() <= width;
+        if !fits {
             cells.remove(&position);
         }
     }

@@ -75,8 +75,12 @@ fn path(observer: &Observer<'_>, client: usize, send: &Send) -> Option<KeyPath> 
         .program_of(&lab.experiment().clients.get(client)?.name);
 
     let mut partition = send.partition.clone()?;
-    let rule = match script.and_then(|script| script.partitioner.as_ref()?.rule_for(Some(key))) {
-        _ if send.has_partition => KeyRule::Program,
+    let script_rule = script.and_then(|script| script.partitioner.as_ref()?.rule_for(Some(key)));
+    if send.has_partition {
+        return Some(KeyPath { key: display_text(key), rule: KeyRule::Program, partition });
+    }
+
+    let rule = match script_rule {
         Some((_, To::Partition(_))) => KeyRule::Fixed,
         Some((_, To::Hash(partitions))) => KeyRule::HashOver { partitions: partitions.clone() },
         None if producer.config.round_robin => KeyRule::RoundRobin,

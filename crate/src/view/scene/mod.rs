@@ -149,14 +149,20 @@ impl Observer<'_> {
             .clients
             .iter()
             .filter_map(|name| clients.iter().position(|client| client.name == *name));
-        let others = clients.iter().enumerate().filter(|(index, client)| {
-            let is_shown = self.snapshot.is_live() || presentation.clients.contains(programs.declared_name(*index));
-            is_shown && client.kind != ClientKind::Admin && !presentation.clients.contains(&client.name)
-        });
-        let others = others
-            .map(|(index, _)| index)
-            .filter(|client| !self.is_replaced(*client));
-        listed.chain(others).collect()
+        let mut drawn: Vec<usize> = listed.collect();
+
+        for (index, client) in clients.iter().enumerate() {
+            let is_listed = presentation.clients.contains(&client.name);
+            if is_listed || client.kind == ClientKind::Admin {
+                continue;
+            }
+
+            let is_wanted = self.snapshot.is_live() || presentation.clients.contains(programs.declared_name(index));
+            if is_wanted && !self.is_replaced(index) {
+                drawn.push(index);
+            }
+        }
+        drawn
     }
 
     /// Whether this is an additional client of a Java program that has ended, and after which the program has created
