@@ -31,6 +31,7 @@ impl Context for Observer<'_> {
             Ids::Log | Ids::Landed | Ids::FailedButLanded if self.history.is_summarized => return None,
             Ids::Log => self.ids_in_logs().collect(),
             Ids::Landed => {
+                let mut seen = BTreeSet::new();
                 let mut first_copies = Vec::new();
                 for id in self.ids_in_logs() {
                     if seen.insert(id) {
