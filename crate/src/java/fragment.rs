@@ -10,6 +10,8 @@ use crate::sorting::SharedSort;
 
 const INDENT: &str = "    ";
 const OVERRIDE: &str = "@Override";
+/// The indentation of a fragment's statements, which are inside the supplied class and its method.
+const STATEMENT_DEPTH: usize = 2;
 
 /// What a fragment may use without declaring it.
 #[derive(Debug, Clone, Default)]
@@ -58,36 +60,36 @@ impl Listing<'_> {
     pub fn complete(&self, context: &Context) -> Completed {
         let outline = self.outline;
         let class = self.file_class(context);
-        let mut file = Completed::default();
-        file.file.name = format!("{class}.java");
+        let mut completed = Completed::default();
+        completed.file.name = format!("{class}.java");
 
         let declares_package = outline.parts.iter().any(|part| part.kind == PartKind::Package);
         let missing_package = if declares_package { None } else { outline.package.as_ref() };
         let lacks_imports = context.is_fragment || outline.lacks_imports();
         if self.is_used_verbatim() && !lacks_imports && missing_package.is_none() {
-            file.file.text.clone_from(&self.source.text);
-            return file;
+            completed.file.text.clone_from(&self.source.text);
+            return completed;
         }
 
         if let Some(package) = missing_package {
-            file.add(0, &format!("package {package};"));
+            completed.add(0, &format!("package {package};"));
         }
-        self.copy(&mut file, 0, |part| part.kind == PartKind::Package);
-        self.copy(&mut file, 0, |part| part.kind == PartKind::Import);
+        self.copy_top_level(&mut completed, |part| part.kind == PartKind::Package);
+        self.copy_top_level(&mut completed, |part| part.kind == PartKind::Import);
 
         if lacks_imports {
             let supplied = context.members.iter().flat_map(|member| words(member));
             let names = outline.mentioned.iter().copied().chain(supplied).collect();
-            file.add(0, self.imports(names, &context.preferred).trim_end());
+            completed.add(0, self.imports(names, &context.preferred).trim_end());
         }
 
-        file.separate();
+        completed.separate();
         if context.is_fragment {
-            self.add_class(&mut file, &class, context);
+            self.add_class(&mut completed, &class, context);
         } else {
-            self.copy(&mut file, 0, |part| part.class().is_some());
+            self.copy_top_level(&mut completed, |part| part.class().is_some());
         }
-        file
+        completed
     }
 
     /// The class after which the file is named.
@@ -199,9 +201,11 @@ impl Listing<'_> {
             if context.has_arguments {
                 file.add(2, &format!("{name}.args = args;"));
             }
-            match context.resources.join("; ") {
-                resources if resources.is_empty() => file.add(2, &format!("new {name}().runFragment();")),
-                resources => file.add(2, &format!("try ({resources}) {{\n{INDENT}new {name}().runFragment();\n}}")),
+            if context.resources.is_empty() {
+                file.add(2, &format!("new {name}().runFragment();"));
+            } else {
+                let resources = context.resources.join("; ");
+                file.add(2, &format!("try ({resources}) {{\n{INDENT}new {name}().runFragment();\n}}"));
             }
             file.add(1, "}");
         }
@@ -211,15 +215,13 @@ impl Listing<'_> {
     /// Writes the statements, and then a call of the listing's own `main` if it has one, so that set-up precedes it.
     fn add_statements(&self, file: &mut Completed, context: &Context) {
         let parts = &self.outline.parts;
-        // The statements are inside the class and its method.
-        let mut depth = 2;
+        let mut depth = STATEMENT_DEPTH;
         // The extra last index is for the code that is inserted after all parts.
         for index in 0..=parts.len() {
-            for (_, inserted) in context
-                .inserted
-                .iter()
-                .filter(|(before, _)| parts.len().min(*before) == index)
-            {
+            for (before, inserted) in &context.inserted {
+                if parts.len().min(*before) != index {
+                    continue;
+                }
                 match inserted {
                     Inserted::Statements(code) => file.add(depth, code),
                     Inserted::Resource(declaration) => {
@@ -228,6 +230,7 @@ impl Listing<'_> {
                     }
                 }
             }
+
             if let Some(part) = parts.get(index)
                 && part.is_statement()
             {
@@ -241,15 +244,15 @@ impl Listing<'_> {
         }
 
         // Each resource has opened a `try`.
-        for depth in (2..depth).rev() {
+        for depth in (STATEMENT_DEPTH..depth).rev() {
             file.add(depth, "}");
         }
     }
 
-    /// Appends the wanted parts of the listing to `file`, indented by `depth`.
-    fn copy(&self, file: &mut Completed, depth: usize, is_wanted: fn(&Part<'_>) -> bool) {
+    /// Appends the wanted parts of the listing to `file`, without indentation.
+    fn copy_top_level(&self, file: &mut Completed, is_wanted: fn(&Part<'_>) -> bool) {
         for part in self.outline.parts.iter().filter(|part| is_wanted(part)) {
-            file.copy(depth, part);
+            file.copy(0, part);
         }
     }
 }
@@ -324,11 +327,11 @@ impl Completed {
     /// Appends supplied lines. In errors, each has the number of the last listing line before it.
     fn add(&mut self, depth: usize, lines: &str) {
         for text in lines.split_inclusive('\n').map(str::trim_end) {
-            self.origins
-                .push(LineOrigin { line: self.origins.last().map_or(1, |last| last.line), shift: None });
-            self.file
-                .text
-                .extend([&INDENT.repeat(if text.is_empty() { 0 } else { depth }), text, "\n"]);
+            let line = self.origins.last().map_or(1, |last| last.line);
+            self.origins.push(LineOrigin { line, shift: None });
+
+            let indent = INDENT.repeat(if text.is_empty() { 0 } else { depth });
+            self.file.text.extend([&indent, text, "\n"]);
         }
     }
 

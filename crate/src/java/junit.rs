@@ -5,12 +5,12 @@ use super::syntax::Outline;
 use crate::message::{Message, message};
 
 /// The annotations with which JUnit 4 and 5 skip a class or a method.
-const SKIPPED: &str = "Ignore Disabled";
+const SKIPPED: &[&str] = &["Ignore", "Disabled"];
 
 /// The statements that run every test, or `None` if there is no test. They throw if any test has failed.
 pub(crate) fn test_statements(classes: &[DeclaredClass]) -> Option<String> {
     let mut code = String::new();
-    for class in classes.iter().filter(|class| !methods(class, "Test").is_empty()) {
+    for class in classes.iter().filter(|class| !methods(class, &["Test"]).is_empty()) {
         code += &class_statements(class);
     }
     if code.is_empty() {
@@ -34,12 +34,12 @@ fn class_statements(class: &DeclaredClass) -> String {
     }
 
     // Set-up runs from the superclass down, and tear-down in the reverse order.
-    let reversed = |annotations| Vec::from_iter(methods(class, annotations).into_iter().rev());
-    let before = calls("        testInstance", &methods(class, "Before BeforeEach"));
-    let after = calls("        testInstance", &reversed("After AfterEach"));
+    let reversed = |annotations: &[&str]| Vec::from_iter(methods(class, annotations).into_iter().rev());
+    let before = calls("        testInstance", &methods(class, &["Before", "BeforeEach"]));
+    let after = calls("        testInstance", &reversed(&["After", "AfterEach"]));
 
-    let mut code = calls(name, &methods(class, "BeforeClass BeforeAll"));
-    for test in methods(class, "Test") {
+    let mut code = calls(name, &methods(class, &["BeforeClass", "BeforeAll"]));
+    for test in methods(class, &["Test"]) {
         if methods(class, SKIPPED).contains(&test) {
             code += &format!("System.out.println(\"{test} skipped\");\n");
             continue;
@@ -61,7 +61,7 @@ fn class_statements(class: &DeclaredClass) -> String {
 "#
         );
     }
-    code + &calls(name, &reversed("AfterClass AfterAll"))
+    code + &calls(name, &reversed(&["AfterClass", "AfterAll"]))
 }
 
 /// A line for each method, which calls it on `receiver`.
@@ -83,8 +83,8 @@ pub(crate) fn test_refusal(outline: &Outline<'_>) -> Option<Message> {
     }
 }
 
-/// The methods of a class that have one of these annotations, which are separated by spaces.
-fn methods<'a>(class: &'a DeclaredClass, annotations: &str) -> Vec<&'a str> {
+/// The methods of a class that have one of these annotations.
+fn methods<'a>(class: &'a DeclaredClass, annotations: &[&str]) -> Vec<&'a str> {
     class
         .annotated
         .iter()
@@ -93,9 +93,8 @@ fn methods<'a>(class: &'a DeclaredClass, annotations: &str) -> Vec<&'a str> {
         .collect()
 }
 
-fn is_one_of(annotation: &str, names: &str) -> bool {
-    annotation.starts_with("org.junit.")
-        && names
-            .split(' ')
-            .any(|name| annotation.rsplit('.').next() == Some(name))
+/// Whether a qualified annotation is JUnit's, and has one of these simple names.
+fn is_one_of(annotation: &str, simple_names: &[&str]) -> bool {
+    let simple_name = annotation.rsplit('.').next().unwrap_or_default();
+    annotation.starts_with("org.junit.") && simple_names.contains(&simple_name)
 }

@@ -109,7 +109,9 @@ impl Verifier<'_> {
 
     /// Checks that all uses of a selector have the same number of parameters, which includes the receiver.
     fn check_selector(&mut self, selector: u32, parameters: u16) -> Verified {
-        require(parameters > 0 && *self.arities.entry(selector).or_insert(parameters) == parameters, Defect::WrongArity)
+        require(parameters > 0, Defect::WrongArity)?;
+        let first_seen = *self.arities.entry(selector).or_insert(parameters);
+        require(first_seen == parameters, Defect::WrongArity)
     }
 
     fn check_class(&mut self, class: &Class) -> Verified {
@@ -124,11 +126,10 @@ impl Verifier<'_> {
             self.check_selector(*selector, self.function(*function)?.parameters)?;
         }
 
-        class
-            .initializer
-            .into_iter()
-            .chain(class.factory)
-            .try_for_each(|function| self.check_arity(function, 0))
+        for function in [class.initializer, class.factory].into_iter().flatten() {
+            self.check_arity(function, 0)?;
+        }
+        Ok(())
     }
 
     fn check_header(&self, function: &Function) -> Verified {

@@ -1,6 +1,7 @@
 //! The faults that kill a Java program, and may restart it. The runner applies them itself, right after the program
 //! step that makes one due, so that they affect the same line in every run mode.
 
+use super::process::AfterBoot;
 use super::recorder::Recorder;
 use super::{Order, Programs};
 use crate::experiment::{Experiment, FaultKind, Until, When};
@@ -15,9 +16,18 @@ enum Phase {
     DownSince(Instant),
 }
 
-/// The faults that are not over yet, each with its index in the experiment and its phase.
+/// A fault that is not over yet.
+#[derive(Debug, Clone)]
+struct PendingFault {
+    /// The fault's index in the experiment.
+    index: usize,
+    phase: Phase,
+}
+
 #[derive(Debug, Clone, Default)]
-pub(super) struct ClientFaults(Vec<(usize, Phase)>);
+pub(super) struct ClientFaults {
+    pending: Vec<PendingFault>,
+}
 
 /// What a fault does to its program when it is due.
 #[derive(Clone, Copy, PartialEq)]
@@ -28,30 +38,31 @@ enum Step {
 
 impl ClientFaults {
     pub fn new(experiment: &Experiment, begun: Instant) -> ClientFaults {
-        let mut phases = Vec::new();
+        let mut pending = Vec::new();
         for (index, fault) in experiment.faults.iter().enumerate() {
             let FaultKind::KillClient { delay, .. } = &fault.what else { continue };
-            match &fault.begins {
-                When::At(at) => phases.push((index, Phase::KillsAt(begun + *at + *delay))),
-                When::Once(_) => phases.push((index, Phase::Waiting)),
-            }
+            let phase = match &fault.begins {
+                When::At(at) => Phase::KillsAt(begun + *at + *delay),
+                When::Once(_) => Phase::Waiting,
+            };
+            pending.push(PendingFault { index, phase });
         }
-        ClientFaults(phases)
+        ClientFaults { pending }
     }
 
     pub fn next_timeout(&self, experiment: &Experiment) -> Option<Instant> {
-        let timeout = |&(index, phase): &(usize, Phase)| match (phase, experiment.faults[index].what.ends()) {
+        let timeout = |fault: &PendingFault| match (fault.phase, experiment.faults[fault.index].what.ends()) {
             (Phase::KillsAt(at), _) => Some(at),
             (Phase::DownSince(at), Some(Until::After(after))) => Some(at + *after),
             _ => None,
         };
-        self.0.iter().filter_map(timeout).min()
+        self.pending.iter().filter_map(timeout).min()
     }
 
     /// Advances the first fault that is due. Returns its index, and the step that the caller must apply.
     fn take_due(&mut self, now: Instant, experiment: &Experiment, recorder: &Recorder) -> Option<(usize, Step)> {
-        for position in 0..self.0.len() {
-            let (index, phase) = &mut self.0[position];
+        for position in 0..self.pending.len() {
+            let PendingFault { index, phase } = &mut self.pending[position];
             let index = *index;
             let fault = &experiment.faults[index];
             let FaultKind::KillClient { delay, restart, .. } = &fault.what else { continue };
@@ -73,7 +84,7 @@ impl ClientFaults {
             *phase = Phase::DownSince(now);
             let is_over = step == Step::Restart || restart.is_none();
             if is_over {
-                self.0.remove(position);
+                self.pending.remove(position);
             }
             return Some((index, step));
         }
@@ -89,16 +100,15 @@ impl Programs {
             let will_restart = restart.is_some();
             let Some(owner) = self.experiment.clients.iter().position(|known| known.name == *client) else { continue };
 
-            let runs_program = true;
             if step == Step::Kill {
                 self.kill(owner, out);
                 self.recorder.fault_began(now, index);
                 if will_restart {
                     // Mark the process as starting, so that it does not count as ended while it is down.
-                    self.processes[owner].begin_after_boot(runs_program);
+                    self.processes[owner].begin_after_boot(AfterBoot::RunProgram);
                 }
             } else if !self.processes[owner].is_running() {
-                self.processes[owner].begin(runs_program);
+                self.processes[owner].begin_program();
             }
         }
     }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::client_faults::ClientFaults;
 use super::direct::{Completion, DirectControl};
-use super::process::Process;
+use super::process::{AfterBoot, Process};
 use super::{Order, Programs, client_name};
 use crate::experiment::{ClientCommand, Experiment, JavaFault, Stream, Topic, TransactionControl};
 use crate::message::Message;
@@ -189,7 +189,7 @@ impl Programs {
         match command {
             ClientCommand::Close => {
                 // A Java program gets Ctrl-C. A script cannot handle that, so the runner closes its clients for it.
-                let is_interrupted = match self.enter(now, owner, out) {
+                let is_interrupted = match self.program_with_context(now, owner, out) {
                     Some((program, mut cx)) => program.interrupt(&mut cx),
                     None => false,
                 };
@@ -229,18 +229,19 @@ impl Programs {
     fn start(&mut self, owner: usize, action: usize, out: &mut Vec<Order>) {
         // A Java program creates its own clients, so there is no client to boot first.
         if self.is_started_by_program(owner) {
-            let runs_program = true;
-            self.processes[owner].begin(runs_program);
+            self.processes[owner].begin_program();
             return;
         }
 
         // Only a consumer's program runs again after it has ended.
         let client = &self.experiment.clients[owner];
-        let reruns = client.kind.is_consumer() || !self.measures().ended.contains_key(&client.name);
+        let may_rerun = client.kind.is_consumer() || !self.measures().ended.contains_key(&client.name);
+        let has_program = self.programs[owner].is_some();
+        let after_boot = if has_program && may_rerun { AfterBoot::RunProgram } else { AfterBoot::StayIdle };
 
         self.processes.start(owner, out);
         self.processes[owner].direct.set_started_by(action);
-        self.processes[owner].begin_after_boot(reruns && self.programs[owner].is_some());
+        self.processes[owner].begin_after_boot(after_boot);
     }
 
     // --- running ---

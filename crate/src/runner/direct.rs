@@ -43,10 +43,10 @@ impl Actions {
 /// The reader's control of one client.
 #[derive(Debug, Clone, Default)]
 pub(super) struct DirectControl {
-    /// The calls that have not returned yet, each with its action.
-    queue: VecDeque<(usize, Command)>,
+    /// The calls that have not returned yet.
+    queue: VecDeque<QueuedCall>,
     /// The call at the front of the queue, once it has been made.
-    current: Option<CallId>,
+    current_call: Option<CallId>,
     /// The action of each single send whose callback has not fired.
     sends: BTreeMap<CallId, usize>,
     /// The stream of records that the reader has started, with its action.
@@ -59,7 +59,14 @@ pub(super) struct DirectControl {
     started_by: Option<usize>,
     /// Whether the client had a `transactional.id` when it last started.
     is_transactional: bool,
-    process: ProcessStatus,
+    status: ClientStatus,
+}
+
+/// A call that the reader has requested.
+#[derive(Debug, Clone)]
+struct QueuedCall {
+    action: usize,
+    command: Command,
 }
 
 /// A reply that has an effect beyond the client's queue.
@@ -75,7 +82,7 @@ pub(super) enum Completion<'a> {
 
 /// The client's state after the calls so far, including the program's.
 #[derive(Debug, Clone, Copy, Default)]
-struct ProcessStatus {
+struct ClientStatus {
     /// The `Restart` call, until the client has booted.
     starting: Option<CallId>,
     is_closed: bool,
@@ -85,8 +92,8 @@ struct ProcessStatus {
     is_in_transaction: bool,
 }
 
-impl ProcessStatus {
-    fn after(mut self, command: &Command) -> ProcessStatus {
+impl ClientStatus {
+    fn after(mut self, command: &Command) -> ClientStatus {
         match command {
             Command::Close { .. } => self.is_closed = true,
             Command::Transaction(TransactionCommand::Init) => self.has_initialized_transactions = true,
@@ -105,25 +112,26 @@ impl DirectControl {
     pub fn observe(&mut self, call: CallId, command: &Command) {
         match command {
             Command::Crash => {
-                self.current = None;
+                self.current_call = None;
                 self.close_request = None;
-                self.process = ProcessStatus::default();
+                self.status = ClientStatus::default();
                 self.queue.clear();
                 self.sends.clear();
             }
-            Command::Restart => self.process.starting = Some(call),
+            Command::Restart => self.status.starting = Some(call),
             Command::Close { .. } => {
-                self.process = ProcessStatus { closing: Some(call), ..self.process.after(command) }
+                self.status = self.status.after(command);
+                self.status.closing = Some(call);
             }
-            command => self.process = self.process.after(command),
+            command => self.status = self.status.after(command),
         }
     }
 
     /// The status once the queued calls have been made.
-    fn intended(&self) -> ProcessStatus {
+    fn status_after_queue(&self) -> ClientStatus {
         self.queue
             .iter()
-            .fold(self.process, |status, (_, command)| status.after(command))
+            .fold(self.status, |status, queued| status.after(&queued.command))
     }
 
     // --- starting and closing ---
@@ -149,15 +157,15 @@ impl DirectControl {
     }
 
     pub fn will_be_closed(&self) -> bool {
-        self.intended().is_closed
+        self.status_after_queue().is_closed
     }
 
     pub fn is_closed(&self) -> bool {
-        self.process.is_closed
+        self.status.is_closed
     }
 
     pub fn has_finished_closing(&self) -> bool {
-        self.process.is_closed && self.process.closing.is_none()
+        self.status.is_closed && self.status.closing.is_none()
     }
 
     // --- transactions ---
@@ -171,11 +179,11 @@ impl DirectControl {
     }
 
     pub fn is_in_transaction(&self) -> bool {
-        self.intended().is_in_transaction
+        self.status_after_queue().is_in_transaction
     }
 
     pub fn transact(&mut self, action: usize, control: TransactionControl) {
-        if !self.intended().has_initialized_transactions {
+        if !self.status_after_queue().has_initialized_transactions {
             self.enqueue(action, Command::Transaction(TransactionCommand::Init));
         }
 
@@ -225,19 +233,19 @@ impl DirectControl {
             return false;
         }
 
-        self.queue
-            .push_back((*action, Command::Send(streaming.next_record())));
+        let command = Command::Send(streaming.next_record());
+        self.queue.push_back(QueuedCall { action: *action, command });
         true
     }
 
     // --- calls ---
 
     pub fn enqueue(&mut self, action: usize, command: Command) {
-        self.queue.push_back((action, command));
+        self.queue.push_back(QueuedCall { action, command });
     }
 
     pub fn pending_topics(&self) -> impl Iterator<Item = &NewTopic> {
-        self.queue.iter().flat_map(|(_, command)| match command {
+        self.queue.iter().flat_map(|queued| match &queued.command {
             Command::Admin(AdminCommand::CreateTopics { topics }) => topics.as_slice(),
             _ => &[],
         })
@@ -247,29 +255,30 @@ impl DirectControl {
     pub fn pending_admin_action(&self) -> Option<usize> {
         self.queue
             .iter()
-            .rfind(|(_, command)| matches!(command, Command::Admin(_)))
-            .map(|(action, _)| *action)
+            .rfind(|queued| matches!(queued.command, Command::Admin(_)))
+            .map(|queued| queued.action)
     }
 
     /// The queued command to give to the client next. `None` while the client boots or is in a call.
     pub fn next_command(&self) -> Option<Command> {
-        let (_, command) = self.queue.front()?;
-        let is_busy = self.current.is_some() || self.process.starting.is_some();
-        if is_busy { None } else { Some(command.clone()) }
+        let queued = self.queue.front()?;
+        let is_busy = self.current_call.is_some() || self.status.starting.is_some();
+        if is_busy { None } else { Some(queued.command.clone()) }
     }
 
     /// Records that the client was given [`DirectControl::next_command`] as `call`. `is_streamed` says that the command
     /// sends a record of the stream, whose callback is not tracked.
     pub fn on_called(&mut self, call: CallId, is_streamed: bool) {
-        self.current = Some(call);
-        if !is_streamed && let Some((action, Command::Send(_))) = self.queue.front() {
+        self.current_call = Some(call);
+        if !is_streamed && let Some(QueuedCall { action, command: Command::Send(_) }) = self.queue.front() {
             self.sends.insert(call, *action);
         }
     }
 
     /// Handles a reply of the client, and returns what the caller must do about it.
     pub fn reply<'a>(&mut self, call: CallId, reply: &'a Reply) -> Option<Completion<'a>> {
-        if self.process.starting.take_if(|starting| *starting == call).is_some() {
+        if self.status.starting == Some(call) {
+            self.status.starting = None;
             return Some(Completion::Booted);
         }
 
@@ -279,30 +288,44 @@ impl DirectControl {
             _ => None,
         };
 
-        if self.process.closing == Some(call) {
-            self.process.closing = None;
+        if self.status.closing == Some(call) {
+            self.status.closing = None;
         }
 
         // A send gets `Returned` first and its result later, so it keeps its action until then.
-        let mut action = if matches!(reply, Reply::Returned) { None } else { self.sends.remove(&call) };
+        let send_action = if matches!(reply, Reply::Returned) { None } else { self.sends.remove(&call) };
+        let ended_call = self.end_call(call);
 
-        let ends_current_call = self.current.take_if(|current| *current == call).is_some();
-        if ends_current_call && let Some((queued_action, command)) = self.queue.pop_front() {
-            action = Some(queued_action);
-            match (command, error) {
-                (Command::Transaction(TransactionCommand::Init), Some(_)) => {
-                    self.process.has_initialized_transactions = false;
-                }
-                // After a failed `Begin` no transaction is open. After a failed commit or abort it is still open.
-                (Command::Transaction(command), Some(_)) => {
-                    self.process.is_in_transaction = command != TransactionCommand::Begin;
-                }
-                (Command::Admin(command), None) => return Some(Completion::Admin(command)),
-                _ => {}
+        // An error is reported only if it belongs to a call or a send that the reader has made.
+        match (ended_call, error) {
+            (Some(QueuedCall { action, command }), Some(exception)) => {
+                self.undo_transaction_status(command);
+                Some(Completion::Failed { action, exception })
             }
+            (None, Some(exception)) => send_action.map(|action| Completion::Failed { action, exception }),
+            (Some(QueuedCall { command: Command::Admin(command), .. }), None) => Some(Completion::Admin(command)),
+            (_, None) => None,
+        }
+    }
+
+    /// If `call` is the current call, removes it from the queue and returns it.
+    fn end_call(&mut self, call: CallId) -> Option<QueuedCall> {
+        if self.current_call != Some(call) {
+            return None;
         }
 
-        // The reply is reported only if it is an error, and belongs to a call that the reader has made.
-        Some(Completion::Failed { action: action?, exception: error? })
+        self.current_call = None;
+        self.queue.pop_front()
+    }
+
+    /// Corrects the status after a command has failed. [`DirectControl::observe`] has assumed that it would succeed.
+    fn undo_transaction_status(&mut self, failed: Command) {
+        match failed {
+            Command::Transaction(TransactionCommand::Init) => self.status.has_initialized_transactions = false,
+            Command::Transaction(TransactionCommand::Begin) => self.status.is_in_transaction = false,
+            // After a failed commit or abort, the transaction is still open.
+            Command::Transaction(_) => self.status.is_in_transaction = true,
+            _ => {}
+        }
     }
 }

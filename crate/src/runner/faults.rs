@@ -35,18 +35,25 @@ pub(super) struct RunState<'a> {
     pub ids: ProcessIds<'a>,
 }
 
+/// The simulator's faults that start and end one fault of the experiment.
+struct ResolvedFault {
+    start: sim::Fault,
+    end: Option<sim::Fault>,
+}
+
 impl RunState<'_> {
-    /// The simulator's faults that start and end the experiment's fault with this index. `None` if its selector is an
-    /// expression and there is no `target` yet.
-    fn resolve(self, index: usize, target: Option<i32>) -> Option<(sim::Fault, Option<sim::Fault>)> {
+    /// Resolves the experiment's fault with this index. `None` if its selector is an expression and there is no
+    /// `target` yet.
+    fn resolve(self, index: usize, target: Option<i32>) -> Option<ResolvedFault> {
         let node = |selector: &NodeSelector| match selector {
             NodeSelector::Node(node) => self.ids.servers.get(node).copied(),
             NodeSelector::Told(_) => self.ids.servers.get(&target?).copied(),
         };
         let fault = self.experiment.faults.get(index)?;
-        fault
+        let (start, end) = fault
             .what
-            .start_and_end(node, |party| self.ids.of(party, self.experiment))
+            .start_and_end(node, |party| self.ids.of(party, self.experiment))?;
+        Some(ResolvedFault { start, end })
     }
 }
 
@@ -135,7 +142,7 @@ impl FaultSchedule {
             match transition {
                 FaultTransition::Begins => steps.extend(self.start(index, now, run)),
                 FaultTransition::Ends => {
-                    if let Some((_, Some(end))) = run.resolve(index, self.target(index)) {
+                    if let Some(ResolvedFault { end: Some(end), .. }) = run.resolve(index, self.target(index)) {
                         steps.push(FaultStep { index, at: now, kind: FaultStepKind::Inject(end) });
                     }
                 }
@@ -152,7 +159,7 @@ impl FaultSchedule {
         }
 
         let target = self.select_target(index, run.experiment, run.recorder);
-        let Some((start, end)) = run.resolve(index, target) else { return Vec::new() };
+        let Some(ResolvedFault { start, end }) = run.resolve(index, target) else { return Vec::new() };
 
         let mut steps = vec![FaultStep { index, at, kind: FaultStepKind::Inject(start) }];
         if let (Some(Until::After(duration)), Some(end)) = (fault.what.ends(), end) {
@@ -169,7 +176,7 @@ impl FaultSchedule {
                 return false;
             }
             let resolved = run.resolve(*index, self.target(*index));
-            resolved.is_some_and(|(start, _)| start == fault)
+            resolved.is_some_and(|resolved| resolved.start == fault)
         })
     }
 

@@ -136,12 +136,13 @@ impl Programs {
     /// Adds the process and the program of the experiment's next client.
     fn load(&mut self, client: &Client) {
         let index = self.programs.len();
-        let is_created = self.experiment.is_created_by_program(&client.name);
-        let producer = if is_created { None } else { self.declared_producer(index) };
-        self.processes.add(client, producer);
-        if is_created {
+        if self.experiment.is_created_by_program(&client.name) {
             let owner = index;
+            self.processes.add(client, None);
             self.processes.reserve(index, owner, client.kind);
+        } else {
+            let producer = self.declared_producer(index);
+            self.processes.add(client, producer);
         }
         self.programs.push(self.instantiate(&client.name));
     }
@@ -209,7 +210,7 @@ impl Programs {
         self.faults.begin(&self.experiment);
         self.client_faults = ClientFaults::new(&self.experiment, now);
         for (process, program) in self.processes.iter_mut().zip(&self.programs) {
-            process.begin(program.is_some());
+            if program.is_some() { process.begin_program() } else { process.begin_without_program() }
         }
         self.tick(now, out);
     }
@@ -232,7 +233,7 @@ impl Programs {
 
         self.complete_direct_call(client, call, reply);
         let is_boot_reply = self.processes.release_if_booted(client, call, out);
-        if !is_boot_reply && let Some((program, mut cx)) = self.enter(now, self.owner_of(client), out) {
+        if !is_boot_reply && let Some((program, mut cx)) = self.program_with_context(now, self.owner_of(client), out) {
             program.reply(client, call, reply, &mut cx);
         }
         self.tick(now, out);
@@ -242,7 +243,7 @@ impl Programs {
     #[cfg_attr(target_arch = "wasm32", allow(dead_code))]
     pub(crate) fn interrupt(&mut self, now: Instant, out: &mut Vec<Order>) {
         for client in 0..self.programs.len() {
-            if let Some((program, mut cx)) = self.enter(now, client, out) {
+            if let Some((program, mut cx)) = self.program_with_context(now, client, out) {
                 program.interrupt(&mut cx);
             }
         }
@@ -256,7 +257,7 @@ impl Programs {
         for client in 0..self.programs.len() {
             let output = self.processes[client].finish_due_tasks(now, &mut self.recorder);
             if !output.is_empty()
-                && let Some((program, mut cx)) = self.enter(now, client, out)
+                && let Some((program, mut cx)) = self.program_with_context(now, client, out)
             {
                 program.print(&output, &mut cx);
             }
@@ -264,7 +265,7 @@ impl Programs {
 
         self.apply_client_faults(now, out);
 
-        // One program may unblock another.
+        // One program may unblock another, so the programs run until none has made progress.
         loop {
             let before = self.lines_run();
             for client in 0..self.programs.len() {
@@ -280,17 +281,18 @@ impl Programs {
 
     fn run_until_blocked(&mut self, now: Instant, client: usize, baseline: Usage, out: &mut Vec<Order>) {
         if self.timeout_of(client).is_some_and(|at| at <= now)
-            && let Some((program, mut cx)) = self.enter(now, client, out)
+            && let Some((program, mut cx)) = self.program_with_context(now, client, out)
         {
             program.on_timeout(&mut cx);
         }
 
         while self.is_ready(now, client, out) {
-            if self.close_if_due(client) {
+            let is_closing = self.close_if_due(client);
+            if is_closing {
                 return;
             }
 
-            let Some((program, mut cx)) = self.enter(now, client, out) else { return };
+            let Some((program, mut cx)) = self.program_with_context(now, client, out) else { return };
             program.resume(&mut cx);
             let is_endless = program.position().is_endless;
 
@@ -303,7 +305,7 @@ impl Programs {
 
     /// Whether the client has a running program that can take its next step.
     fn is_ready(&mut self, now: Instant, client: usize, out: &mut Vec<Order>) -> bool {
-        let Some((program, cx)) = self.enter(now, client, out) else { return false };
+        let Some((program, cx)) = self.program_with_context(now, client, out) else { return false };
         cx.is_running() && program.is_ready(&cx)
     }
 
@@ -321,7 +323,7 @@ impl Programs {
     }
 
     /// The client's program, and the context through which it acts. `None` if the client has no program.
-    fn enter<'a>(
+    fn program_with_context<'a>(
         &'a mut self,
         now: Instant,
         client: usize,
@@ -442,7 +444,7 @@ impl Programs {
 
     /// Whether a Java program starts the client. The run mode starts every other one before the warm-up.
     pub(crate) fn is_started_by_program(&self, client: usize) -> bool {
-        self.processes.get(client).is_some_and(Process::is_created)
+        self.processes.get(client).is_some_and(Process::is_started_by_program)
     }
 
     /// Whether a Java program has created the client yet.

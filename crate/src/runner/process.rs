@@ -36,7 +36,7 @@ pub(super) struct Process {
     /// The producer that the program names with `use`.
     producer: Option<usize>,
     /// Set if a Java program starts this client.
-    created: Option<Created>,
+    slot: Option<Slot>,
     overrides: Overrides,
     is_down: bool,
     restarts: u32,
@@ -47,7 +47,7 @@ pub(super) struct Process {
 /// The slot of a client that a Java program starts by itself. After a restart, the program's new clients reuse the
 /// slots of its old ones.
 #[derive(Debug, Clone)]
-struct Created {
+struct Slot {
     /// The client whose program creates this one. It is this client itself, if the experiment declares it for the
     /// program.
     owner: usize,
@@ -58,13 +58,21 @@ struct Created {
     is_taken: bool,
     /// The client's declaration, until it is added to the experiment.
     declaration: Option<Client>,
-    /// The call that starts the client, and the orders that wait for that. `None` once it has booted.
-    booting: Option<(CallId, Vec<Order>)>,
+    /// Set while the client is starting.
+    booting: Option<Booting>,
 }
 
-impl Created {
-    fn new(owner: usize, kind: ClientKind, declaration: Option<Client>) -> Created {
-        Created { owner, kind, config: None, is_taken: false, declaration, booting: None }
+#[derive(Debug, Clone)]
+struct Booting {
+    /// The call that starts the client.
+    call: CallId,
+    /// The orders that wait until the client has booted.
+    waiting: Vec<Order>,
+}
+
+impl Slot {
+    fn new(owner: usize, kind: ClientKind, declaration: Option<Client>) -> Slot {
+        Slot { owner, kind, config: None, is_taken: false, declaration, booting: None }
     }
 }
 
@@ -73,11 +81,17 @@ enum Phase {
     #[default]
     NotBegun,
     /// The reader has started the client, and it has not booted.
-    Starting {
-        runs_program: bool,
-    },
+    Starting(AfterBoot),
     Running,
     Ended,
+}
+
+/// What a process does once its client has booted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum AfterBoot {
+    RunProgram,
+    /// It runs no program, and so counts as ended.
+    StayIdle,
 }
 
 impl Process {
@@ -103,20 +117,27 @@ impl Process {
 
     /// Whether its program may still make calls.
     pub fn may_call(&self) -> bool {
-        !matches!(self.phase, Phase::Ended | Phase::Starting { runs_program: false })
+        !matches!(self.phase, Phase::Ended | Phase::Starting(AfterBoot::StayIdle))
     }
 
-    pub fn begin(&mut self, runs_program: bool) {
-        self.phase = if runs_program { Phase::Running } else { Phase::Ended };
+    pub fn begin_program(&mut self) {
+        self.phase = Phase::Running;
     }
 
-    pub fn begin_after_boot(&mut self, runs_program: bool) {
-        self.phase = Phase::Starting { runs_program };
+    /// Begins a process that has no program to run, and so counts as ended.
+    pub fn begin_without_program(&mut self) {
+        self.phase = Phase::Ended;
+    }
+
+    pub fn begin_after_boot(&mut self, then: AfterBoot) {
+        self.phase = Phase::Starting(then);
     }
 
     pub fn on_booted(&mut self) {
-        if let Phase::Starting { runs_program } = self.phase {
-            self.begin(runs_program);
+        match self.phase {
+            Phase::Starting(AfterBoot::RunProgram) => self.begin_program(),
+            Phase::Starting(AfterBoot::StayIdle) => self.begin_without_program(),
+            _ => {}
         }
     }
 
@@ -130,13 +151,12 @@ impl Process {
         self.phase = Phase::Ended;
     }
 
-    /// Whether a Java program starts the client.
-    pub fn is_created(&self) -> bool {
-        self.created.is_some()
+    pub fn is_started_by_program(&self) -> bool {
+        self.slot.is_some()
     }
 
     pub fn take_declaration(&mut self) -> Option<Client> {
-        self.created.as_mut()?.declaration.take()
+        self.slot.as_mut()?.declaration.take()
     }
 
     pub fn set_overrides(&mut self, overrides: Overrides) {
@@ -145,7 +165,7 @@ impl Process {
 
     /// The settings with which a Java program last created the client.
     pub fn created_config(&self) -> Option<&BTreeMap<String, String>> {
-        self.created.as_ref()?.config.as_ref()
+        self.slot.as_ref()?.config.as_ref()
     }
 
     pub fn configure(&self, client: &Client) -> Client {
@@ -211,7 +231,7 @@ impl Processes {
 
     /// Leaves the start of a declared client to the program of `owner`.
     pub fn reserve(&mut self, client: usize, owner: usize, kind: ClientKind) {
-        self[client].created.get_or_insert(Created::new(owner, kind, None));
+        self[client].slot.get_or_insert(Slot::new(owner, kind, None));
     }
 
     /// Starts a client in the process of `owner`, and returns its index. It reuses a free slot of the same kind, whose
@@ -220,57 +240,65 @@ impl Processes {
         let kind = declaration.kind;
         let config = declaration.config.clone();
 
-        let is_free = |slot: &Created| slot.owner == owner && slot.kind == kind && !slot.is_taken;
-        let client = self
+        let is_free = |slot: &Slot| slot.owner == owner && slot.kind == kind && !slot.is_taken;
+        let free = self
             .iter()
-            .position(|process| process.created.as_ref().is_some_and(is_free))
-            .unwrap_or(self.len());
-        if client == self.len() {
-            self.add(&declaration, None);
-            let runs_program = false;
-            self[client].begin(runs_program);
-            self[client].created = Some(Created::new(owner, kind, Some(declaration)));
-        } else if self[client].direct.is_closed() {
-            // The slot's previous client was closed, and so `kill` did not crash it. That happens now.
-            self.order(client, Command::Crash, out);
-        }
+            .position(|process| process.slot.as_ref().is_some_and(is_free));
+        let client = match free {
+            Some(client) => {
+                // If the slot's previous client was closed, `kill` did not crash it. That happens now.
+                if self[client].direct.is_closed() {
+                    self.order(client, Command::Crash, out);
+                }
+                client
+            }
+            None => self.add_slot(owner, declaration),
+        };
 
         let call = self.order(client, Command::Restart, out);
-        if let Some(created) = &mut self[client].created {
-            created.config = Some(config);
-            created.is_taken = true;
-            created.booting = Some((call, Vec::new()));
+        if let Some(slot) = &mut self[client].slot {
+            slot.config = Some(config);
+            slot.is_taken = true;
+            slot.booting = Some(Booting { call, waiting: Vec::new() });
         }
+        client
+    }
+
+    /// Appends a client that the program of `owner` has created, and returns its index.
+    fn add_slot(&mut self, owner: usize, declaration: Client) -> usize {
+        let client = self.len();
+        self.add(&declaration, None);
+        self[client].begin_without_program();
+        self[client].slot = Some(Slot::new(owner, declaration.kind, Some(declaration)));
         client
     }
 
     /// Whether a client of this name is about to be added to the experiment.
     pub fn will_declare(&self, name: &str) -> bool {
         self.iter()
-            .filter_map(|process| process.created.as_ref()?.declaration.as_ref())
+            .filter_map(|process| process.slot.as_ref()?.declaration.as_ref())
             .any(|new| new.name == name)
     }
 
     /// How many clients the running programs have created.
     pub fn created_count(&self) -> usize {
         self.iter()
-            .filter(|process| process.created.as_ref().is_some_and(|created| created.is_taken))
+            .filter(|process| process.slot.as_ref().is_some_and(|slot| slot.is_taken))
             .count()
     }
 
     /// If `call` has started a created client, gives it the orders that have waited, and returns true.
     pub fn release_if_booted(&mut self, client: usize, call: CallId, out: &mut Vec<Order>) -> bool {
-        let created = self.get_mut(client).and_then(|process| process.created.as_mut());
-        let booted = created.and_then(|created| created.booting.take_if(|(start, _)| *start == call));
-        let Some((_, waiting)) = booted else { return false };
+        let Some(slot) = self.get_mut(client).and_then(|process| process.slot.as_mut()) else { return false };
+        let Some(booted) = slot.booting.take_if(|booting| booting.call == call) else { return false };
 
-        out.extend(waiting);
+        out.extend(booted.waiting);
         true
     }
 
     pub fn owner_of(&self, client: usize) -> usize {
-        match self.get(client).and_then(|process| process.created.as_ref()) {
-            Some(created) => created.owner,
+        match self.get(client).and_then(|process| process.slot.as_ref()) {
+            Some(slot) => slot.owner,
             None => self
                 .iter()
                 .position(|process| process.producer == Some(client))
@@ -296,7 +324,7 @@ impl Processes {
         }
 
         // A client that a Java program starts is down until the program has created it.
-        self[client].created.as_ref().is_some_and(|created| !created.is_taken)
+        self[client].slot.as_ref().is_some_and(|slot| !slot.is_taken)
     }
 
     /// Whether the client is running, and is not closed or about to be.
@@ -327,8 +355,8 @@ impl Processes {
         self[client].direct.observe(call, &command);
 
         let order = Order { client, call, command, line };
-        match &mut self[client].created {
-            Some(Created { booting: Some((_, waiting)), .. }) => waiting.push(order),
+        match &mut self[client].slot {
+            Some(Slot { booting: Some(booting), .. }) => booting.waiting.push(order),
             _ => out.push(order),
         }
         call
@@ -350,16 +378,16 @@ impl Processes {
         process.is_down = true;
         process.workers.abort();
         process.database = Connection::default();
-        if !process.is_created() {
+        if !process.is_started_by_program() {
             self.order_all(owner, Command::Crash, out);
         }
 
         // Free the slots of the clients that the program has created.
         for client in 0..self.len() {
-            let Process { created: Some(created), direct, .. } = &mut self[client] else { continue };
-            if created.owner == owner && created.is_taken {
-                created.is_taken = false;
-                created.booting = None;
+            let Process { slot: Some(slot), direct, .. } = &mut self[client] else { continue };
+            if slot.owner == owner && slot.is_taken {
+                slot.is_taken = false;
+                slot.booting = None;
                 // A closed client is crashed only when its slot is reused, so that the page does not show it as
                 // crashed.
                 if !direct.has_finished_closing() {
@@ -398,7 +426,7 @@ impl Processes {
     pub fn make_direct_calls(&mut self, now: Instant, out: &mut Vec<Order>) {
         for client in 0..self.len() {
             let is_record_due = self.stream_timeout(client).is_some_and(|at| at <= now);
-            let is_streamed = is_record_due && self[client].direct.queue_record(now);
+            let is_streamed = if is_record_due { self[client].direct.queue_record(now) } else { false };
             if let Some(command) = self[client].direct.next_command() {
                 let call = self.order_without_line(client, command, out);
                 self[client].direct.on_called(call, is_streamed);

@@ -317,7 +317,7 @@ impl Recorder {
 
     /// Drops the oldest processed records and printed lines, and remembers in `shortened` which lists have lost items.
     pub fn forget_old(&mut self, experiment: &Experiment) {
-        let mut shortened = Vec::new();
+        let mut newly_shortened = Vec::new();
         for name in record_lists(experiment) {
             let Some(result) = self.measures.kept.get_mut(name) else { continue };
             for (field, value) in result {
@@ -328,7 +328,7 @@ impl Recorder {
                 };
                 if dropped > 0 {
                     self.revision += 1;
-                    shortened.push(Expr::Kept(name.clone(), *field));
+                    newly_shortened.push(Expr::Kept(name.clone(), *field));
                 }
             }
         }
@@ -337,11 +337,11 @@ impl Recorder {
         if dropped > 0 {
             self.printed_at.drain(..dropped);
             self.edit().printed.drain(..dropped);
-            shortened.push(Expr::Texts(Texts::Printed));
+            newly_shortened.push(Expr::Texts(Texts::Printed));
         }
 
-        shortened.retain(|list| !self.shortened.contains(list));
-        self.shortened.append(&mut shortened);
+        newly_shortened.retain(|list| !self.shortened.contains(list));
+        self.shortened.append(&mut newly_shortened);
     }
 
     /// Whether the expression needs items that [`Recorder::forget_old`] has dropped.

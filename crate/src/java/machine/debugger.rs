@@ -70,7 +70,7 @@ struct Inspector<'a> {
     /// The clone on which Java code runs.
     clone: Machine,
     /// The thread on whose behalf that code runs, so that it can enter the thread's monitors.
-    number: usize,
+    thread_number: usize,
     /// The number of instructions that have run on the clone so far.
     instructions: u64,
 }
@@ -78,7 +78,7 @@ struct Inspector<'a> {
 /// An element of an array, or a field of an object, that is to be shown.
 struct Item {
     /// The text before the value, such as `name=`.
-    label: String,
+    prefix: String,
     /// The index in the object's content.
     index: usize,
     primitive: Option<Primitive>,
@@ -92,37 +92,33 @@ impl Machine {
         }
 
         let clone = Machine { stops_at_lines: false, ..self.clone() };
-        let mut inspector = Inspector { machine: self, clone, number: 0, instructions: 0 };
+        let mut inspector = Inspector { machine: self, clone, thread_number: 0, instructions: 0 };
 
-        let live = self
-            .threads
-            .iter()
-            .enumerate()
-            .filter(|(_, thread)| !thread.frames.is_empty());
-        let state = |(number, thread): (usize, &Thread)| {
-            inspector.number = number;
-            let name = match thread.object {
-                Some(object) => inspector.call(self.code.known.thread_name, object)?,
-                None if number == 0 => "main".to_string(),
-                None => return None,
-            };
-            Some(ThreadState {
+        let mut states = Vec::new();
+        for (number, thread) in self.threads.iter().enumerate() {
+            if thread.frames.is_empty() {
+                continue;
+            }
+
+            inspector.thread_number = number;
+            let Some(name) = inspector.thread_name(thread) else { continue };
+            states.push(ThreadState {
                 number: number as u32,
                 name,
                 line: thread.location(&self.code),
                 is_current: self.current == Some(number),
                 skips_lines: thread.stops == STOPS_MAX,
-                wait: thread.is_parked.then(|| self.wait(thread)),
+                wait: thread.is_parked.then(|| self.blocked_call(thread)),
                 variables: inspector.variables(thread).unwrap_or_default(),
-            })
-        };
-        live.filter_map(state).collect()
+            });
+        }
+        states
     }
 
     /// The call in which a parked thread waits: the library method that the program's own code has called.
     ///
     /// If the program has called none, the thread waits to enter a monitor.
-    fn wait(&self, thread: &Thread) -> BlockedCall {
+    fn blocked_call(&self, thread: &Thread) -> BlockedCall {
         let functions = thread
             .frames
             .iter()
@@ -140,6 +136,15 @@ impl Machine {
 }
 
 impl Inspector<'_> {
+    /// The name of a thread. Only the main thread has a name without a `java.lang.Thread`.
+    fn thread_name(&mut self, thread: &Thread) -> Option<String> {
+        match thread.object {
+            Some(object) => self.call(self.machine.code.known.thread_name, object),
+            None if self.thread_number == 0 => Some("main".to_string()),
+            None => None,
+        }
+    }
+
     /// The locals, newest first, and then the fields.
     fn variables(&mut self, thread: &Thread) -> Option<Vec<Variable>> {
         let Machine { code, heap, statics, .. } = self.machine;
@@ -154,8 +159,9 @@ impl Inspector<'_> {
             declared.push(local);
         }
 
-        let locals = declared.len();
+        let local_count = declared.len();
         declared.extend(&code.classes.get(origin.class as usize)?.variables);
+
         let slot_value = |slot: u16| thread.stack.get(frame.base as usize + usize::from(slot)).copied();
         let value_at = |address: Address| match address {
             Address::Local { slot, .. } => slot_value(slot),
@@ -176,7 +182,8 @@ impl Inspector<'_> {
                 continue;
             }
 
-            let is_hidden = index >= locals && declared[..locals].iter().any(|local| local.name == *name);
+            let is_field = index >= local_count;
+            let is_hidden = is_field && declared[..local_count].iter().any(|local| local.name == *name);
             variables.push(Variable {
                 name: if is_hidden { format!("this.{name}") } else { name.clone() },
                 value: shortened(self.show(value, *primitive, 0)),
@@ -211,32 +218,26 @@ impl Inspector<'_> {
         }
 
         let mut items = Vec::new();
-        let (open, close) = match (class.element, &class.label) {
+        let (open, close) = if let Some(element) = class.element {
+            let primitive = if let Element::Primitive(primitive) = element { Some(primitive) } else { None };
+            for index in 0..object.content.len().min(VALUE_CHARS_MAX) {
+                items.push(Item { prefix: String::new(), index, primitive });
+            }
+            ("[".to_string(), "]")
+        } else if let Some(label) = &class.label {
+            for DebugVariable { name, primitive, address } in &class.variables {
+                if let Address::Field(slot) = address {
+                    items.push(Item { prefix: format!("{name}="), index: usize::from(*slot), primitive: *primitive });
+                }
+            }
+            if items.is_empty() { (label.clone(), "") } else { (format!("{label}{{"), "}") }
+        } else {
             // A class without a label has a `toString` of its own.
-            (None, None) => return self.call(code.known.object_text, value),
-            (Some(element), _) => {
-                let primitive = if let Element::Primitive(primitive) = element { Some(primitive) } else { None };
-                for index in 0..object.content.len().min(VALUE_CHARS_MAX) {
-                    items.push(Item { label: String::new(), index, primitive });
-                }
-                ("[".to_string(), "]")
-            }
-            (None, Some(label)) => {
-                for DebugVariable { name, primitive, address } in &class.variables {
-                    if let Address::Field(slot) = address {
-                        items.push(Item {
-                            label: format!("{name}="),
-                            index: usize::from(*slot),
-                            primitive: *primitive,
-                        });
-                    }
-                }
-                if items.is_empty() { (label.clone(), "") } else { (format!("{label}{{"), "}") }
-            }
+            return self.call(code.known.object_text, value);
         };
 
         let mut text = open;
-        for (position, Item { label, index, primitive }) in items.into_iter().enumerate() {
+        for (position, Item { prefix, index, primitive }) in items.into_iter().enumerate() {
             if position > 0 {
                 text += ", ";
             }
@@ -244,7 +245,7 @@ impl Inspector<'_> {
                 text += ELLIPSIS;
                 break;
             }
-            text.extend([label, self.show(object.content.get(index)?, primitive, depth + 1)]);
+            text.extend([prefix, self.show(object.content.get(index)?, primitive, depth + 1)]);
         }
         Some(text + close)
     }
@@ -254,7 +255,7 @@ impl Inspector<'_> {
     /// Returns `None` if the function returns null, blocks, throws or runs for too long.
     fn call(&mut self, function: u32, argument: Value) -> Option<String> {
         let code = &self.machine.code;
-        let object = self.machine.threads.get(self.number)?.object;
+        let object = self.machine.threads.get(self.thread_number)?.object;
         let mut thread = Thread { stack: vec![argument], object, ..Thread::default() };
         thread.enter(code, function).ok()?;
 
@@ -265,13 +266,18 @@ impl Inspector<'_> {
         while !thread.frames.is_empty() {
             // Only `object_text` is limited, since it runs the program's `toString` methods.
             let is_over_limit = self.instructions >= limit && function == code.known.object_text;
-            if thread.is_parked || self.clone.exit.take().is_some() || is_over_limit {
+            if thread.is_parked {
+                return None;
+            }
+            // The exit is cleared, so that later calls can still run on the clone.
+            let has_exited = self.clone.exit.take().is_some();
+            if has_exited || is_over_limit {
                 return None;
             }
 
             let now = Clock { us: self.machine.busy_until_us, epoch_ms: 0 };
             let mut host = NoHost;
-            let mut slice = Slice::new(&mut self.clone, code, &mut thread, self.number as u32, now, &mut host);
+            let mut slice = Slice::new(&mut self.clone, code, &mut thread, self.thread_number as u32, now, &mut host);
             let outcome = slice.run();
             self.instructions += slice.instructions;
             outcome.ok()?;

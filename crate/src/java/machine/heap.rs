@@ -168,9 +168,11 @@ impl Heap {
         let allocated = std::mem::take(&mut self.bytes);
         while let Some(value) = pending.pop() {
             let Value::Object(index) = value else { continue };
-            if std::mem::replace(marked.get_mut(index as usize).or_invalid()?, true) {
+            let is_marked = marked.get_mut(index as usize).or_invalid()?;
+            if *is_marked {
                 continue;
             }
+            *is_marked = true;
 
             let content = &self.get(value)?.content;
             if let Content::Values(values) = content {

@@ -86,7 +86,7 @@ impl Slice<'_> {
 
         let known = &self.code.known;
         let class = object.class;
-        let bytes = object.content.bytes();
+        let object_bytes = object.content.bytes();
         // A box has its value in its first field.
         let data = match (&object.content, object.content.get(0)) {
             _ if class == known.string => Data::Text(self.machine.heap.text(value)?),
@@ -103,7 +103,7 @@ impl Slice<'_> {
             _ => Data::Null,
         };
 
-        self.charge(bytes);
+        self.charge(object_bytes);
         Ok(data)
     }
 

@@ -22,6 +22,14 @@ const INITIALIZER_POLL_US: u64 = 1_000;
 /// The limit for nested calls, which is about as deep as a JVM's default stack.
 const FRAMES_MAX: usize = 20_000;
 
+/// How far a slice has come, in nanoseconds.
+#[derive(Clone, Copy)]
+struct Progress {
+    /// The time that the slice would have taken at normal speed.
+    work_ns: u64,
+    elapsed_ns: u64,
+}
+
 /// One thread's time slice, with the state that its instructions use.
 pub(super) struct Slice<'a> {
     pub machine: &'a mut Machine,
@@ -34,9 +42,9 @@ pub(super) struct Slice<'a> {
     pub start: Clock,
     pub instructions: u64,
     /// Work that was added without executing instructions, such as a system call.
-    waited_ns: u64,
-    /// The work and the elapsed time at the last change of speed, in nanoseconds.
-    speed_changed_at: (u64, u64),
+    added_work_ns: u64,
+    /// The progress at the last change of speed.
+    speed_changed_at: Progress,
     /// The instruction count at which [`Slice::may_continue`] is called next. Setting it to 0 forces that call after
     /// the current instruction.
     pub checks_at: u64,
@@ -61,8 +69,8 @@ impl<'a> Slice<'a> {
             host,
             start,
             instructions: 0,
-            waited_ns: 0,
-            speed_changed_at: (0, 0),
+            added_work_ns: 0,
+            speed_changed_at: Progress { work_ns: 0, elapsed_ns: 0 },
             checks_at: 0,
             is_at_stop: false,
         }
@@ -70,18 +78,18 @@ impl<'a> Slice<'a> {
 
     /// The time that the slice would have taken at normal speed.
     fn work_ns(&self) -> u64 {
-        self.instructions * INSTRUCTION_NS + self.waited_ns
+        self.instructions * INSTRUCTION_NS + self.added_work_ns
     }
 
     pub fn elapsed_ns(&self) -> u64 {
-        let (work_ns, elapsed_ns) = self.speed_changed_at;
+        let Progress { work_ns, elapsed_ns } = self.speed_changed_at;
         let speedup = if self.thread.is_hot { HOT_SPEEDUP } else { 1 };
         elapsed_ns + (self.work_ns() - work_ns) / speedup
     }
 
     /// Changes the thread's speed, and returns whether it was hot before.
     pub fn set_hot(&mut self, is_hot: bool) -> bool {
-        self.speed_changed_at = (self.work_ns(), self.elapsed_ns());
+        self.speed_changed_at = Progress { work_ns: self.work_ns(), elapsed_ns: self.elapsed_ns() };
         std::mem::replace(&mut self.thread.is_hot, is_hot)
     }
 
@@ -93,7 +101,7 @@ impl<'a> Slice<'a> {
     }
 
     pub fn add_work(&mut self, ns: u64) {
-        self.waited_ns += ns;
+        self.added_work_ns += ns;
         self.checks_at = 0;
     }
 
@@ -263,13 +271,13 @@ impl<'a> Slice<'a> {
                 return self.call(function);
             }
             Op::Invoke { selector, arguments } => {
-                let methods = &self
-                    .class(self.machine.heap.get(self.peek(arguments.into())?)?.class)?
-                    .methods;
+                let receiver = self.machine.heap.get(self.peek(arguments.into())?)?;
+                let methods = &self.class(receiver.class)?.methods;
                 let found = methods
-                    .binary_search_by_key(&selector, |(known, _)| *known)
+                    .binary_search_by_key(&selector, |(other, _)| *other)
                     .map_err(|_| Fault::Invalid)?;
-                return self.call(methods[found].1);
+                let (_, method) = methods[found];
+                return self.call(method);
             }
             Op::Native(native) => return self.native(native),
             Op::Host { method, arguments } => self.call_host(method, arguments)?,
@@ -305,8 +313,12 @@ impl<'a> Slice<'a> {
         let may_stop = self.machine.stops_at_lines && self.thread.stops < STOPS_MAX && line.is_visible;
         let frame = self.frame()?;
         frame.line = line;
-        let is_new_line = line.is_statement && std::mem::replace(&mut frame.stopped_on, line.number) != line.number;
-        if is_new_line && may_stop {
+        if !line.is_statement || frame.stopped_on == line.number {
+            return Ok(());
+        }
+
+        frame.stopped_on = line.number;
+        if may_stop {
             self.thread.stops += 1;
             self.is_at_stop = true;
             self.checks_at = 0;
@@ -373,7 +385,8 @@ impl<'a> Slice<'a> {
 
         self.thread.stack.truncate(frame.base as usize);
         // A static initializer is not called by an expression, so it leaves no result.
-        if !self.end_initializer(frame, Initialization::Done) {
+        let was_initializer = self.end_initializer(frame, Initialization::Done);
+        if !was_initializer {
             self.thread.stack.push(result);
         }
         if self.thread.frames.is_empty() {
@@ -458,7 +471,7 @@ impl<'a> Slice<'a> {
     pub fn class_unless_assignable(&self, value: Value, to: u32) -> Outcome<Option<Value>> {
         let Value::Object(_) = value else { return Ok(None) };
         let class = self.machine.heap.get(value)?.class;
-        Ok((!self.is_subtype(class, to)?).then_some(Value::Int(class as i32)))
+        if self.is_subtype(class, to)? { Ok(None) } else { Ok(Some(Value::Int(class as i32))) }
     }
 
     /// Counts work on this many bytes as instructions.
@@ -490,14 +503,17 @@ impl<'a> Slice<'a> {
             return Err(Fault::Raise(self.code.known.negative_size, vec![*negative]));
         }
 
-        let (Some(element), [Value::Int(length), inner @ ..]) = (self.class(class)?.element, lengths) else {
+        let (Some(element), [Value::Int(length), row_lengths @ ..]) = (self.class(class)?.element, lengths) else {
             return Err(Fault::Invalid);
         };
         let mut content = Content::array(element, *length as usize)?;
         // An array of several dimensions gets a new array for each row.
-        if let (Content::Values(rows), Element::Class(row_class), [_, ..]) = (&mut content, element, inner) {
+        if !row_lengths.is_empty()
+            && let Content::Values(rows) = &mut content
+            && let Element::Class(row_class) = element
+        {
             for row in rows {
-                *row = self.new_array(row_class, inner)?;
+                *row = self.new_array(row_class, row_lengths)?;
                 // No collection can run within an instruction, so the heap may still hold garbage. The limit leaves
                 // room for that.
                 if self.machine.heap.bytes() > 3 * HEAP_BYTES_MAX {

@@ -170,7 +170,8 @@ impl Thread {
     }
 
     fn unpark(&mut self) {
-        if std::mem::take(&mut self.is_parked) {
+        if self.is_parked {
+            self.is_parked = false;
             self.runs_at_us = Some(0);
         } else {
             self.has_permit = true;
@@ -241,9 +242,9 @@ impl Machine {
         let instructions = slice.instructions;
         let end_us = slice.end_us();
         let is_atomic = slice.is_atomic();
-        let stop = if slice.is_at_stop { thread.location(&code) } else { None };
+        let stop_line = if slice.is_at_stop { thread.location(&code) } else { None };
 
-        if stop.is_some() {
+        if stop_line.is_some() {
             self.current = Some(number);
         } else if thread.frames.is_empty() && self.current == Some(number) {
             self.current = None;
@@ -257,7 +258,7 @@ impl Machine {
             outcome = Err(Fault::Stop(message!("java-busy-loop", millions = BUSY_INSTRUCTIONS_MAX / 1_000_000)));
         }
         if let Err(fault) = outcome {
-            self.stop(fault, thread.location(&code));
+            self.abort(fault, thread.location(&code));
         }
 
         self.threads[number] = if thread.frames.is_empty() { Thread::default() } else { thread };
@@ -265,15 +266,15 @@ impl Machine {
         if self.threads.iter().all(is_waiting) {
             self.busy_instructions = 0;
         }
-        stop
+        stop_line
     }
 
     /// Keeps the thread that has just stopped at a line from running for a random time.
     pub fn delay_current_thread(&mut self) {
         let Some(thread) = self.current.and_then(|number| self.threads.get_mut(number)) else { return };
         // `stops` is reset when a thread waits, so 1 means the first stop since it started or woke up.
-        let most = if thread.stops == 1 { WAKE_DELAY_US_MAX } else { LINE_DELAY_US_MAX };
-        thread.runs_at_us = Some(self.busy_until_us + self.rng.below(most));
+        let delay_us_max = if thread.stops == 1 { WAKE_DELAY_US_MAX } else { LINE_DELAY_US_MAX };
+        thread.runs_at_us = Some(self.busy_until_us + self.rng.below(delay_us_max));
     }
 
     /// Whether a thread other than `main` has been on a line of the program.
@@ -332,7 +333,7 @@ impl Machine {
 
     fn start(&mut self, function: u32) {
         if let Err(fault) = self.spawn(function, None, None) {
-            self.stop(fault, None);
+            self.abort(fault, None);
         }
     }
 
@@ -356,7 +357,8 @@ impl Machine {
         Ok(number)
     }
 
-    fn stop(&mut self, fault: Fault, at: Option<Location>) {
+    /// Ends the program because of a fault, unless it has already exited.
+    fn abort(&mut self, fault: Fault, at: Option<Location>) {
         let why = match fault {
             Fault::Stop(why) => why,
             Fault::OutOfMemory => message!("java-out-of-memory", mebibytes = HEAP_BYTES_MAX >> 20),

@@ -150,7 +150,8 @@ impl Slice<'_> {
     /// Parks the thread for `nanos`, or without a timeout if that is negative. With 0 it only lets other threads run.
     fn park(&mut self, nanos: i64) -> Value {
         let waits = nanos != 0;
-        if waits && std::mem::take(&mut self.thread.has_permit) {
+        if waits && self.thread.has_permit {
+            self.thread.has_permit = false;
             return Value::Null;
         }
 
@@ -168,19 +169,25 @@ impl Slice<'_> {
     fn copy_elements(&mut self, from: Value, start: i32, to: Value, at: i32, length: i32) -> Outcome<bool> {
         let source = self.machine.heap.get(from)?;
         let target = self.machine.heap.get(to)?;
-        let elements = (self.class(source.class)?.element, self.class(target.class)?.element);
+        let source_element = self.class(source.class)?.element;
+        let target_element = self.class(target.class)?.element;
         let [Ok(start), Ok(at), Ok(length)] = [start, at, length].map(usize::try_from) else { return Ok(false) };
         let Some(part) = source.content.slice(start..start + length) else { return Ok(false) };
 
-        let is_assignable = match (elements, &part) {
-            ((Some(Element::Class(_)), Some(Element::Class(class))), Content::Values(values)) => values
+        let is_assignable = match (source_element, target_element, &part) {
+            (Some(Element::Class(_)), Some(Element::Class(class)), Content::Values(values)) => values
                 .iter()
                 .all(|value| matches!(self.class_unless_assignable(*value, class), Ok(None))),
-            ((from, to), _) => from.is_some() && from == to,
+            _ => source_element.is_some() && source_element == target_element,
         };
 
         self.charge(part.bytes());
-        Ok(is_assignable && self.machine.heap.get_mut(to)?.content.overwrite(at, &part).is_some())
+        if !is_assignable {
+            return Ok(false);
+        }
+
+        let copied = self.machine.heap.get_mut(to)?.content.overwrite(at, &part);
+        Ok(copied.is_some())
     }
 
     /// An array with the class, method, file and line of each of the program's frames, the innermost first.

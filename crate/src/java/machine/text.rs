@@ -38,20 +38,20 @@ impl Slice<'_> {
 
     /// Runs a native method on strings.
     ///
-    /// Each arm gives its result, and the number of UTF-16 units to charge as work. Allocations are charged separately.
+    /// Allocations count as work by themselves. A method that reads text charges for that too.
     pub(super) fn evaluate_on_text<const N: usize>(&mut self, native: Native, arguments: [Value; N]) -> Outcome<Value> {
         use Value::Int;
         let heap = &self.machine.heap;
         let known = &self.code.known;
 
-        let (result, units_read) = match (native, arguments.as_slice()) {
-            (Native::Length, &[text, ..]) => (Int(heap.chars(text)?.len() as i32), 0),
-            (Native::CharAt, &[text, Int(index), ..]) => (heap.get(text)?.content.get(index as usize).or_invalid()?, 0),
+        Ok(match (native, arguments.as_slice()) {
+            (Native::Length, &[text, ..]) => Int(heap.chars(text)?.len() as i32),
+            (Native::CharAt, &[text, Int(index), ..]) => heap.get(text)?.content.get(index as usize).or_invalid()?,
             (Native::FromChars, &[chars, Int(offset), Int(count), ..]) => {
-                (self.allocate(known.string, self.part(chars, offset..offset.saturating_add(count))?), 0)
+                self.allocate(known.string, self.part(chars, offset..offset.saturating_add(count))?)
             }
             (Native::Substring, &[text, Int(begin), Int(end), ..]) => {
-                (self.allocate(known.string, self.part(text, begin..end)?), 0)
+                self.allocate(known.string, self.part(text, begin..end)?)
             }
             (Native::GetChars, &[text, Int(begin), Int(end), to, Int(at)]) => {
                 let part = self.part(text, begin..end)?;
@@ -61,79 +61,88 @@ impl Slice<'_> {
                     .content
                     .overwrite(at as usize, &part)
                     .or_invalid()?;
-                (Value::Null, part.len())
+                self.charge_units(part.len());
+                Value::Null
             }
             (Native::Concat, &[first, second, ..]) => {
                 let parts = [heap.chars(first)?, heap.chars(second)?];
                 if parts[0].len() + parts[1].len() > HEAP_BYTES_MAX / size_of::<u16>() {
                     return Err(Fault::OutOfMemory);
                 }
-                (self.string_of(parts.concat()), 0)
+                self.string_of(parts.concat())
             }
             (Native::Compare, &[first, second, ..]) => {
                 let first = heap.chars(first)?;
                 let second = heap.chars(second)?;
-                let same = first.iter().zip(second).take_while(|(a, b)| a == b).count();
-                let differing = first
-                    .get(same)
-                    .zip(second.get(same))
-                    .map(|(a, b)| i32::from(*a) - i32::from(*b));
-                (Int(differing.unwrap_or(first.len() as i32 - second.len() as i32)), same)
+                let common_length = first.iter().zip(second).take_while(|(a, b)| a == b).count();
+                let difference = match (first.get(common_length), second.get(common_length)) {
+                    (Some(a), Some(b)) => i32::from(*a) - i32::from(*b),
+                    _ => first.len() as i32 - second.len() as i32,
+                };
+                self.charge_units(common_length);
+                Int(difference)
             }
             (Native::IndexOf, &[text, part, Int(from), ..]) => {
                 let text = heap.chars(text)?;
                 let part = heap.chars(part)?;
                 let from = (from.max(0) as usize).min(text.len());
                 let found = (from..=text.len()).find(|at| text[*at..].starts_with(part));
-                (Int(found.map_or(-1, |at| at as i32)), found.unwrap_or(text.len()) - from)
+                self.charge_units(found.unwrap_or(text.len()) - from);
+                Int(found.map_or(-1, |at| at as i32))
             }
             (Native::Hash, &[text, ..]) => {
                 let chars = heap.chars(text)?;
                 let hash = chars
                     .iter()
                     .fold(0, |hash: i32, unit| hash.wrapping_mul(31).wrapping_add((*unit).into()));
-                (Int(hash), chars.len())
+                self.charge_units(chars.len());
+                Int(hash)
             }
-            (Native::Intern, &[text, ..]) => (self.intern(text)?, 0),
-            (Native::ChangeCase, &[text, Int(upper), ..]) => {
-                (self.string_of(change_case(heap.chars(text)?, upper != 0)), 0)
-            }
+            (Native::Intern, &[text, ..]) => self.intern(text)?,
+            (Native::ChangeCase, &[text, Int(upper), ..]) => self.string_of(change_case(heap.chars(text)?, upper != 0)),
             (Native::Properties, &[Int(code_point), ..]) => {
-                (Int(char::from_u32(code_point as u32).map_or(0, properties)), 0)
+                Int(char::from_u32(code_point as u32).map_or(0, properties))
             }
             (Native::DecodeUtf8, &[bytes, Int(offset), Int(length), ..]) => {
                 let Content::Bytes(bytes) = self.part(bytes, offset..offset.saturating_add(length))? else {
                     return Err(Fault::Invalid);
                 };
-                (self.string(&decode_utf8(&bytes)), 0)
+                self.string(&decode_utf8(&bytes))
             }
             (Native::EncodeUtf8, &[text, ..]) => {
-                (self.allocate(known.byte_array, Content::Bytes(heap.text(text)?.into_bytes())), 0)
+                self.allocate(known.byte_array, Content::Bytes(heap.text(text)?.into_bytes()))
             }
-            (Native::Find, &[pattern, text, Int(from), ..]) => {
-                let pattern = heap.text(pattern)?;
-                // Repeated searches in the same string reuse its conversion to UTF-8.
-                let (mut search, converted) = match self.machine.search.take_if(|last| last.string == text) {
-                    Some(last) => (last, 0),
-                    None => (Search::new(text, self.machine.heap.text(text)?), self.machine.heap.chars(text)?.len()),
-                };
-                let (groups, bytes_read) = search.find(&pattern, from as usize).unzip();
-                self.machine.search = Some(search);
-                // Compiling and matching cost far more than copying.
-                let cost = converted + MATCH_COST * (bytes_read.unwrap_or(0) + PATTERN_COST * pattern.len());
-                (groups.map_or(Value::Null, |groups| self.allocate(known.int_array, Content::Values(groups))), cost)
-            }
-            (Native::ParseDouble, &[text, ..]) => {
-                (heap.text(text)?.parse::<f64>().map_err(|_| Fault::Invalid)?.into(), 0)
-            }
-            (Native::ParseFloat, &[text, ..]) => {
-                (heap.text(text)?.parse::<f32>().map_err(|_| Fault::Invalid)?.into(), 0)
-            }
+            (Native::Find, &[pattern, text, Int(from), ..]) => self.find_match(pattern, text, from as usize)?,
+            (Native::ParseDouble, &[text, ..]) => heap.text(text)?.parse::<f64>().map_err(|_| Fault::Invalid)?.into(),
+            (Native::ParseFloat, &[text, ..]) => heap.text(text)?.parse::<f32>().map_err(|_| Fault::Invalid)?.into(),
             _ => return Err(Fault::Invalid),
-        };
+        })
+    }
 
-        self.charge(units_read * size_of::<u16>());
-        Ok(result)
+    /// Searches `text` for a regular expression. Returns the result of [`Search::find`] as an `int[]`, or null if the
+    /// pattern is invalid.
+    fn find_match(&mut self, pattern: Value, text: Value, from: usize) -> Outcome<Value> {
+        let pattern = self.machine.heap.text(pattern)?;
+
+        // Repeated searches in the same string reuse its conversion to UTF-8.
+        let (mut search, units_converted) = match self.machine.search.take_if(|last| last.string == text) {
+            Some(last) => (last, 0),
+            None => (Search::new(text, self.machine.heap.text(text)?), self.machine.heap.chars(text)?.len()),
+        };
+        let (groups, bytes_read) = search.find(&pattern, from).unzip();
+        self.machine.search = Some(search);
+
+        // Compiling and matching cost far more than copying.
+        self.charge_units(units_converted + MATCH_COST * (bytes_read.unwrap_or(0) + PATTERN_COST * pattern.len()));
+        Ok(match groups {
+            Some(groups) => self.allocate(self.code.known.int_array, Content::Values(groups)),
+            None => Value::Null,
+        })
+    }
+
+    /// Counts work on this many UTF-16 units as instructions.
+    fn charge_units(&mut self, units: usize) {
+        self.charge(units * size_of::<u16>());
     }
 }
 

@@ -34,8 +34,9 @@ pub(in crate::java) fn for_javac(text: &str) -> String {
 /// characters. Returns `None` if the listing has none of these.
 pub(in crate::java) fn repaired(text: &str) -> Option<String> {
     let mut lines: Vec<&str> = text.split('\n').collect();
-    let first = lines.iter().position(|line| !is_frame(line))?;
-    lines.truncate(lines.iter().rposition(|line| !is_frame(line))? + 1);
+    let first = lines.iter().position(|line| !is_page_decoration(line))?;
+    let last = lines.iter().rposition(|line| !is_page_decoration(line))?;
+    lines.truncate(last + 1);
 
     let lines = &mut lines[first..];
     lines[0] = without_label(lines[0]).unwrap_or(lines[0]);
@@ -45,7 +46,7 @@ pub(in crate::java) fn repaired(text: &str) -> Option<String> {
 }
 
 /// Whether a line before or after the code is a fence, a label, or from a column of line numbers.
-fn is_frame(line: &str) -> bool {
+fn is_page_decoration(line: &str) -> bool {
     let line = line.trim();
     let is_fence = line.starts_with("```") || line.starts_with("~~~");
     let is_label = line.eq_ignore_ascii_case("java") || LABELS.contains(&line.trim_start_matches("java").trim());

@@ -31,15 +31,18 @@ impl Parser<'_> {
     pub(super) fn package(&mut self) -> Parsed<String> {
         self.expect("package")?;
         let name = self.path()?.join(".");
-        self.expect(";").map(|()| name)
+        self.expect(";")?;
+        Ok(name)
     }
 
     pub(super) fn import(&mut self) -> Parsed<Import> {
         self.expect("import")?;
         let is_static = self.eat("static");
         let path = self.path()?;
+        // `path` leaves the `.*` of a wildcard unread.
         let is_wildcard = self.eat(".") && self.eat("*");
-        self.expect(";").map(|()| Import { path, is_static, is_wildcard })
+        self.expect(";")?;
+        Ok(Import { path, is_static, is_wildcard })
     }
 
     pub(super) fn begins_class(&self) -> bool {
@@ -110,7 +113,8 @@ impl Parser<'_> {
         while !self.eat("}") {
             if self.peek(0).is_empty() {
                 return self.expect("}");
-            } else if !self.eat(";") {
+            }
+            if !self.eat(";") {
                 self.nested(|parser| parser.member(class, components))?;
             }
         }
@@ -180,9 +184,9 @@ impl Parser<'_> {
 
         if self.peek(1) == "(" {
             let method = MethodDeclaration { at: self.at(), modifiers, type_parameters, result, ..Default::default() };
-            let name = self.next;
+            let name_index = self.next;
             class.members.push(Member::Method(self.method(method, in_interface)?));
-            self.add_item(first, name, ItemKind::Method, self.depth + 1);
+            self.add_item(first, name_index, ItemKind::Method, self.depth + 1);
             return Ok(());
         }
 
@@ -209,9 +213,14 @@ impl Parser<'_> {
         }
 
         // An interface's method without a body is implicitly abstract.
-        method.modifiers.is_abstract |= in_interface && self.peek(0) != "{";
+        if in_interface && self.peek(0) != "{" {
+            method.modifiers.is_abstract = true;
+        }
         // Nothing could override a static method or a constructor, so they need a body.
-        method.modifiers.is_abstract &= !method.modifiers.is_static && method.result.is_some();
+        let is_constructor = method.result.is_none();
+        if method.modifiers.is_static || is_constructor {
+            method.modifiers.is_abstract = false;
+        }
 
         if method.modifiers.is_abstract || method.modifiers.is_native {
             self.expect(";")?;
@@ -268,9 +277,10 @@ impl Parser<'_> {
             .unwrap_or_default();
 
         while variables.is_empty() || self.eat(",") {
-            let name = self.next;
+            let name_index = self.next;
             let variable = self.variable(modifiers, declared.clone())?;
             let value = if self.eat("=") { Some(self.variable_value()?) } else { None };
+
             let has_value = value
                 .as_ref()
                 .is_some_and(|value| !matches!(value.kind, ExpressionKind::Null));
@@ -279,7 +289,7 @@ impl Parser<'_> {
             } else {
                 ItemKind::HeaderVariable
             };
-            self.add_item(name, name, kind, depth.unwrap_or(self.depth));
+            self.add_item(name_index, name_index, kind, depth.unwrap_or(self.depth));
             variables.push(Variable { value, ..variable });
         }
         Ok(variables)

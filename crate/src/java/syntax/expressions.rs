@@ -7,6 +7,8 @@ use super::{Parsed, Parser};
 use crate::java::bytecode::{Operator, Primitive, Value};
 use crate::message::message;
 
+/// Below the precedence of every operator.
+pub(super) const NO_PRECEDENCE: u8 = 0;
 // The precedences of the operators that are not in `OPERATORS`.
 const OR_PRECEDENCE: u8 = 1;
 const AND_PRECEDENCE: u8 = 2;
@@ -44,7 +46,7 @@ impl Parser<'_> {
 
     /// Parses an expression that may be an assignment or a conditional, which have the lowest precedence.
     fn assignment(&mut self) -> Parsed<Expression> {
-        let left = self.binary(0)?;
+        let left = self.binary(NO_PRECEDENCE)?;
         let at = self.at();
         let (text, length) = self.operator();
         let kind = if text == "?" {
@@ -63,7 +65,8 @@ impl Parser<'_> {
         } else {
             return Ok(left);
         };
-        self.link().map(|()| Expression { at, kind })
+        self.link()?;
+        Ok(Expression { at, kind })
     }
 
     /// Parses an expression whose operators have a precedence above `lowest`.
@@ -78,23 +81,23 @@ impl Parser<'_> {
                     "||" => OR_PRECEDENCE,
                     "&&" => AND_PRECEDENCE,
                     "instanceof" => INSTANCEOF_PRECEDENCE,
-                    _ => found.map_or(0, |(.., precedence)| *precedence),
+                    _ => found.map_or(NO_PRECEDENCE, |(.., precedence)| *precedence),
                 };
                 if precedence <= lowest {
                     return Ok(left);
                 }
 
                 parser.next += length;
-                let kind = match (found, precedence) {
-                    (Some((operator, ..)), _) => {
-                        Kind::Binary(*operator, left.into(), parser.binary(precedence)?.into())
-                    }
-                    (None, INSTANCEOF_PRECEDENCE) => parser.instance_of(left)?,
-                    (None, _) => Kind::ShortCircuit {
+                let kind = if let Some((operator, ..)) = found {
+                    Kind::Binary(*operator, left.into(), parser.binary(precedence)?.into())
+                } else if precedence == INSTANCEOF_PRECEDENCE {
+                    parser.instance_of(left)?
+                } else {
+                    Kind::ShortCircuit {
                         ends_with: precedence == OR_PRECEDENCE,
                         left: left.into(),
                         right: parser.binary(precedence)?.into(),
-                    },
+                    }
                 };
                 left = Expression { at, kind };
                 parser.link()?;
@@ -251,13 +254,13 @@ impl Parser<'_> {
     /// Parses what follows `new`.
     fn creation(&mut self, outer: Option<Expression>) -> Parsed<Kind> {
         let mut class = self.element_type()?;
-        let mut lengths = Vec::new();
         if self.peek(0) != "[" {
             let arguments = self.arguments()?;
             let body = self.anonymous_class()?;
             return Ok(Kind::New(Creation { outer, class, arguments, body, constant: None }.into()));
         }
 
+        let mut lengths = Vec::new();
         while self.peek(1) != "]" && self.eat("[") {
             lengths.push(self.expression()?);
             self.expect("]")?;
@@ -277,8 +280,8 @@ impl Parser<'_> {
         while (items.is_empty() || self.eat(",")) && self.peek(0) != "}" {
             items.push(self.nested(Self::variable_value)?);
         }
-        self.expect("}")
-            .map(|()| Expression { at, kind: Kind::Elements { of, items } })
+        self.expect("}")?;
+        Ok(Expression { at, kind: Kind::Elements { of, items } })
     }
 
     fn begins_lambda(&self) -> bool {
@@ -296,24 +299,30 @@ impl Parser<'_> {
         self.expect("->")?;
 
         let start = self.next;
-        let body = if self.peek(0) == "{" {
-            let outer = std::mem::take(&mut self.returns);
-            let statements = self.statements()?;
-            let returns = std::mem::replace(&mut self.returns, outer);
-            let has_break = self.tokens[start..self.next]
-                .iter()
-                .any(|token| token.text == "break");
-            // A body that cannot complete normally fits an interface with a result too (JLS 15.27.2).
-            let never_ends =
-                !returns.without_value && statements.last().is_some_and(|last| never_ends(last, has_break));
-            LambdaBody::Block { statements, has_result: returns.with_value || never_ends, is_void: !returns.with_value }
-        } else {
-            LambdaBody::Expression(self.expression()?)
-        };
+        let body = if self.peek(0) == "{" { self.lambda_block()? } else { LambdaBody::Expression(self.expression()?) };
 
         Ok(Expression {
             at,
             kind: Kind::Lambda(Lambda { parameters, body, mentioned: self.names_since(start) }.into()),
+        })
+    }
+
+    /// Parses a lambda's body in braces, and decides whether it fits a function with a result, a `void` one, or both.
+    fn lambda_block(&mut self) -> Parsed<LambdaBody> {
+        let start = self.next;
+        let outer_returns = std::mem::take(&mut self.returns);
+        let statements = self.statements()?;
+        let returns = std::mem::replace(&mut self.returns, outer_returns);
+
+        // A body that cannot complete normally fits an interface with a result too (JLS 15.27.2).
+        let has_break = self.tokens[start..self.next]
+            .iter()
+            .any(|token| token.text == "break");
+        let never_returns = !returns.without_value && statements.last().is_some_and(|last| never_ends(last, has_break));
+        Ok(LambdaBody::Block {
+            statements,
+            has_result: returns.with_value || never_returns,
+            is_void: !returns.with_value,
         })
     }
 }

@@ -7,7 +7,7 @@ use crate::java::bytecode::{Operator, Primitive, Value};
 ///
 /// `components` are those of a record, and `is_variadic` tells whether the last of them is variadic.
 pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable], is_variadic: bool) {
-    let build = Builder(class.at);
+    let build = Builder { at: class.at };
     let this_type = TypeName::simple(class.at, &[&class.name]);
     let mut methods = Vec::new();
     match class.kind {
@@ -28,7 +28,7 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
             let modifiers = Modifiers { access: Access::Private, is_final: true, ..Modifiers::default() };
             let fields = components
                 .iter()
-                .map(|component| Variable { modifiers: modifiers.clone(), ..copy(component) });
+                .map(|component| Variable { modifiers: modifiers.clone(), ..plain_copy(component) });
             class.members.splice(..0, fields.map(Member::Field));
         }
     }
@@ -47,15 +47,18 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
     }
 
     // Any constructor replaces a class's default one (JLS 8.8.9), but a record keeps its canonical one (JLS 8.10.4).
-    if !declared(class, CONSTRUCTOR).any(|method| !is_record || is_canonical(method)) {
-        let constructor = canonical_constructor(class.at, implied(), components, Vec::new());
+    let has_constructor = declared_methods(class, CONSTRUCTOR).any(|method| !is_record || is_canonical(method));
+    if !has_constructor {
+        let constructor = canonical_constructor(class.at, implied_modifiers(), components, Vec::new());
         class
             .members
             .push(Member::Method(MethodDeclaration { is_variadic, ..constructor }));
     }
 
     for method in methods {
-        if !declared(class, &method.name).any(|other| have_same_types(&method.parameters, &other.parameters)) {
+        let is_declared =
+            declared_methods(class, &method.name).any(|other| have_same_types(&method.parameters, &other.parameters));
+        if !is_declared {
             class.members.push(Member::Method(method));
         }
     }
@@ -74,7 +77,7 @@ pub(super) fn add_constant(
     let constant = Some((name.clone(), class.members.len() as i32));
     let creation = Creation { outer: None, class: this_type.clone(), arguments, body, constant };
     let value = Some(Expression { at, kind: ExpressionKind::New(creation.into()) });
-    let modifiers = Modifiers { is_static: true, is_final: true, ..implied() };
+    let modifiers = Modifiers { is_static: true, is_final: true, ..implied_modifiers() };
     class
         .members
         .push(Member::Field(Variable { at, modifiers, declared: Some(this_type), name, value }));
@@ -89,18 +92,18 @@ pub(super) fn canonical_constructor(
     components: &[Variable],
     mut body: Vec<Statement>,
 ) -> MethodDeclaration {
-    let build = Builder(at);
+    let build = Builder { at };
     body.extend(components.iter().map(|Variable { name, .. }| {
         let target = build.field(build.of(ExpressionKind::This(None)), name).into();
         let value = build.name(name).into();
         let assignment = build.of(ExpressionKind::Assign { operator: None, target, value, yields_old: false });
         Statement { at, kind: StatementKind::Expression(assignment) }
     }));
-    let parameters = components.iter().map(copy).collect();
+    let parameters = components.iter().map(plain_copy).collect();
     MethodDeclaration { at, modifiers, name: CONSTRUCTOR.into(), parameters, body: Some(body), ..Default::default() }
 }
 
-fn declared<'a>(class: &'a ClassDeclaration, name: &'a str) -> impl Iterator<Item = &'a MethodDeclaration> {
+fn declared_methods<'a>(class: &'a ClassDeclaration, name: &'a str) -> impl Iterator<Item = &'a MethodDeclaration> {
     class.members.iter().filter_map(move |member| match member {
         Member::Method(method) if &*method.name == name => Some(method),
         _ => None,
@@ -120,17 +123,20 @@ fn have_same_types(first: &[Variable], second: &[Variable]) -> bool {
     first.iter().map(erase).eq(second.iter().map(erase))
 }
 
-fn implied() -> Modifiers {
+fn implied_modifiers() -> Modifiers {
     Modifiers { access: Access::Public, is_implied: true, ..Modifiers::default() }
 }
 
-fn copy(Variable { at, declared, name, .. }: &Variable) -> Variable {
+/// A copy of a variable, without its modifiers and its value.
+fn plain_copy(Variable { at, declared, name, .. }: &Variable) -> Variable {
     Variable { at: *at, modifiers: Modifiers::default(), declared: declared.clone(), name: name.clone(), value: None }
 }
 
 /// Builds syntax nodes, all at the same position. Generated variables begin with `$`, to differ from the user's.
 #[derive(Clone, Copy)]
-struct Builder(Position);
+struct Builder {
+    at: Position,
+}
 
 impl Builder {
     /// The static methods `values` and `valueOf`.
@@ -157,8 +163,8 @@ impl Builder {
     }
 
     /// An accessor for each component, and `toString`, `hashCode` and `equals`.
-    fn record_methods(self, name: &str, components: &[Variable], this_type: TypeName) -> Vec<MethodDeclaration> {
-        let objects = || Some(self.of(ExpressionKind::Type(TypeName::simple(self.0, &["java", "util", "Objects"]))));
+    fn record_methods(self, record_name: &str, components: &[Variable], this_type: TypeName) -> Vec<MethodDeclaration> {
+        let objects = || Some(self.of(ExpressionKind::Type(TypeName::simple(self.at, &["java", "util", "Objects"]))));
         let add = |left: Expression, right: Expression| {
             self.of(ExpressionKind::Binary(Operator::Add, left.into(), right.into()))
         };
@@ -168,7 +174,7 @@ impl Builder {
         //   toString: "R[" + ("x=" + x)
         //   hashCode: 0 * 31 + Objects.hashCode(x)
         //   equals:   $ instanceof R $other && Objects.equals(x, $other.x)
-        let mut text = self.text(&format!("{name}["));
+        let mut text = self.text(&format!("{record_name}["));
         let mut hash = number(0);
         let mut is_equal = self.of(ExpressionKind::InstanceOf(self.name("$").into(), this_type, Some("$other".into())));
         let mut methods = Vec::new();
@@ -191,8 +197,8 @@ impl Builder {
         }
 
         methods.push(self.method(self.lang("String"), "toString", None, add(text, self.text("]"))));
-        methods.push(self.method(TypeName::simple(self.0, &["int"]), "hashCode", None, hash));
-        methods.push(self.method(TypeName::simple(self.0, &["boolean"]), "equals", Some("Object"), is_equal));
+        methods.push(self.method(TypeName::simple(self.at, &["int"]), "hashCode", None, hash));
+        methods.push(self.method(TypeName::simple(self.at, &["boolean"]), "equals", Some("Object"), is_equal));
         methods
     }
 
@@ -200,7 +206,7 @@ impl Builder {
     ///
     /// If `parameter` names a class of `java.lang`, the method has one parameter of that class, which is called `$`.
     fn method(self, result: TypeName, name: &str, parameter: Option<&str>, value: Expression) -> MethodDeclaration {
-        let at = self.0;
+        let at = self.at;
         let variable = |class| Variable {
             at,
             modifiers: Modifiers::default(),
@@ -210,7 +216,7 @@ impl Builder {
         };
         MethodDeclaration {
             at,
-            modifiers: implied(),
+            modifiers: implied_modifiers(),
             result: Some(result),
             name: name.into(),
             parameters: parameter.map(variable).into_iter().collect(),
@@ -220,11 +226,11 @@ impl Builder {
     }
 
     fn lang(self, class: &str) -> TypeName {
-        TypeName::simple(self.0, &["java", "lang", class])
+        TypeName::simple(self.at, &["java", "lang", class])
     }
 
     fn of(self, kind: ExpressionKind) -> Expression {
-        Expression { at: self.0, kind }
+        Expression { at: self.at, kind }
     }
 
     fn name(self, name: &str) -> Expression {

@@ -58,15 +58,8 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
             return Ok(tokens);
         }
 
-        let ends_statement = |token: &Token<'_>| matches!(token.text, ";" | "{" | "}");
         if rest.starts_with("...;") && tokens.last().is_some_and(|last| last.text == "=") {
-            // In `Properties props = ...;` the value is elided. The whole declaration is dropped, so that the variable
-            // can be supplied like any other that the listing lacks.
-            let first = tokens.iter().rposition(ends_statement).map_or(0, |end| end + 1);
-            let Token { at, start: from, .. } = tokens[first];
-            tokens.truncate(first);
-            ignored.truncate(ignored.partition_point(|earlier| earlier.bytes.start < from));
-            ignored.push(Ignored { at, bytes: from..start + "...;".len(), is_ellipsis: true });
+            ignore_declaration(&mut tokens, ignored, start + "...;".len());
             lexer.advance("...;".len());
             continue;
         }
@@ -92,6 +85,27 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
         lexer.advance(length);
         tokens.push(Token { at, start, text: &rest[..length], kind });
     }
+}
+
+fn ends_statement(token: &Token<'_>) -> bool {
+    matches!(token.text, ";" | "{" | "}")
+}
+
+/// Moves the unfinished declaration at the end of `tokens` to `ignored`. It ends before the byte `end`.
+///
+/// In `Properties props = ...;` the value is elided. The whole declaration is dropped, so that the variable can be
+/// supplied like any other that the listing lacks.
+fn ignore_declaration(tokens: &mut Vec<Token<'_>>, ignored: &mut Vec<Ignored>, end: usize) {
+    let first = tokens
+        .iter()
+        .rposition(ends_statement)
+        .map_or(0, |previous| previous + 1);
+    let Token { at, start, .. } = tokens[first];
+    tokens.truncate(first);
+
+    // The new range covers whatever was ignored inside the declaration.
+    ignored.truncate(ignored.partition_point(|earlier| earlier.bytes.start < start));
+    ignored.push(Ignored { at, bytes: start..end, is_ellipsis: true });
 }
 
 /// Refuses the Unicode escapes of a line break and a backslash.

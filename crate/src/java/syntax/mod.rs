@@ -59,10 +59,11 @@ pub(super) fn parse(source: &str, origins: &[LineOrigin]) -> Parsed<Unit> {
     let mut parser = Parser::new(source, 1)?;
     for Token { at, .. } in &mut parser.tokens {
         if let Some(LineOrigin { line, shift }) = origins.get(at.line as usize - 1).or(origins.last()) {
-            *at = Position {
-                line: *line,
-                column: shift.map_or(0, |shift| at.column.saturating_add_signed(shift).max(1)),
+            let column = match shift {
+                Some(shift) => at.column.saturating_add_signed(*shift).max(1),
+                None => 0,
             };
+            *at = Position { line: *line, column };
         }
     }
     parser.unit()
@@ -105,22 +106,22 @@ pub(super) fn closers(source: &str, required: &str) -> Option<String> {
         return None;
     }
 
-    let mut open = Vec::new();
-    let mut before = "";
+    let mut closers = Vec::new();
+    let mut previous = "";
     for Token { text, .. } in &tokens {
         match *text {
-            "(" => open.push(")"),
-            "[" => open.push("]"),
+            "(" => closers.push(")"),
+            "[" => closers.push("]"),
             // A `try` block alone is not a statement, so it also gets a `finally`.
-            "{" => open.push(if before == "try" { ";} finally {}" } else { ";}" }),
+            "{" => closers.push(if previous == "try" { ";} finally {}" } else { ";}" }),
             ")" | "]" | "}" => {
-                open.pop();
+                closers.pop();
             }
             _ => {}
         }
-        before = text;
+        previous = text;
     }
-    Some(open.into_iter().rev().collect())
+    Some(closers.into_iter().rev().collect())
 }
 
 struct Parser<'a> {
@@ -259,7 +260,8 @@ impl<'a> Parser<'a> {
     fn enclosed<T>(&mut self, open: &str, close: &str, item: fn(&mut Self) -> Parsed<T>) -> Parsed<Vec<T>> {
         self.expect(open)?;
         let items = if self.peek(0) == close { Vec::new() } else { self.separated(",", item)? };
-        self.expect(close).map(|()| items)
+        self.expect(close)?;
+        Ok(items)
     }
 
     /// The index after the parenthesis that closes the one at `open`.
@@ -302,6 +304,7 @@ impl<'a> Parser<'a> {
         self.reach(self.deepest + 1)
     }
 
+    /// Records that the tree has a node at `depth`, and fails if that is too deep.
     fn reach(&mut self, depth: usize) -> Parsed<()> {
         self.deepest = self.deepest.max(depth);
         if depth > DEPTH_MAX { Err(self.error(message!("java-too-deep", limit = DEPTH_MAX))) } else { Ok(()) }

@@ -81,11 +81,11 @@ impl<'a> Outline<'a> {
             line += code.split('\n').count() as u32;
         }
 
-        let supplied = outline.parts.len();
+        let supplied_parts = outline.parts.len();
         outline.read(&source.setup, source.last_line() + 1)?;
         outline.read(&source.text, 1)?;
         if outline.tokens.len() <= TOKENS_MAX {
-            outline.choose_members(supplied);
+            outline.choose_members(supplied_parts);
         }
         Ok(outline)
     }
@@ -122,22 +122,20 @@ impl<'a> Outline<'a> {
         let mut last_member = first;
         let mut has_statement = false;
         for index in first..self.parts.len() {
-            let part = &self.parts[index];
-            // A name that is declared twice may be the class's own, so its use proves nothing.
-            let is_declared_once = |name| self.declared.iter().filter(|other| *other == name).count() == 1;
-            let may_be_inner = matches!(part.kind, PartKind::Class { lacks_static: true, has_main: false, .. });
-            let is_inner = may_be_inner
-                && instance_names
-                    .iter()
-                    .any(|name| self.uses(part, name) && is_declared_once(name));
-
-            let kind = &mut self.parts[index].kind;
-            has_statement |= *kind == PartKind::Statement;
-            if let PartKind::Class { lacks_static, .. } = kind {
-                *lacks_static &= !is_inner;
+            if self.must_be_inner(&self.parts[index], &instance_names) {
+                if let PartKind::Class { lacks_static, .. } = &mut self.parts[index].kind {
+                    *lacks_static = false;
+                }
+                if !has_statement {
+                    last_member = index;
+                }
+                continue;
             }
-            if !has_statement && (is_inner || *kind == PartKind::Member) {
-                last_member = index;
+
+            match self.parts[index].kind {
+                PartKind::Statement => has_statement = true,
+                PartKind::Member if !has_statement => last_member = index,
+                _ => {}
             }
         }
 
@@ -147,6 +145,19 @@ impl<'a> Outline<'a> {
         {
             part.kind = PartKind::Member;
         }
+    }
+
+    /// Whether a part is a class that cannot be made static, because it uses one of `instance_names`.
+    fn must_be_inner(&self, part: &Part<'_>, instance_names: &[&str]) -> bool {
+        if !matches!(part.kind, PartKind::Class { lacks_static: true, has_main: false, .. }) {
+            return false;
+        }
+
+        // A name that is declared twice may be the class's own, so its use proves nothing.
+        let is_declared_once = |name: &str| self.declared.iter().filter(|other| **other == name).count() == 1;
+        instance_names
+            .iter()
+            .any(|name| self.uses(part, name) && is_declared_once(name))
     }
 
     /// The index of the part that contains a position.
@@ -297,7 +308,7 @@ impl<'a> Outline<'a> {
             .parts
             .iter()
             .any(|part| part.kind == PartKind::Import && !part.is_setup);
-        !(is_whole_file && has_imports)
+        !is_whole_file || !has_imports
     }
 }
 
@@ -306,9 +317,10 @@ impl<'a> Parser<'a> {
     fn outline(&mut self, mut at: Position, outline: &mut Outline<'a>) -> Parsed<()> {
         let text = self.source;
         let mut start = 0;
+        // Only the listing itself begins on line 1.
         let is_setup = at.line > 1;
         while !self.peek(0).is_empty() {
-            let first = self.next;
+            let first_token = self.next;
             let kind = match self.peek(0) {
                 "package" => {
                     outline.package = Some(self.package()?);
@@ -322,16 +334,8 @@ impl<'a> Parser<'a> {
             };
             while self.eat(";") {}
 
-            // A comment at the end of the line belongs to this part.
-            let between = &text[self.end()..self.token(self.next).start];
-            let line = between
-                .split('\n')
-                .next()
-                .filter(|line| !line.contains("/*"))
-                .unwrap_or_default();
-            let end = if self.peek(0).is_empty() { text.trim_ascii_end().len() } else { self.end() + line.len() };
-
-            let tokens = outline.tokens.len() + first..outline.tokens.len() + self.next;
+            let end = self.part_end();
+            let tokens = outline.tokens.len() + first_token..outline.tokens.len() + self.next;
             let ending = std::mem::take(&mut self.ending);
             outline
                 .parts
@@ -342,6 +346,18 @@ impl<'a> Parser<'a> {
 
         self.add_words(outline);
         Ok(())
+    }
+
+    /// The byte after the part that has just been parsed. A `//` comment on its last line belongs to it, and the last
+    /// part takes all the remaining text.
+    fn part_end(&self) -> usize {
+        if self.peek(0).is_empty() {
+            return self.source.trim_ascii_end().len();
+        }
+
+        let before_next_token = &self.source[self.end()..self.token(self.next).start];
+        let rest_of_line = before_next_token.split('\n').next().unwrap_or_default();
+        if rest_of_line.contains("/*") { self.end() } else { self.end() + rest_of_line.len() }
     }
 
     /// Adds every token to `outline`, and each name without a dot before it as declared or mentioned.
@@ -399,13 +415,13 @@ impl<'a> Parser<'a> {
         true
     }
 
-    /// Parses a class, a member or a statement, which begins at the byte `first` of the text.
-    fn part(&mut self, text: &'a str, first: usize) -> Parsed<PartKind<'a>> {
-        let start = self.next;
-        let is_block = self.peek(0) == "synchronized" && self.peek(1) == "(";
+    /// Parses a class, a member or a statement, which begins at `start_byte` of the text.
+    fn part(&mut self, text: &'a str, start_byte: usize) -> Parsed<PartKind<'a>> {
+        let first_token = self.next;
+        let is_synchronized_block = self.peek(0) == "synchronized" && self.peek(1) == "(";
         let modifiers = self.modifiers()?;
         if self.begins_class() {
-            let head = &text[first..self.token(self.next).start];
+            let head = &text[start_byte..self.token(self.next).start];
             let lacks_static = !modifiers.is_static;
             let name = if self.peek(0) == "@" { self.peek(2) } else { self.peek(1) };
             let is_main = |member: &Member| matches!(member, Member::Method(method) if &*method.name == "main");
@@ -417,24 +433,24 @@ impl<'a> Parser<'a> {
             .after_type(self.next)
             .is_some_and(|end| self.is_name_at(end) && self.token(end + 1).text == "(");
         let is_member = is_method || self.peek(0) == "<" || modifiers.is_static || modifiers.access != Access::Package;
-        let has_field_modifier = self.tokens[start..self.next]
+        let has_field_modifier = self.tokens[first_token..self.next]
             .iter()
             .any(|token| token.text == "volatile");
 
         // The modifiers were read only to tell what follows.
-        self.next = start;
-        if (is_member || has_field_modifier) && !is_block {
-            self.member(&mut ClassDeclaration::default(), &[])
-                .map(|()| PartKind::Member)
-        } else {
-            self.statement().map(|statement| match statement.kind {
-                // A variable declared with `var` could not become a field, so it counts as a statement.
-                StatementKind::Variables(all) if all.iter().all(|variable| variable.declared.is_some()) => {
-                    PartKind::Variables
-                }
-                _ => PartKind::Statement,
-            })
+        self.next = first_token;
+        if (is_member || has_field_modifier) && !is_synchronized_block {
+            self.member(&mut ClassDeclaration::default(), &[])?;
+            return Ok(PartKind::Member);
         }
+
+        Ok(match self.statement()?.kind {
+            // A variable declared with `var` could not become a field, so it counts as a statement.
+            StatementKind::Variables(all) if all.iter().all(|variable| variable.declared.is_some()) => {
+                PartKind::Variables
+            }
+            _ => PartKind::Statement,
+        })
     }
 
     /// Whether the name at `index` is declared there: after a type or a word such as `class`, or before a lambda's

@@ -1,5 +1,6 @@
 //! Parses statements.
 
+use super::expressions::NO_PRECEDENCE;
 use super::tree::{StatementKind as Kind, *};
 use super::{ItemKind, Parsed, Parser, SyntaxError};
 use crate::message::message;
@@ -19,7 +20,8 @@ impl Parser<'_> {
     pub(super) fn statements(&mut self) -> Parsed<Vec<Statement>> {
         self.expect("{")?;
         let statements = self.statements_until(&["}"])?;
-        self.expect("}").map(|()| statements)
+        self.expect("}")?;
+        Ok(statements)
     }
 
     fn statements_until(&mut self, ends: &[&str]) -> Parsed<Vec<Statement>> {
@@ -104,13 +106,15 @@ impl Parser<'_> {
                 }
             }
         };
-        self.expect(";").map(|()| kind)
+        self.expect(";")?;
+        Ok(kind)
     }
 
     pub(super) fn parenthesized(&mut self) -> Parsed<Expression> {
         self.expect("(")?;
         let inner = self.expression()?;
-        self.expect(")").map(|()| inner)
+        self.expect(")")?;
+        Ok(inner)
     }
 
     fn begins_variable(&self) -> bool {
@@ -140,6 +144,7 @@ impl Parser<'_> {
         Ok(Statement { at, kind })
     }
 
+    /// Parses an expression that can stand as a statement.
     fn effect(&mut self) -> Parsed<Expression> {
         let at = self.at();
         let expression = self.expression()?;
@@ -165,8 +170,8 @@ impl Parser<'_> {
 
         self.expect(";")?;
         let condition = if self.peek(0) == ";" { None } else { Some(self.expression()?) };
-        let steps = self
-            .enclosed(";", ")", |parser| Ok(Statement { at: parser.at(), kind: Kind::Expression(parser.effect()?) }))?;
+        let step = |parser: &mut Self| Ok(Statement { at: parser.at(), kind: Kind::Expression(parser.effect()?) });
+        let steps = self.enclosed(";", ")", step)?;
         Ok(Kind::Loop { start, condition, steps, body: self.body()?, tests_first: true })
     }
 
@@ -231,17 +236,7 @@ impl Parser<'_> {
         let mut cases = Vec::new();
         self.expect("{")?;
         while !self.eat("}") {
-            let labels = if self.eat("default") {
-                Vec::new()
-            } else {
-                self.expect("case")?;
-                if self.is_at_pattern() {
-                    let what = format!("case {} …", self.peek(0));
-                    return Err(self.error(message!("java-newer", what, release = 21)));
-                }
-                self.separated(",", |parser| parser.nested(|parser| parser.binary(0)))?
-            };
-
+            let labels = self.case_labels()?;
             let falls_through = !self.eat("->");
             let at = self.at();
             let body = if falls_through {
@@ -257,5 +252,19 @@ impl Parser<'_> {
             cases.push(Case { labels, body, falls_through });
         }
         Ok(Switch { on, cases })
+    }
+
+    /// Parses `case` and its labels, or `default`, which has none.
+    fn case_labels(&mut self) -> Parsed<Vec<Expression>> {
+        if self.eat("default") {
+            return Ok(Vec::new());
+        }
+
+        self.expect("case")?;
+        if self.is_at_pattern() {
+            let what = format!("case {} …", self.peek(0));
+            return Err(self.error(message!("java-newer", what, release = 21)));
+        }
+        self.separated(",", |parser| parser.nested(|parser| parser.binary(NO_PRECEDENCE)))
     }
 }

@@ -70,29 +70,11 @@ impl Parser<'_> {
 
     /// The index after the type that begins at `index`, if the tokens can be one.
     pub(super) fn after_type(&self, mut index: usize) -> Option<usize> {
-        let is_part = |index: usize| self.is_name_at(index) || self.is_keyword_type(index);
         loop {
-            if !is_part(index) {
+            if !self.is_type_word(index) {
                 return None;
             }
-            index += 1;
-
-            // Skip the type arguments.
-            let mut open = 0;
-            while open > 0 || self.token(index).text == "<" {
-                if open > DEPTH_MAX {
-                    return None;
-                }
-                match self.token(index).text {
-                    "<" => open += 1,
-                    ">" => open -= 1,
-                    "," | "." | "?" | "[" | "]" | "extends" | "super" => {}
-                    _ if is_part(index) => {}
-                    _ => return None,
-                }
-                index += 1;
-            }
-
+            index = self.after_type_arguments(index + 1)?;
             if self.token(index).text != "." || !self.is_name_at(index + 1) {
                 break;
             }
@@ -105,6 +87,31 @@ impl Parser<'_> {
         Some(index)
     }
 
+    /// The index after the type arguments at `index`, or `index` itself if none begin there. Returns `None` if the
+    /// tokens after a `<` cannot be type arguments.
+    fn after_type_arguments(&self, mut index: usize) -> Option<usize> {
+        let mut open = 0;
+        while open > 0 || self.token(index).text == "<" {
+            if open > DEPTH_MAX {
+                return None;
+            }
+            match self.token(index).text {
+                "<" => open += 1,
+                ">" => open -= 1,
+                "," | "." | "?" | "[" | "]" | "extends" | "super" => {}
+                _ if self.is_type_word(index) => {}
+                _ => return None,
+            }
+            index += 1;
+        }
+        Some(index)
+    }
+
+    fn is_type_word(&self, index: usize) -> bool {
+        self.is_name_at(index) || self.is_keyword_type(index)
+    }
+
+    /// Parses a qualified name, up to the `.*` of a wildcard.
     pub(super) fn path(&mut self) -> Parsed<Vec<Name>> {
         let mut path = vec![self.name()?];
         while self.peek(1) != "*" && self.eat(".") {
@@ -118,17 +125,7 @@ impl Parser<'_> {
         loop {
             match (self.peek(0), self.peek(1)) {
                 ("@", next) if next != "interface" => {
-                    self.next += 1;
-                    modifiers
-                        .annotations
-                        .push(TypeName::Named { at: self.at(), path: self.path()?, arguments: None });
-                    if self.peek(0) == "(" {
-                        // The library marks a removed method with `@Removed("replacement")`.
-                        if self.token(self.next - 1).text == "Removed" {
-                            modifiers.replacement = Some(self.peek(1).trim_matches('"').into());
-                        }
-                        self.next = self.after_parentheses(self.next);
-                    }
+                    self.annotation(&mut modifiers)?;
                     continue;
                 }
                 ("public", _) => modifiers.access = Access::Public,
@@ -147,5 +144,21 @@ impl Parser<'_> {
             }
             self.next += 1;
         }
+    }
+
+    /// Parses an annotation into `modifiers`, and skips its arguments.
+    fn annotation(&mut self, modifiers: &mut Modifiers) -> Parsed<()> {
+        self.next += 1;
+        let annotation = TypeName::Named { at: self.at(), path: self.path()?, arguments: None };
+        modifiers.annotations.push(annotation);
+
+        if self.peek(0) == "(" {
+            // The library marks a removed method with `@Removed("replacement")`.
+            if self.token(self.next - 1).text == "Removed" {
+                modifiers.replacement = Some(self.peek(1).trim_matches('"').into());
+            }
+            self.next = self.after_parentheses(self.next);
+        }
+        Ok(())
     }
 }

@@ -223,7 +223,7 @@ impl Activity {
             } else {
                 message!("activity-no-poll")
             });
-        } else if lines.is_empty() && self.unsent.0.is_empty() && self.failed_sends.0.is_empty() {
+        } else if lines.is_empty() && self.unsent.is_empty() && self.failed_sends.is_empty() {
             lines.push(message!("activity-none"));
         }
 
@@ -302,6 +302,10 @@ struct Tally {
 struct Tallies(Vec<Tally>);
 
 impl Tallies {
+    fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     fn add_record(&mut self, outcome: Outcome, topic: &str, value: &Option<Bytes>) {
         self.add(outcome, topic, &|| Some(value.as_deref().map_or_else(|| "null".to_owned(), display_text)));
     }

@@ -27,9 +27,9 @@ pub(super) enum FailingCall {
 }
 
 impl FailingCall {
-    /// Whether this call must throw. The first call after the injection selects the effect that fails, so that only
-    /// retries of that effect fail again.
-    fn fails(&mut self, call: &Effect, now: Instant) -> bool {
+    /// Counts an attempt of an effect, and returns whether it must throw. The first call after the injection selects
+    /// the effect that fails, so that only retries of that effect fail again.
+    fn take_failure(&mut self, call: &Effect, now: Instant) -> bool {
         if let FailingCall::Next(remaining) = *self {
             *self = FailingCall::Repeated { effect: call.clone(), remaining, until: now + LONG_FAULT };
         }
@@ -109,7 +109,7 @@ impl Effects<'_, '_> {
     /// Records that the program begins an effect, which is complete after `duration`. If an injected fault makes the
     /// call throw, it records that instead, and returns false.
     fn attempt(&mut self, effect: Effect, duration: Duration) -> bool {
-        let throws = self.failing_call.fails(&effect, self.cx.now);
+        let throws = self.failing_call.take_failure(&effect, self.cx.now);
         let operation =
             if throws { Operation::Threw(effect) } else { Operation::Effect(effect, self.cx.now + duration) };
         operation.note(self.line, self.cx);
@@ -146,15 +146,22 @@ impl Effects<'_, '_> {
     /// The value of the last row with this key that the program's connection sees.
     fn visible_value(&mut self, table: &str, key: &str) -> Option<String> {
         let rows = self.cx.database().visible_rows(table);
-        let (_, value) = rows.into_iter().rfind(|row| row.0 == key)?;
+        let (_, value) = rows.into_iter().rfind(|(row_key, _)| row_key == key)?;
         Some(value)
     }
 
     /// Commits or rolls back the database transaction, and returns whether it has committed.
-    fn end_transaction(&mut self, commits: bool) -> Option<bool> {
-        // A commit without writes changes nothing, so no fault can make it fail.
-        let is_empty = !self.cx.database().has_uncommitted_writes();
-        if commits && (is_empty || self.attempt(Effect::CommitDatabase, Duration::ZERO)) {
+    fn end_transaction(&mut self, wants_commit: bool) -> Option<bool> {
+        let commits = if !wants_commit {
+            false
+        } else if self.cx.database().has_uncommitted_writes() {
+            self.attempt(Effect::CommitDatabase, Duration::ZERO)
+        } else {
+            // A commit without writes changes nothing, so no fault can make it fail.
+            true
+        };
+
+        if commits {
             self.cx.database().commit().ok()?;
             return Some(true);
         }

@@ -36,10 +36,10 @@ impl FirstRebalance {
         let is_classic = config
             .get("group.protocol")
             .is_none_or(|protocol| protocol.eq_ignore_ascii_case("classic"));
-        let mut delays = experiment
+        let mut delays_ms = experiment
             .brokers()
             .filter_map(|node| node.config.get(INITIAL_REBALANCE_DELAY_KEY)?.parse().ok());
-        let is_shortened = is_classic && delays.all(|ms: u64| ms < DELAY.as_ms());
+        let is_shortened = is_classic && delays_ms.all(|ms: u64| ms < DELAY.as_ms());
         is_shortened.then(FirstRebalance::default)
     }
 

@@ -17,6 +17,9 @@ use crate::ordered::BTreeMap;
 use crate::runner::context::Context;
 use crate::script::program::JavaProgram;
 
+/// The index of the program's own file among its sources.
+const OWN_SOURCE: usize = 0;
+
 /// The most that a process may print, which is about a million lines.
 const OUTPUT_MAX_MIB: usize = 64;
 
@@ -82,10 +85,9 @@ impl Host for RunHost<'_, '_> {
             return Data::Null;
         }
 
-        enter(caller.line, self.cx);
+        attribute_to_line(caller.line, self.cx);
         let mut arguments = Arguments::new(arguments);
-        // Source 0 is the program's own file.
-        let line = caller.line.filter(|at| at.source == 0).map(|at| at.line);
+        let line = caller.line.filter(|at| at.source == OWN_SOURCE).map(|at| at.line);
         let mut effects = Effects {
             activity: self.activity,
             cx: self.cx,
@@ -116,10 +118,10 @@ impl Host for RunHost<'_, '_> {
     }
 }
 
-/// Attributes the following client commands to the line of `at`, if that is in the program's own file (source 0).
-/// Otherwise they keep the previous line. A [`Location`] counts lines from 1, and the runner from 0.
-pub(super) fn enter(at: Option<Location>, cx: &mut Context<'_>) {
-    if let Some(at) = at.filter(|at| at.source == 0) {
+/// Attributes the following client commands to the line of `at`, if that is in the program's own file. Otherwise they
+/// keep the previous line. A [`Location`] counts lines from 1, and the runner from 0.
+pub(super) fn attribute_to_line(at: Option<Location>, cx: &mut Context<'_>) {
+    if let Some(at) = at.filter(|at| at.source == OWN_SOURCE) {
         cx.enter_line(at.line.saturating_sub(1));
     }
 }

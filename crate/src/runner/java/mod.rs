@@ -93,7 +93,7 @@ struct Jvm {
     deadline: Option<Instant>,
     is_interrupted: bool,
     /// Whether it got Ctrl-C because its `stop_at` had come.
-    is_timed: bool,
+    has_reached_stop_at: bool,
     is_paused: bool,
 }
 
@@ -180,7 +180,7 @@ impl Java {
             host: HostState { measured: is_measured.then(Default::default), ..HostState::default() },
             deadline: stop_at.filter(|at| *at >= cx.now),
             is_interrupted: false,
-            is_timed: false,
+            has_reached_stop_at: false,
             is_paused: false,
         }));
     }
@@ -204,7 +204,7 @@ impl Java {
     /// Ends the process. Its clients are killed with it, so the records that they have not sent are lost.
     fn end(&mut self, ending: Ending, cx: &mut Context<'_>) {
         cx.kill();
-        self.note_stop(None, cx);
+        self.note_debugger_stop(None, cx);
         if let Ending::Exited { code, .. } = ending {
             self.activity.exited(cx.now);
             Operation::Exited(code).note(None, cx);
@@ -265,21 +265,35 @@ impl Java {
         let line = act(&mut jvm.machine, &mut host);
         host.activity.may_print_times = jvm.machine.has_read_clock() && host.state.printed_bytes > 0;
 
-        let is_timed = jvm.is_timed;
+        let is_timed = jvm.has_reached_stop_at;
         match host.failure.or_else(|| jvm.machine.exit().cloned()) {
             Some(Exit::Code(code)) => self.end(Ending::Exited { code: Some(code), is_timed }, cx),
             Some(Exit::Stopped { why, at }) => self.end(Ending::Stopped { why, at }, cx),
-            None if line.is_some() => self.note_stop(line, cx),
+            None if line.is_some() => self.note_debugger_stop(line, cx),
             None => {}
         }
     }
 
     /// Tells the page, if it steps through lines, that the program has paused at `at`, or has ended (`None`).
-    fn note_stop(&self, at: Option<Location>, cx: &mut Context<'_>) {
+    fn note_debugger_stop(&self, at: Option<Location>, cx: &mut Context<'_>) {
         if self.setup.stops_at_lines {
-            host::enter(at, cx);
+            host::attribute_to_line(at, cx);
             cx.note(ProgramNote::Stopped(at));
         }
+    }
+
+    /// The message for an exit with an error code. It quotes the end of standard error.
+    fn exit_message(&self, code: i32) -> Message {
+        // The lines are collected from last to first.
+        let newest_first = self.output.lines().rev();
+        let mut lines: Vec<_> = newest_first
+            .take_while(|(stream, _)| *stream == Stream::Error)
+            .take(QUOTED_LINES_MAX)
+            .map(|(_, line)| Message::verbatim(line.replace('\t', "  ")))
+            .collect();
+        lines.push(message!("runner-java-exit", code));
+        lines.reverse();
+        Message::joined(lines, "\n")
     }
 }
 
@@ -355,10 +369,10 @@ impl Program for Java {
 
         if jvm.is_interrupted {
             // The shutdown hooks have not finished in time.
-            let ending = Ending::Exited { code: None, is_timed: jvm.is_timed };
+            let ending = Ending::Exited { code: None, is_timed: jvm.has_reached_stop_at };
             self.end(ending, cx);
         } else {
-            jvm.is_timed = true;
+            jvm.has_reached_stop_at = true;
             self.interrupt(cx);
         }
     }
@@ -434,16 +448,7 @@ impl Program for Java {
                 Some(Message::joined(vec![Message::verbatim(position), why.clone()], ": "))
             }
             Ending::Exited { code: Some(code), is_timed: false } if *code != 0 && !self.setup.is_command => {
-                // Quote the end of standard error. The lines are collected from last to first.
-                let newest_first = self.output.lines().rev();
-                let mut lines: Vec<_> = newest_first
-                    .take_while(|(stream, _)| *stream == Stream::Error)
-                    .take(QUOTED_LINES_MAX)
-                    .map(|(_, line)| Message::verbatim(line.replace('\t', "  ")))
-                    .collect();
-                lines.push(message!("runner-java-exit", code));
-                lines.reverse();
-                Some(Message::joined(lines, "\n"))
+                Some(self.exit_message(*code))
             }
             _ => None,
         }

@@ -22,8 +22,8 @@ pub(super) struct Callbacks {
     async_commits: BTreeMap<CallId, InFlight>,
     /// The `subscribe` whose `on` lines are the rebalance listener.
     subscribed_at: Location,
-    /// The listener, while it waits for a commit.
-    listener: Option<(CallId, Listener)>,
+    /// The listener, while it waits for a commit, with the call of that commit.
+    paused_listener: Option<(CallId, Listener)>,
 }
 
 /// A send or an asynchronous commit, and the statement that has made it.
@@ -83,7 +83,7 @@ impl Callbacks {
     pub fn reply(&mut self, call: CallId, reply: &Reply, source: &Source, cx: &mut Context<'_>) {
         self.complete_send(call, reply, source, cx);
         self.complete_async_commit(call, reply, source, cx);
-        if let Some((_, listener)) = self.listener.take_if(|(commit, _)| *commit == call) {
+        if let Some((_, listener)) = self.paused_listener.take_if(|(commit, _)| *commit == call) {
             self.run_listener(listener, source, cx);
         }
     }
@@ -167,7 +167,8 @@ impl Callbacks {
             listener.actions_run += 1;
             match action {
                 Action::CommitSync => {
-                    self.listener = Some((cx.follow_up(Command::CommitSync { offsets: None }), listener));
+                    let commit = cx.follow_up(Command::CommitSync { offsets: None });
+                    self.paused_listener = Some((commit, listener));
                     return;
                 }
                 Action::SeekToSaved(table) => {

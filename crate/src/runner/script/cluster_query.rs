@@ -118,7 +118,7 @@ impl ClusterQuery {
     pub fn on_reply(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
         let question = &self.questions[self.current];
         let partition = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
-        match self.progress.next(question.asks, partition, reply) {
+        match self.progress.on_reply(question.asks, partition, reply) {
             Next::Request(command) => {
                 self.request(command, cx);
                 None
@@ -162,12 +162,12 @@ fn first_command(question: &Question, cx: &Context<'_>) -> AdminCommand {
 
 impl Progress {
     /// Handles one reply. `partition` has the run's suffix.
-    fn next(&mut self, kind: QueryKind, partition: Option<TopicPartition>, reply: &Reply) -> Next {
-        let list = |nodes: &[i32]| Value::List(nodes.iter().map(|node| i64::from(*node)).collect());
-        let set = |nodes: &[i32]| {
+    fn on_reply(&mut self, kind: QueryKind, partition: Option<TopicPartition>, reply: &Reply) -> Next {
+        let node_list = |nodes: &[i32]| Value::List(nodes.iter().map(|node| i64::from(*node)).collect());
+        let sorted_nodes = |nodes: &[i32]| {
             let mut nodes = nodes.to_vec();
             nodes.shared_sort();
-            list(&nodes)
+            node_list(&nodes)
         };
 
         match (kind, reply) {
@@ -179,10 +179,10 @@ impl Progress {
                 self.result = vec![
                     (Field::Leader, Value::Int(state.leader.into())),
                     (Field::LeaderEpoch, Value::Int(state.leader_epoch.into())),
-                    (Field::Replicas, list(&state.replicas)),
-                    (Field::Isr, set(&state.isr)),
-                    (Field::Elr, set(&state.eligible_leader_replicas)),
-                    (Field::LastKnownElr, set(&state.last_known_elr)),
+                    (Field::Replicas, node_list(&state.replicas)),
+                    (Field::Isr, sorted_nodes(&state.isr)),
+                    (Field::Elr, sorted_nodes(&state.eligible_leader_replicas)),
+                    (Field::LastKnownElr, sorted_nodes(&state.last_known_elr)),
                 ];
                 Next::Done
             }
@@ -190,8 +190,8 @@ impl Progress {
                 self.result = vec![
                     (Field::Controller, Value::Int(state.leader.into())),
                     (Field::ControllerEpoch, Value::Int(state.leader_epoch.into())),
-                    (Field::Voters, set(&state.voters)),
-                    (Field::Observers, set(&state.observers)),
+                    (Field::Voters, sorted_nodes(&state.voters)),
+                    (Field::Observers, sorted_nodes(&state.observers)),
                 ];
                 Next::Done
             }

@@ -54,7 +54,8 @@ pub(super) fn consumer_calls(
         ConsumerCall::SeekToCommitted => return seek_to_committed(calls),
         ConsumerCall::PollUntil(goal) => return poll_until(goal, scope, cx, calls),
     };
-    calls.call(command).map(|_| ())
+    calls.call(command)?;
+    Ok(())
 }
 
 /// Polls once, and repeats the statement unless the goal is reached.
@@ -85,7 +86,8 @@ pub(super) fn transaction_calls(
         TransactionCall::Commit => TransactionCommand::Commit,
         TransactionCall::Abort => TransactionCommand::Abort,
     };
-    calls.call(Command::Transaction(command)).map(|_| ())
+    calls.call(Command::Transaction(command))?;
+    Ok(())
 }
 
 /// The offset to commit for each partition, which is the offset after the last of the selected records.

@@ -4,7 +4,6 @@
 //! `End` step that has the index of its head.
 
 use super::Source;
-use crate::node::Duration;
 use crate::script::program::{StatementKind, Step};
 
 #[derive(Debug, Clone, Default)]
@@ -13,7 +12,7 @@ pub(super) struct Cursor {
     /// The current iteration of each enclosing loop, outermost first.
     iterations: Vec<u64>,
     /// The index in `iterations` of the innermost `for each record`.
-    for_each: Option<usize>,
+    for_each_level: Option<usize>,
     /// The outermost `repeat forever` that the cursor is in.
     endless_loop: Option<EndlessLoop>,
 }
@@ -51,7 +50,7 @@ impl Cursor {
 
     /// The index of the current record of `for each record`.
     pub fn record_index(&self) -> Option<usize> {
-        usize::try_from(*self.iterations.get(self.for_each?)?).ok()
+        usize::try_from(*self.iterations.get(self.for_each_level?)?).ok()
     }
 
     /// The index of the first step of the outermost `repeat forever` that the cursor is in.
@@ -77,65 +76,56 @@ impl Cursor {
 
     /// Continues at `target`, leaving the loops that do not contain it.
     pub fn jump(&mut self, source: &Source, target: usize) {
-        let depth = source
-            .blocks_around(target)
-            .filter(|(_, head)| head.is_loop())
-            .count();
-        self.iterations.truncate(depth);
-        self.for_each = self.for_each.filter(|level| *level < depth);
-        self.endless_loop = self.endless_loop.filter(|endless| endless.level < depth);
+        self.leave_loops_outside(source, target);
         self.next_step = target;
     }
 
-    /// Runs the head of a block: enters the block or skips it. `holds` is the value of the head's condition, if it has
-    /// one. `record_count` is the number of records that a `for each record` would visit.
-    pub fn enter_block(&mut self, head: &StatementKind, holds: Option<bool>, record_count: usize) {
-        let enters = match head {
-            StatementKind::ForEachRecord { .. } => record_count > 0,
-            StatementKind::RepeatUntil { .. } => holds == Some(false),
-            // Only an exception enters it.
-            StatementKind::Catch { .. } => false,
-            _ => holds.unwrap_or(true),
-        };
+    /// Drops the state of the loops that do not contain `step`.
+    fn leave_loops_outside(&mut self, source: &Source, step: usize) {
+        let depth = source.blocks_around(step).filter(|(_, head)| head.is_loop()).count();
+        self.iterations.truncate(depth);
+        self.for_each_level = self.for_each_level.filter(|level| *level < depth);
+        self.endless_loop = self.endless_loop.filter(|endless| endless.level < depth);
+    }
 
-        if !enters {
-            self.next_step = head.block_end().map_or(self.next_step, |end| end + 1);
-        } else if head.is_loop() {
-            if matches!(head, StatementKind::ForEachRecord { .. }) {
-                self.for_each = Some(self.iterations.len());
-            }
-            if head.is_endless() && self.endless_loop.is_none() {
-                self.endless_loop = Some(EndlessLoop { head: self.location().step, level: self.iterations.len() });
-            }
-            self.iterations.push(0);
+    /// Enters the block whose head is the current statement. A loop begins its first iteration.
+    pub fn enter_block(&mut self, head: &StatementKind) {
+        if !head.is_loop() {
+            return;
+        }
+
+        let level = self.iterations.len();
+        if matches!(head, StatementKind::ForEachRecord { .. }) {
+            self.for_each_level = Some(level);
+        }
+        if head.is_endless() && self.endless_loop.is_none() {
+            self.endless_loop = Some(EndlessLoop { head: self.location().step, level });
+        }
+        self.iterations.push(0);
+    }
+
+    /// Continues after the block whose head is the current statement.
+    pub fn skip_block(&mut self, head: &StatementKind) {
+        if let Some(end) = head.block_end() {
+            self.next_step = end + 1;
         }
     }
 
-    /// Runs the end of a block: starts the next iteration or leaves the block. `is_done` is whether the condition of a
-    /// `repeat until` holds. Returns the pause before the next statement.
-    pub fn end_block(&mut self, source: &Source, head: usize, is_done: bool, record_count: usize) -> Duration {
-        let opener = source.steps.get(head).map(|step| &step.what);
-        // After one branch of an `if` has run, the remaining branches are skipped.
-        if let Some(StatementKind::If { .. } | StatementKind::Else { .. }) = opener {
-            self.next_step = source.statement_end(head) + 1;
+    /// Continues after the whole `if` statement, at the end of its branch that begins at `head`.
+    pub fn skip_other_branches(&mut self, source: &Source, head: usize) {
+        self.next_step = source.statement_end(head) + 1;
+    }
+
+    /// Starts the next iteration of the innermost loop, whose head has this index.
+    pub fn repeat_loop(&mut self, head: usize) {
+        if let Some(iteration) = self.iterations.last_mut() {
+            *iteration += 1;
         }
-
-        let Some(iteration) = self.iterations.last_mut() else { return Duration::ZERO };
-        let (repeats, pause) = match opener {
-            Some(StatementKind::Repeat { times, every, .. }) => (*iteration + 1 < *times, *every),
-            Some(StatementKind::RepeatUntil { every, .. }) => (!is_done, *every),
-            Some(StatementKind::ForEachRecord { .. }) => (*iteration + 1 < record_count as u64, Duration::ZERO),
-            _ => return Duration::ZERO,
-        };
-
-        if !repeats {
-            // Jumping to the step after the loop drops the loop's state.
-            self.jump(source, self.next_step);
-            return Duration::ZERO;
-        }
-
-        *iteration += 1;
         self.next_step = head + 1;
-        pause
+    }
+
+    /// Leaves the loop whose `End` is the current statement.
+    pub fn leave_loop(&mut self, source: &Source) {
+        self.leave_loops_outside(source, self.next_step);
     }
 }

@@ -81,7 +81,8 @@ impl Drain {
             }
             (Phase::Poll, Reply::Polled { records, batches }) => {
                 self.add_polled(records, batches, cx);
-                self.remove_finished(records, batches);
+                self.note_last_batches(batches);
+                self.remove_finished(records);
                 if !self.is_complete() && cx.now.since(self.last_batch_at) >= IDLE_TIMEOUT {
                     return Err(message!(
                         "runner-drain-idle",
@@ -93,11 +94,11 @@ impl Drain {
             }
             (Phase::Position, Reply::Offset(position)) => {
                 // This is the position in the first unfinished partition.
-                if self
+                let is_before_end = self
                     .unfinished
                     .first_key_value()
-                    .is_some_and(|(_, end)| position < end)
-                {
+                    .is_some_and(|(_, end)| position < end);
+                if is_before_end {
                     self.poll()
                 } else {
                     self.unfinished.pop_first();
@@ -182,9 +183,8 @@ impl Drain {
         }
     }
 
-    /// Removes the finished partitions from `unfinished`. The records of one batch may span several polls, and the last
-    /// offsets of a batch may have no records.
-    fn remove_finished(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch]) {
+    /// Adds the batches that reach their partition's end offset to `last_batch_ends`.
+    fn note_last_batches(&mut self, batches: &[FetchedBatch]) {
         for fetched in batches {
             if let Ok(batch) = Batch::new(&fetched.bytes)
                 && let Some(end) = self.unfinished.get(&fetched.partition)
@@ -194,7 +194,11 @@ impl Drain {
                     .insert(fetched.partition.clone(), batch.next_offset());
             }
         }
+    }
 
+    /// Removes the finished partitions from `unfinished`, given the records of the last poll. The records of one batch
+    /// may span several polls, and the last offsets of a batch may have no records.
+    fn remove_finished(&mut self, records: &[ConsumerRecord]) {
         let Drain { unfinished, last_batch_ends, .. } = self;
         unfinished.retain(|partition, _| {
             // The partition's last batch has not been fetched yet.

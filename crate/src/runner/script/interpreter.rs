@@ -158,14 +158,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
             State::Sending { sent, awaited }
                 if sent.call == call && matches!(reply, Reply::Returned | Reply::Threw(_)) =>
             {
-                if let Some(id) = sent.send_id {
-                    self.cx.recorder.send_returned(self.cx.now, id);
-                }
-                match reply {
-                    Reply::Threw(exception) if !handles(self.source, sent.at, On::Throw) => self.throw(exception),
-                    Reply::Returned if awaited => self.await_send(sent),
-                    _ => State::Ready,
-                }
+                self.on_send_returned(sent, awaited, reply)
             }
             State::Awaiting(sent) if sent.call == call => self.await_send(sent),
             State::Calling(waited) if waited == call => match reply {
@@ -199,6 +192,19 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         }
     }
 
+    /// Continues after `send` has returned or thrown. `awaited` says whether the script waits for the send's result.
+    fn on_send_returned(&mut self, sent: InFlight, awaited: bool, reply: &Reply) -> State {
+        if let Some(id) = sent.send_id {
+            self.cx.recorder.send_returned(self.cx.now, id);
+        }
+
+        match reply {
+            Reply::Threw(exception) if !handles(self.source, sent.at, On::Throw) => self.throw(exception),
+            Reply::Returned if awaited => self.await_send(sent),
+            _ => State::Ready,
+        }
+    }
+
     pub fn on_timeout(&mut self, state: State) -> State {
         match state {
             State::Querying(mut query) => {
@@ -211,7 +217,8 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     }
 
     fn kill(&mut self) {
-        if self.cx.kill() {
+        let was_alive = self.cx.kill();
+        if was_alive {
             self.script.on_killed();
         }
     }
@@ -305,13 +312,16 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         // This is a `wait until`. It starts again after a backoff if a query fails, or if its condition does not hold.
         let has_succeeded = result.is_ok();
         self.cx.recorder.set_asked(query.question(), result.ok());
-        if has_succeeded && query.start_next_question(self.cx) {
-            State::Querying(query)
-        } else if has_succeeded && self.script.scope.is_wait_over(self.source, self.cx) {
-            State::Ready
-        } else {
-            State::Querying(query.back_off(self.cx))
+        if has_succeeded {
+            let has_next_question = query.start_next_question(self.cx);
+            if has_next_question {
+                return State::Querying(query);
+            }
+            if self.script.scope.is_wait_over(self.source, self.cx) {
+                return State::Ready;
+            }
         }
+        State::Querying(query.back_off(self.cx))
     }
 
     // --- processing records ---
@@ -457,7 +467,8 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     }
 
     fn catch_or_fail(&mut self, words: Words, failure: Message) -> State {
-        if self.script.scope.catch(self.source, words) {
+        let is_caught = self.script.scope.catch(self.source, words);
+        if is_caught {
             return State::Ready;
         }
         self.cx.fail(failure);

@@ -68,9 +68,9 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
     committed.shared_sort_by_key(|&(partition, ..)| (suffix.strip(&partition.topic), partition.partition));
 
     // Where the coordinator reports no lag, it is the distance from the committed offset to the latest one.
-    let mut lag = Vec::new();
+    let mut lags = Vec::new();
     for &(partition, offset, reported) in &committed {
-        lag.push(match reported {
+        lags.push(match reported {
             Some(lag) => lag,
             None => calls.list_offset(partition, LATEST)?.saturating_sub(offset),
         });
@@ -93,7 +93,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
         (Field::Assignment, Value::Texts(members.iter().map(assignment).collect())),
         (Field::PartitionCounts, Value::List(members.iter().map(|member| member.assignment.len() as i64).collect())),
         (Field::Committed, Value::List(committed.iter().map(|(_, offset, _)| *offset).collect())),
-        (Field::Lag, Value::List(lag)),
+        (Field::Lag, Value::List(lags)),
     ])
 }
 

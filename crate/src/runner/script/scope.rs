@@ -38,16 +38,42 @@ impl Scope {
         matches!(self.cursor.statement(source), Some(StatementKind::WaitUntil(condition)) if self.holds(condition, cx))
     }
 
+    /// Runs the head of a block, which enters the block or skips it.
     pub fn enter_block(&mut self, head: &StatementKind, cx: &Context<'_>) {
-        let holds = head.condition().map(|condition| self.holds(condition, cx));
-        self.cursor.enter_block(head, holds, self.records.len());
+        let enters = match head {
+            StatementKind::ForEachRecord { .. } => !self.records.is_empty(),
+            StatementKind::RepeatUntil { .. } => head.condition().is_some_and(|until| !self.holds(until, cx)),
+            // Only an exception enters it.
+            StatementKind::Catch { .. } => false,
+            _ => head.condition().is_none_or(|condition| self.holds(condition, cx)),
+        };
+
+        if enters { self.cursor.enter_block(head) } else { self.cursor.skip_block(head) }
     }
 
     /// Runs the end of the block that starts at `head`, and returns the pause before the next statement.
     pub fn end_block(&mut self, source: &Source, head: usize, cx: &Context<'_>) -> Duration {
-        let what = source.steps.get(head).map(|step| &step.what);
-        let is_done = matches!(what, Some(StatementKind::RepeatUntil { condition, .. }) if self.holds(condition, cx));
-        self.cursor.end_block(source, head, is_done, self.records.len())
+        let opener = source.steps.get(head).map(|step| &step.what);
+        if let Some(StatementKind::If { .. } | StatementKind::Else { .. }) = opener {
+            self.cursor.skip_other_branches(source, head);
+            return Duration::ZERO;
+        }
+
+        let Some(iteration) = self.cursor.iteration() else { return Duration::ZERO };
+        let (repeats, pause) = match opener {
+            Some(StatementKind::Repeat { times, every, .. }) => (iteration + 1 < *times, *every),
+            Some(StatementKind::RepeatUntil { condition, every, .. }) => (!self.holds(condition, cx), *every),
+            Some(StatementKind::ForEachRecord { .. }) => (iteration + 1 < self.records.len() as u64, Duration::ZERO),
+            _ => return Duration::ZERO,
+        };
+
+        if repeats {
+            self.cursor.repeat_loop(head);
+            pause
+        } else {
+            self.cursor.leave_loop(source);
+            Duration::ZERO
+        }
     }
 
     /// Continues in the innermost `catch`. Returns false if there is none.
