@@ -29,18 +29,21 @@ const REPAIRS = new Map([
   ["isolated", "heal"],
 ]);
 
+/** What the connections of all helpers share. */
+interface Control {
+  cluster: WasmCluster;
+  token: string;
+  /** For each helper, a promise that resolves once it has disconnected and its faults have been undone. */
+  cleanups: Map<Socket, Promise<void>>;
+}
+
 /** Call `close` before closing the cluster. Any number of processes can connect, at once or in turn. */
 export async function serveControl(cluster: WasmCluster): Promise<{ env: Record<string, string>; close(): void }> {
   const token = newToken();
-  const sessions = new Map<Socket, Promise<void>>();
+  const cleanups: Control["cleanups"] = new Map();
   const server = createServer({ noDelay: true }, (socket) => {
-    // A test does not start until the faults of those before it have ended.
-    const earlierRepaired = (): Promise<unknown> => {
-      const disconnected = [...sessions].filter(([other]) => !other.readable);
-      return Promise.all(disconnected.map(([, repaired]) => repaired));
-    };
-    const session = serveHelper(cluster, socket, { token, earlierRepaired }).finally(() => sessions.delete(socket));
-    sessions.set(socket, session);
+    const cleanup = serveHelper({ cluster, token, cleanups }, socket).finally(() => cleanups.delete(socket));
+    cleanups.set(socket, cleanup);
   });
 
   await once(server.listen(0, LOOPBACK), "listening");
@@ -51,45 +54,59 @@ export async function serveControl(cluster: WasmCluster): Promise<{ env: Record<
     env: { STEPLOG_CONTROL: `${(server.address() as AddressInfo).port}:${token}` },
     close() {
       server.close();
-      for (const socket of sessions.keys()) socket.destroy();
+      for (const socket of cleanups.keys()) socket.destroy();
     },
   };
 }
 
-/** Resolves when the helper has disconnected, and the faults that it caused have ended. */
-async function serveHelper(
-  cluster: WasmCluster,
-  socket: Socket,
-  { token, earlierRepaired }: { token: string; earlierRepaired: () => Promise<unknown> },
-): Promise<void> {
-  const repairs: string[] = [];
-  let isReady = false;
-  for await (const line of linesOf(socket)) {
-    if (isReady) {
-      const response = await respond(cluster, line);
-      const [word = "", id] = response.split(" ", 2);
-      if (REPAIRS.has(word)) repairs.push(`${REPAIRS.get(word)} ${id}`);
-      socket.write(`${response}\n`);
-      continue;
-    }
+/** Serves one helper until it disconnects, and then undoes the faults that it has caused. */
+async function serveHelper(control: Control, socket: Socket): Promise<void> {
+  const { cluster } = control;
+  const lines = linesOf(socket);
 
-    // This is the helper's first line, with the token and the options.
+  const firstLine = await lines.next();
+  if (!firstLine.done) {
     try {
-      const [given = "", ...args] = line.split("\t");
-      if (!isToken(given, token)) throw new Error("STEPLOG_CONTROL is not from this sweep. Unset it.");
-      if (socket.readable) await earlierRepaired();
-      await prepare(cluster, args);
-      socket.write(`ready ${cluster.addresses.join(",")}\n`);
-      isReady = true;
+      await handshake(control, socket, firstLine.value);
     } catch (error) {
       socket.write(`${errorResponse(error)}\n`);
-      break;
+      await lines.return(undefined);
+      socket.destroySoon();
+      return;
     }
   }
-  socket.destroySoon();
 
-  // Undo the helper's faults. An isolated broker cannot restart, so restarts come last.
-  // If the test has undone a fault itself, the command fails, which is harmless.
+  const repairs: string[] = [];
+  for await (const line of lines) {
+    const response = await respond(cluster, line);
+    const [word = "", id] = response.split(" ", 2);
+    if (REPAIRS.has(word)) repairs.push(`${REPAIRS.get(word)} ${id}`);
+    socket.write(`${response}\n`);
+  }
+
+  socket.destroySoon();
+  await runRepairs(cluster, repairs);
+}
+
+/** Checks the token in a helper's first line, prepares the cluster for its options, and responds with `ready`. */
+async function handshake({ cluster, token, cleanups }: Control, socket: Socket, line: string): Promise<void> {
+  const [givenToken = "", ...args] = line.split("\t");
+  if (!isToken(givenToken, token)) throw new Error("STEPLOG_CONTROL is not from this sweep. Unset it.");
+
+  // A test must not start with the faults of one that has ended, so wait for the cleanup of each disconnected helper.
+  // If this helper has itself disconnected already, it would wait for its own cleanup for ever.
+  if (socket.readable) {
+    const disconnected = [...cleanups].filter(([other]) => !other.readable);
+    await Promise.all(disconnected.map(([, cleanup]) => cleanup));
+  }
+
+  await prepare(cluster, args);
+  socket.write(`ready ${cluster.addresses.join(",")}\n`);
+}
+
+/** Runs the commands that undo faults. If the test has undone a fault itself, its command fails, which is harmless. */
+async function runRepairs(cluster: WasmCluster, repairs: string[]): Promise<void> {
+  // An isolated broker cannot restart, so restarts come last.
   const restarts = repairs.filter((repair) => repair.startsWith("restart"));
   const others = repairs.filter((repair) => !repair.startsWith("restart"));
   for (const repair of [...others, ...restarts]) await respond(cluster, repair);

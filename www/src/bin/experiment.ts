@@ -38,7 +38,8 @@ export function loadJava(): void {
 
 export function knobsOf(texts?: string[]): Record<string, string> {
   const choices = pairs("--knob", texts, "acks=all");
-  const twice = choices.map(([name]) => name).find((name, index, names) => names.indexOf(name) < index);
+  const names = choices.map(([name]) => name);
+  const twice = names.find((name, index) => names.indexOf(name) < index);
   if (twice) throw new UsageError((say) => say.givenTwice(`--knob ${twice}`));
   return Object.fromEntries(choices);
 }

@@ -44,6 +44,11 @@ function checkChapterArgument(file: string, given: object): void {
   if (conflicting) throw new UsageError((say) => say.conflict(`--${conflicting}`, file));
 }
 
+function requireFile(path: string): void {
+  const isFile = existsSync(path) && statSync(path).isFile();
+  if (!isFile) throw new UsageError((say) => say.unreadable(path, say.noSuchFile));
+}
+
 /** The page of our site to open, relative to the site. */
 function pageToOpen(watch: string | undefined, live: Live | undefined, language: Language): string {
   const page =
@@ -59,32 +64,33 @@ export const lab: Command = {
   async execute(args) {
     const { given, values, positionals } = parse("lab", withWatchedChapter(args));
     const { watch, listen, site = packagedSite } = values;
-    const file = positionals[0] ?? (watch && hasChapters(watch) ? watch : undefined);
-    refuseOtherFormat(file ?? watch ?? "");
-    if (file !== undefined) checkChapterArgument(file, given);
+    const chapterPath = positionals[0] ?? (watch && hasChapters(watch) ? watch : undefined);
+    refuseOtherFormat(chapterPath ?? watch ?? "");
+    if (chapterPath !== undefined) checkChapterArgument(chapterPath, given);
 
     const port = portOf(values.port);
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     if (!existsSync(join(site, "index.html"))) throw new UsageError(`--site ${site}: it has no index.html`);
-    if (watch !== undefined && watch !== file && !(existsSync(watch) && statSync(watch).isFile()))
-      throw new UsageError((say) => say.unreadable(watch, say.noSuchFile));
+    if (watch !== undefined && watch !== chapterPath) requireFile(watch);
     // --site can name any folder. Only steplog's own site has embed.html.
     const isOurSite = existsSync(join(site, "embed.html"));
     if (listen !== undefined && !isOurSite) throw new UsageError(`--site ${site}: --listen needs its embed.html`);
 
     const chosenLanguage = given.lang === undefined ? undefined : lang;
-    const chapter = file ? await routesOfChapters(file, chosenLanguage, watch !== undefined) : undefined;
+    const bookRoutes = chapterPath
+      ? await routesOfChapters(chapterPath, chosenLanguage, watch !== undefined)
+      : undefined;
     const live = listen === undefined ? undefined : await startBrokers(listen, values);
-    const server = await serve(site, port, chapter ?? routesOf(watch, live)).catch(async (error: unknown) => {
+    const server = await serve(site, port, bookRoutes ?? routesOf(watch, live)).catch(async (error: unknown) => {
       await live?.cluster.close();
       throw new Error(`cannot listen on port ${port}: ${messageOf(error)}. Choose another with --port.`);
     });
 
     const stopped = interrupted();
     if (live) console.error(LIVE_NOTICE);
-    console.log(isOurSite && !chapter ? server.url + pageToOpen(watch, live, lang) : server.url);
+    console.log(isOurSite && !bookRoutes ? server.url + pageToOpen(watch, live, lang) : server.url);
     if (live) console.log(`ready ${live.cluster.addresses.join(",")}`);
-    if (watch !== undefined && !chapter) printErrorsOf(watch, lang);
+    if (watch !== undefined && !bookRoutes) printErrorsOf(watch, lang);
 
     await stopped;
     server.close();
@@ -113,8 +119,9 @@ function routesOf(watch: string | undefined, live: Live | undefined): Routes {
     const { method } = request;
     if (method === "POST" && path === "api/run") return { status: 501, body: new NeedsNative("A real run").message };
 
-    const reads = method === "GET" || method === "HEAD";
-    return reads && path === WATCHED && watch !== undefined ? read(watch, TEXT) : live?.routes(path, request);
+    const isRead = method === "GET" || method === "HEAD";
+    if (isRead && path === WATCHED && watch !== undefined) return read(watch, TEXT);
+    return live?.routes(path, request);
   };
 }
 

@@ -51,9 +51,9 @@ export class ChapterCluster {
   /** The terminals that have only the output of blocks, so that clearing them removes nothing of the reader's. */
   readonly #usedTerminals = new Set<number>();
   /** The consumers that have started while every broker was down. */
-  readonly #withoutBroker = new Set<Job>();
+  readonly #startedWithoutBroker = new Set<Job>();
   /** Where the run was when the reader rewound it. It is obsolete once the reader has taken another action. */
-  #present: { us: number; actionCount: number } | undefined;
+  #rewoundFrom: { us: number; actionCount: number } | undefined;
 
   constructor(run: LiveRun, kind: ClusterKind) {
     this.run = run;
@@ -68,7 +68,7 @@ export class ChapterCluster {
   /** The latest time that the run has reached, even if the reader has rewound it since. */
   get presentUs(): number {
     const { actionCount, nowUs } = this.run;
-    return this.#present?.actionCount === actionCount ? Math.max(this.#present.us, nowUs) : nowUs;
+    return this.#rewoundFrom?.actionCount === actionCount ? Math.max(this.#rewoundFrom.us, nowUs) : nowUs;
   }
 
   get isRewound(): boolean {
@@ -77,7 +77,7 @@ export class ChapterCluster {
 
   /** Call this before the run moves back in time. */
   rememberPresent(): void {
-    this.#present = { us: this.presentUs, actionCount: this.run.actionCount };
+    this.#rewoundFrom = { us: this.presentUs, actionCount: this.run.actionCount };
   }
 
   async returnToPresent(): Promise<void> {
@@ -92,7 +92,7 @@ export class ChapterCluster {
     if (!this.#jobs.includes(job) || job.beginUs < run.state.timeline.rewindFromUs) return [];
 
     const discarded = this.#jobs.splice(this.#jobs.indexOf(job));
-    this.#present = undefined;
+    this.#rewoundFrom = undefined;
 
     run.pause();
     await run.seek(job.beginUs);
@@ -146,10 +146,10 @@ export class ChapterCluster {
 
   async startCommands(block: Runnable): Promise<ShellJob> {
     await this.#prepareFor(block);
-    const terminal = await this.#emptyTerminal();
+    const terminal = await this.#clearedTerminal();
     const { run } = this;
     const job: ShellJob = new ShellJob(run, block, terminal, (line) =>
-      this.#emptyGroups(block, (group) => run.session.needsIdleGroup(terminal, line, group)),
+      this.#vacateGroups(block, (group) => run.session.needsIdleGroup(terminal, line, group)),
     );
 
     this.#jobs.push(job);
@@ -166,7 +166,7 @@ export class ChapterCluster {
       // steplog supplies the same group id to all listings that name none.
       const isSharedByChance = (other: Job): boolean =>
         check.hasSuppliedGroup && other instanceof ProgramJob && other.check.hasSuppliedGroup;
-      await this.#emptyGroups(block, (_, other) => check.changesGroups || isSharedByChance(other));
+      await this.#vacateGroups(block, (_, other) => check.changesGroups || isSharedByChance(other));
       await this.#makeRoomForProgram();
       await run.apply(startAction(name, check.sources, run.session.javaProcess(name, false)), false);
     }
@@ -186,9 +186,9 @@ export class ChapterCluster {
 
     for (const job of this.running) {
       job.rememberOutput();
-      if (job.block.tags[0] === block.tags[0]) await this.#close(job, { reason: "reader" });
-      else if (job.stopsBeforeNext) await this.#close(job, { reason: "text" });
-      else if (job.exceededLimit) await this.#close(job, job.exceededLimit);
+      if (job.block.tags[0] === block.tags[0]) await this.#endJob(job, { reason: "reader" });
+      else if (job.stopsBeforeNext) await this.#endJob(job, { reason: "text" });
+      else if (job.exceededLimit) await this.#endJob(job, job.exceededLimit);
     }
 
     this.#jobs = this.#jobs.filter((job) => job.block.tags[0] !== block.tags[0]);
@@ -213,7 +213,7 @@ export class ChapterCluster {
   }
 
   /** Finds a terminal for a block of commands, and clears it. If none is free, a running block must end. */
-  async #emptyTerminal(): Promise<number> {
+  async #clearedTerminal(): Promise<number> {
     const free = this.#freeTerminal();
     const terminal = free?.id ?? (await this.#vacateTerminal());
     if (!free?.isEmpty) await this.run.apply({ kind: "console", terminal, line: "clear" });
@@ -241,7 +241,7 @@ export class ChapterCluster {
     const job = shellJobs.find(({ awaitsReader }) => awaitsReader) ?? shellJobs[0];
     if (!job) throw new LocalizedError((language) => proseMessages[language].noTerminal);
 
-    await this.#close(job, { reason: "room" });
+    await this.#endJob(job, { reason: "room" });
     return job.terminal;
   }
 
@@ -250,12 +250,12 @@ export class ChapterCluster {
     const programs = this.running.filter((job) => job instanceof ProgramJob && !job.isScenario);
     for (const [index, oldest] of programs.entries()) {
       if (programs.length - index < PROGRAMS_MAX && this.run.session.hasRoomForClient()) return;
-      await this.#close(oldest, { reason: "room" });
+      await this.#endJob(oldest, { reason: "room" });
     }
   }
 
   /** Ends the other blocks' consumers in each group that `block` needs to be empty. */
-  async #emptyGroups(block: Runnable, mustBeEmpty: (group: string, member: Job) => boolean): Promise<void> {
+  async #vacateGroups(block: Runnable, mustBeEmpty: (group: string, member: Job) => boolean): Promise<void> {
     const members: { job: Job; group: string }[] = [];
     // A block that is marked to fail may be there to show what happens while the group has members.
     if (!block.mustFail) {
@@ -267,14 +267,14 @@ export class ChapterCluster {
       }
     }
 
-    for (const { job, group } of members) await this.#close(job, { reason: "group", group });
+    for (const { job, group } of members) await this.#endJob(job, { reason: "group", group });
 
     // A consumer that Ctrl-C ends without closing it is a member until its session expires.
     await this.#skipUntil(() => members.every(({ group }) => !this.run.session.hasMembers(group)), CONSUMER_QUIET_S);
   }
 
   /** Ends a job with Ctrl-C, and with a second one if the first does not end it. */
-  async #close(job: Job, stop: Stop): Promise<void> {
+  async #endJob(job: Job, stop: Stop): Promise<void> {
     if (job.isRunning) job.rememberOutput();
 
     const interruptsLeft = job.isStopping ? 1 : 2;
@@ -333,9 +333,9 @@ export class ChapterCluster {
     );
     if (job.isRunning && isStuck()) {
       job.stall = job.block.client ? "labStuck" : "stuck";
-      await this.#close(job, { reason: "end" });
+      await this.#endJob(job, { reason: "end" });
     } else if (job.isRunning && job.consumer && areBrokersDown) {
-      this.#withoutBroker.add(job);
+      this.#startedWithoutBroker.add(job);
     }
 
     job.markSettled();
@@ -373,8 +373,8 @@ export class ChapterCluster {
       await this.#skipUntil(() => !hasMoreToShow(), finishS - job.quietS);
     }
 
-    if (this.#withoutBroker.has(job) && !job.hasReceived) job.stall = "noBroker";
-    await this.#close(job, { reason: job.consumer ? "end" : "endless" });
+    if (this.#startedWithoutBroker.has(job) && !job.hasReceived) job.stall = "noBroker";
+    await this.#endJob(job, { reason: job.consumer ? "end" : "endless" });
   }
 }
 

@@ -25,7 +25,7 @@ import {
   type ElementReport,
   type JudgedBlock,
 } from "./report.js";
-import { updateFile } from "./update.js";
+import { type Update, updateFile } from "./update.js";
 
 interface Options {
   marked: boolean;
@@ -121,34 +121,38 @@ async function updateOutputs(file: MarkdownFile, judged: JudgedBlock[], files: M
   const { path } = file;
   const { say } = file.source;
 
-  const outputs = judged.flatMap(({ update, verdict }, index) => {
-    if (!update) return [];
+  const outputs: { update: Update; refusal: keyof typeof say.notUpdated | undefined }[] = [];
+  let hasAnyFailed = false;
+  for (const { update, verdict } of judged) {
+    if (verdict.problems.length > 0) hasAnyFailed = true;
+    if (!update) continue;
 
     let refusal: keyof typeof say.notUpdated | undefined;
-    const followsFailure = judged.slice(0, index + 1).some(({ verdict }) => verdict.problems.length > 0);
     const isEmpty = verdict.caveats.includes("noData") || update.revised.join("").trim() === "";
     // What a block prints after its own or an earlier failure is not what the text means to show.
-    if (followsFailure) refusal = "failed";
+    if (hasAnyFailed) refusal = "failed";
     else if (isEmpty) refusal = "empty";
-    // Another chapter includes this output, and it may be right there.
+    // Another chapter includes this output, and it may be correct in that chapter.
     else if (isBlockIncluded(file, update.line, files)) refusal = "shared";
-    return { update, refusal };
-  });
+    outputs.push({ update, refusal });
+  }
 
-  const updates = outputs.filter(({ refusal }) => !refusal).map(({ update }) => update);
-  const refusals = await updateFile(path, updates);
+  const attempted = outputs.filter(({ refusal }) => !refusal);
+  const writeRefusals = await updateFile(
+    path,
+    attempted.map(({ update }) => update),
+  );
+  for (const [index, output] of attempted.entries()) output.refusal = writeRefusals[index];
 
   // Print one line for each output. Its line number is that in the updated file, as in the report that follows.
   let addedLines = 0;
-  for (const output of outputs) {
-    const { update } = output;
-    const refusal = output.refusal ?? refusals[updates.indexOf(update)];
+  for (const { update, refusal } of outputs) {
     console.error(printable(`${path}:${update.line + addedLines}: ${refusal ? say.notUpdated[refusal] : say.updated}`));
     if (!refusal) addedLines += update.revised.length - update.written.length;
   }
 
   // An update without a refusal has been written.
-  return refusals.includes(undefined);
+  return writeRefusals.includes(undefined);
 }
 
 /** What the author can do about a chapter's failures. */

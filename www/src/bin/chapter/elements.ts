@@ -109,24 +109,25 @@ export class Elements {
     return [chapterMessages[language].solutionFails, ...details];
   }
 
-  /**
-   * Runs a lab with the session's knob values, once for each choice of values, and returns its problems.
-   * A lab whose listing is marked to fail is not run, because the verdict on that listing covers it.
-   */
+  /** The problems of a lab with the session's knob values. The lab runs only once for each choice of values. */
   #runProblems(lab: MarkdownTag, session: engine.Session): string[] {
-    const { language, file } = this.#labs;
+    const { file } = this.#labs;
     const key = JSON.stringify([file.labs.indexOf(lab), session.lesson().knobs.map(({ value }) => value)]);
-    const run = (): string[] => {
-      // A playground's programs need not end.
-      const isOpenEnded = lab.mode === "playground" && startChecks(session).facts.length === 0;
-      if (isOpenEnded || this.#labs.listingsOf(lab)[0]?.mustFail) return [];
-      session.work(Infinity);
-      return [...labProblems(session.checks(), language), ...session.timeline().problems.map((text) => text[language])];
-    };
-
-    const problems = this.#runs.get(key) ?? run();
+    const problems = this.#runs.get(key) ?? this.#runLab(lab, session);
     this.#runs.set(key, problems);
     return problems;
+  }
+
+  #runLab(lab: MarkdownTag, session: engine.Session): string[] {
+    const { language } = this.#labs;
+    // A playground's programs need not end, so it is run only if it has facts to check.
+    const isOpenEnded = lab.mode === "playground" && startChecks(session).facts.length === 0;
+    if (isOpenEnded) return [];
+    // The verdict on a listing that is marked to fail covers its lab.
+    if (this.#labs.listingsOf(lab)[0]?.mustFail) return [];
+
+    session.work(Infinity);
+    return [...labProblems(session.checks(), language), ...session.timeline().problems.map((text) => text[language])];
   }
 
   #linkProblems(link: MarkdownTag): string[] {
@@ -150,29 +151,36 @@ export class Elements {
   }
 
   #factProblems(fact: MarkdownTag): string[] {
-    const labs = this.#labs;
-    // A fact either names its own experiment, and is then its own source, or it belongs to a lab.
-    const source = fact.experiment || fact.src ? this.#checkable(fact) : this.#labOf(fact);
-    const compile = (): Uint8Array => {
-      if (source !== fact) return labs.compiled(source);
-      return fact.experiment ? loadBuiltIn(fact.experiment) : labs.compileSource(fact.src);
-    };
+    const { language } = this.#labs;
+    // The owner is the element that names the experiment: the fact itself, or else its lab.
+    const hasOwnExperiment = Boolean(fact.experiment || fact.src);
+    const owner = hasOwnExperiment ? this.#checkable(fact) : this.#labOf(fact);
 
-    const run = (session: engine.Session): engine.Checks => {
-      // A built-in experiment is not run, because only the names of its facts are needed.
-      if (isCustomExperiment(source)) session.work(Infinity);
-      return startChecks(session);
-    };
-    const key = fact.experiment || fact.src || source;
-    const checks = this.#checks.get(key) ?? withSession(new engine.Session(compile(), undefined, {}), run);
+    const key = fact.experiment || fact.src || owner;
+    const checks = this.#checks.get(key) ?? this.#computeChecks(owner);
     this.#checks.set(key, checks);
 
     const name = fact.getAttribute("name") ?? "";
     const names = checks.facts.map((known) => known.name);
     if (!names.includes(name))
-      return [siteMessages[labs.language].noSuchFact(source.experiment || source.src || source.id, name, names)];
+      return [siteMessages[language].noSuchFact(owner.experiment || owner.src || owner.id, name, names)];
+
     // False facts of a lab are reported for the lab, and so are left out here.
-    return labProblems(source === fact ? checks : { ...checks, facts: [] }, labs.language);
+    return labProblems(hasOwnExperiment ? checks : { ...checks, facts: [] }, language);
+  }
+
+  /** The checks of the experiment that a `<step-lab>` or a `<step-fact>` names. */
+  #computeChecks(owner: MarkdownTag): engine.Checks {
+    let compiled: Uint8Array;
+    if (owner.localName !== "step-fact") compiled = this.#labs.compiled(owner);
+    else if (owner.experiment) compiled = loadBuiltIn(owner.experiment);
+    else compiled = this.#labs.compileSource(owner.src);
+
+    return withSession(new engine.Session(compiled, undefined, {}), (session) => {
+      // A built-in experiment is not run, because only the names of its facts are needed.
+      if (isCustomExperiment(owner)) session.work(Infinity);
+      return startChecks(session);
+    });
   }
 }
 

@@ -138,12 +138,16 @@ export class FileLabs implements Host<MarkdownTag> {
 
   #session(lab: MarkdownTag, compiled: Uint8Array, link?: Link, knobs?: Record<string, string>): engine.Session {
     const text = labMessages[this.language];
-    const linked = link && this.#linkedExperiment(link);
+    const linkedExperiment = link && this.#linkedExperiment(link);
     // A link's seed and knobs win over the lab's attributes. If it has its own experiment, the attributes are ignored.
-    const setting = (name: "seed" | "knobs"): string => link?.[name] || (linked ? "" : (lab.getAttribute(name) ?? ""));
+    const setting = (name: "seed" | "knobs"): string => {
+      const fromLink = link?.[name];
+      if (fromLink) return fromLink;
+      return linkedExperiment ? "" : (lab.getAttribute(name) ?? "");
+    };
 
     const seed = parseSeed(setting("seed"), text);
-    return new engine.Session(linked ?? compiled, seed, { ...parseKnobs(setting("knobs"), text), ...knobs });
+    return new engine.Session(linkedExperiment ?? compiled, seed, { ...parseKnobs(setting("knobs"), text), ...knobs });
   }
 
   #linkedExperiment({ file, preset }: Link): Uint8Array | undefined {

@@ -109,11 +109,14 @@ export class Project {
 
     const beside = join(base, path);
     const folder = realpathSync(base);
-    const inSites = ancestors(folder).flatMap((site) => {
-      const inSite = /^(\.\.)?\//.test(path) ? posix.join("/", path) : relative(site, join(folder, path));
-      return STATIC_FOLDERS.map((name) => relative(".", join(site, name, inSite)));
-    });
-    return [beside, ...inSites].find(existsSync) ?? beside;
+    const startsAtSiteRoot = /^(\.\.)?\//.test(path);
+
+    const candidates = [beside];
+    for (const siteRoot of ancestors(folder)) {
+      const pathInSite = startsAtSiteRoot ? posix.join("/", path) : relative(siteRoot, join(folder, path));
+      for (const name of STATIC_FOLDERS) candidates.push(relative(".", join(siteRoot, name, pathInSite)));
+    }
+    return candidates.find(existsSync) ?? beside;
   }
 
   /**

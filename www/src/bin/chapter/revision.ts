@@ -82,26 +82,35 @@ function revise(written: string[], printed: PrintedLine[], reviseGap: Revise): s
  * An item between two wildcards becomes the printed item that is most like it.
  */
 function aroundWildcards(written: string[], printed: string[]): string[] {
-  const start = written.findIndex(isWildcard);
-  if (start < 0) return printed;
+  const headLength = written.findIndex(isWildcard);
+  if (headLength < 0) return printed;
 
-  const end = written.findLastIndex(isWildcard) + 1;
-  const tailStart = Math.max(start, printed.length - (written.length - end));
-  let rest = printed.slice(start, tailStart);
+  // The head is before the first wildcard, the tail is after the last, and the middle is the rest.
+  const writtenMiddle = written.slice(headLength, written.findLastIndex(isWildcard) + 1);
+  const tailLength = written.length - headLength - writtenMiddle.length;
+  const tailStart = Math.max(headLength, printed.length - tailLength);
 
-  const middle = [];
+  const middle = reviseMiddle(writtenMiddle, printed.slice(headLength, tailStart));
+  return [...printed.slice(0, headLength), ...middle, ...printed.slice(tailStart)];
+}
+
+/** Keeps the wildcards, and replaces the other items with printed ones, in order, for as long as any are left. */
+function reviseMiddle(written: string[], printed: string[]): string[] {
+  const revised = [];
+  let unused = printed;
   let followsWildcard = false;
-  for (const item of written.slice(start, end)) {
+  for (const item of written) {
     if (isWildcard(item)) {
-      middle.push(item);
-    } else if (rest.length > 0) {
-      const replacement: string = followsWildcard ? closest(item, rest) : (rest[0] ?? "");
-      middle.push(replacement);
-      rest = rest.slice(rest.indexOf(replacement) + 1);
+      revised.push(item);
+    } else if (unused.length > 0) {
+      // Only a wildcard can skip printed items.
+      const replacement: string = followsWildcard ? closest(item, unused) : (unused[0] ?? "");
+      revised.push(replacement);
+      unused = unused.slice(unused.indexOf(replacement) + 1);
     }
     followsWildcard = isWildcard(item);
   }
-  return [...printed.slice(0, start), ...middle, ...printed.slice(tailStart)];
+  return revised;
 }
 
 /** The words of a line, each with the space in front of it. */
@@ -134,12 +143,19 @@ function withBlankLinesOf(gap: string[], lines: string[]): string[] {
   const last = gap.findLastIndex((line) => !isBlank(line));
   if (last < 0) return [...lines, ...gap];
 
-  // The last place gets all the lines that remain.
-  const rest = [...lines];
-  return gap.flatMap((line, index) => {
-    if (isBlank(line)) return line;
-    return index === last ? rest : rest.splice(0, 1);
-  });
+  const unplaced = [...lines];
+  const result: string[] = [];
+  for (const [index, line] of gap.entries()) {
+    if (isBlank(line)) {
+      result.push(line);
+      continue;
+    }
+
+    // Each written line is replaced by one new line, and the last by all that remain.
+    const count = index === last ? unplaced.length : 1;
+    for (const replacement of unplaced.splice(0, count)) result.push(replacement);
+  }
+  return result;
 }
 
 /** Revises a gap between two anchor lines. */

@@ -48,7 +48,7 @@ class Pages {
     this.#path = path;
     this.#language = language;
     this.#book = new Book(path, language);
-    this.#bookVersion = this.#versionOf([]);
+    this.#bookVersion = this.#currentBookVersion();
   }
 
   /** Makes the first page, and rejects if that fails. */
@@ -76,8 +76,8 @@ class Pages {
     const used = new Set<string>();
     let html: string;
     try {
-      if (this.#bookVersion !== this.#versionOf([])) this.#book = new Book(this.#path, this.#language);
-      this.#bookVersion = this.#versionOf([]);
+      if (this.#bookVersion !== this.#currentBookVersion()) this.#book = new Book(this.#path, this.#language);
+      this.#bookVersion = this.#currentBookVersion();
       html = await this.#render(address, used);
     } catch (error) {
       html = onError(error);
@@ -108,6 +108,11 @@ class Pages {
     this.#chapters.set(address, chapter);
     return address;
   };
+
+  /** The version of the chapters alone, without the files that they name. */
+  #currentBookVersion(): string {
+    return this.#versionOf([]);
+  }
 
   /**
    * A hash of the modification times of these files. It includes all chapters of a folder, because every page lists

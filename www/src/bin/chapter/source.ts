@@ -125,59 +125,65 @@ export class Source {
     return selection.lines;
   }
 
-  /** `open` identifies the includes that are being expanded, which is how a cycle is detected. */
-  #expandAll(lines: Line[], open: string[]): Line[] {
+  /** Expands the includes, and then Docusaurus' syntax. `enclosing` has the ids of the includes around these lines. */
+  #expandAll(lines: Line[], enclosing: string[]): Line[] {
     const readPartial = (path: string, line: Line): Line[] => {
       try {
-        return this.#include({ syntax: "import", path, region: "" }, line, open);
+        return this.#include({ syntax: "import", path, region: "" }, line, enclosing);
       } catch (error) {
         this.report(line, this.say.notIncluded(messageOf(error, this.language)));
         return [];
       }
     };
-    const expanded = lines.flatMap((line) => this.#expand(line, open));
+    const expanded = lines.flatMap((line) => this.#expandLine(line, enclosing));
     return withPlainFences(expanded, readPartial);
   }
 
-  #include(include: Include, line: Line, open: string[]): Line[] {
+  /** Reads an include, and expands the includes in it. Throws if it is among the `enclosing` ones, which is a cycle. */
+  #include(include: Include, line: Line, enclosing: string[]): Line[] {
     const file = this.#find(include, line);
     const lines = this.#read(file, include, line);
 
-    const part = realpathSync(file) + include.region + (include.range?.join() ?? "");
-    if (open.includes(part)) throw new Error(this.say.includesItself(file));
+    const id = realpathSync(file) + include.region + (include.range?.join() ?? "");
+    if (enclosing.includes(id)) throw new Error(this.say.includesItself(file));
 
-    if (include.syntax === "import") return this.#expandAll(lines, [...open, part]);
-    return lines.flatMap((included) => this.#expand(included, [...open, part]));
+    if (include.syntax === "import") return this.#expandAll(lines, [...enclosing, id]);
+    return lines.flatMap((included) => this.#expandLine(included, [...enclosing, id]));
   }
 
   /** Replaces the includes in a line. VitePress and mdBook do that wherever one is, also in code. */
-  #expand(line: Line, open: string[]): Line[] {
+  #expandLine(line: Line, enclosing: string[]): Line[] {
+    // The pieces alternate between an include and the text after it.
     const [start = "", ...pieces] = line.text.split(INCLUDE);
     // If the include is in a list or a quotation, each included line gets the same indentation or `>`.
     const indent = /^[\s>]*$/.test(start) ? start : "";
 
-    const lines: Line[] = [];
-    // `last` is the line that is being assembled. An include's first line continues it, and each further line ends it.
-    let last = { ...line, text: start };
+    const finished: Line[] = [];
+    let current = { ...line, text: start };
     for (const [index, piece] of pieces.entries()) {
-      // `split` returns each include, and then the text after it.
       const isInclude = index % 2 === 0;
-      const [first, ...rest] = isInclude ? this.#replace(piece, line, open) : [{ ...last, text: piece }];
-      if (first) last = { ...first, text: last.text + first.text };
-      for (const next of rest) {
-        lines.push(last);
-        last = { ...next, text: indent + next.text };
+      if (!isInclude) {
+        current = { ...current, text: current.text + piece };
+        continue;
+      }
+
+      // The first included line continues the current line, and each further one begins a new line.
+      const [first, ...further] = this.#replace(piece, line, enclosing);
+      if (first) current = { ...first, text: current.text + first.text };
+      for (const next of further) {
+        finished.push(current);
+        current = { ...next, text: indent + next.text };
       }
     }
-    return [...lines, last];
+    return [...finished, current];
   }
 
   /** The lines that replace one include. An include after a backslash is escaped, and stays as text. */
-  #replace(directive: string, line: Line, open: string[]): Line[] {
+  #replace(directive: string, line: Line, enclosing: string[]): Line[] {
     if (directive.startsWith("\\")) return [{ ...line, text: directive.slice(1) }];
 
     try {
-      return this.#include(parseInclude(directive), line, open);
+      return this.#include(parseInclude(directive), line, enclosing);
     } catch (error) {
       const why = this.say.notIncluded(messageOf(error, this.language));
       // On a line of its own, a failed include is a mistake. Within a sentence, it may only mention the syntax.

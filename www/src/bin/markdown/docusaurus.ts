@@ -39,12 +39,15 @@ export function withPlainFences(lines: Line[], readPartial: (path: string, line:
       continue;
     }
 
-    // Docusaurus removes this fence, and reads its content as MDX.
-    if (info.trim() === "mdx-code-block" || closes(mdxFence)) {
-      mdxFence = closes(mdxFence) ? undefined : fence;
+    // Docusaurus removes the markers of an `mdx-code-block`, and reads its content as MDX.
+    const closesMdx = closes(mdxFence);
+    if (closesMdx || info.trim() === "mdx-code-block") {
+      mdxFence = closesMdx ? undefined : fence;
       result.push({ ...line, text: "" });
       continue;
     }
+
+    // If this line opens an ordinary fence, the lines after it are code.
     codeFence = fence;
 
     const imported = PARTIAL_IMPORT.exec(line.text)?.groups;
@@ -81,6 +84,7 @@ function codeBlockAt(lines: Line[], index: number): { fenced: Line[]; end: numbe
   const texts = code.replace(/\\([^])/g, (_, escaped: string) => ESCAPES[escaped] ?? escaped).split("\n");
 
   const last = blockLines.at(-1) ?? first;
+  // The code begins on the last line of `start`, which is the opening tag up to the backtick.
   const places = blockLines.slice(start.split("\n").length - 1);
   const fenced = [
     { ...first, text: `${indent}${LONG_FENCE}${language} ${title}` },

@@ -20,6 +20,11 @@ const SHUTDOWN_MS = 10_000;
 /** Kafka's default `group.max.session.timeout.ms`. */
 const SESSION_MAX_MS = 1_800_000;
 const ADVANCE_MS = 1_000;
+/** With this grace period, a process gets SIGKILL at once. */
+const NO_GRACE_MS = 0;
+/** The values of STEPLOG_INSTANCE. */
+const FIRST_INSTANCE = 0;
+const SECOND_INSTANCE = 1;
 
 /** The fault of a run, as `Injection` implements it. */
 interface Intervention {
@@ -83,7 +88,7 @@ export class Application {
   async run(fault: Intervention | undefined, restartsOnSuccess: boolean): Promise<Outcome> {
     let failure: string | undefined;
     try {
-      await this.#start(0);
+      await this.#start(FIRST_INSTANCE);
       failure = await this.#supervise(fault, restartsOnSuccess);
       if (this.#running.size > 0) {
         this.activeGroups = this.#countActiveGroups();
@@ -113,31 +118,38 @@ export class Application {
       await sleep(1, undefined, { signal });
       const isPollDue = tick % POLL_MS === 0;
 
-      const wasHit = fault?.isHit;
-      if (!wasHit && !this.#baselineConsumers && isPollDue) this.#membersBeforeFault = countMembers(this.#cluster);
-      await fault?.causeIfDue(this, this.#sweep);
-      if (fault?.isHit !== wasHit) {
-        // The fault has just happened, so the timeout and the idle time begin again.
-        this.#deadline = performance.now() + timeoutMs;
-        this.#activity.touch();
-      }
+      const isBeforeFault = !fault?.isHit;
+      const lacksBaseline = this.#baselineConsumers === undefined;
+      if (isPollDue && isBeforeFault && lacksBaseline) this.#membersBeforeFault = countMembers(this.#cluster);
+      if (fault) await this.#injectIfDue(fault);
 
       const failure = await this.#handleExits(fault?.isHit ?? false, restartsOnSuccess);
       if (failure) return failure;
 
       const isIdle = this.#endsWhenIdle && isPollDue && this.#activity.isIdleFor(idleMs);
-      if (!isIdle && performance.now() < this.#deadline) continue;
+      const isTimeUp = performance.now() >= this.#deadline;
+      if (!isIdle && !isTimeUp) continue;
 
-      // The service is idle, or the time is up.
       if (isService && isStrict) await this.#countConsumers();
       // An instance may have stopped polling in order to exit, and then needs its restart.
       if ([...this.#running.keys()].some(({ hasExited }) => hasExited)) continue;
+
       if (isIdle) break;
-      // A restarted producer may have nothing left to send.
+      // The timeout is no failure if the service is still starting: a restarted producer may have nothing left to send.
       if (isService && this.#activity.isStarting) break;
       return `did not ${this.#endsWhenIdle ? "become idle" : "end"} within ${timeoutMs / 1000} s`;
     }
     return undefined;
+  }
+
+  /** Injects the fault if it is due. The timeout and the idle time then begin again. */
+  async #injectIfDue(fault: Intervention): Promise<void> {
+    const wasHit = fault.isHit;
+    await fault.causeIfDue(this, this.#sweep);
+    if (fault.isHit === wasHit) return;
+
+    this.#deadline = performance.now() + this.#sweep.timeoutMs;
+    this.#activity.touch();
   }
 
   /** Restarts the instances that have exited, where that is allowed. Resolves to a failure that ends the run. */
@@ -191,17 +203,23 @@ export class Application {
   /** Sends SIGTERM, and restarts the command. Any exit status is accepted: a JVM has 143 after its shutdown hooks. */
   async shutDown(disconnects: () => Promise<boolean>): Promise<void> {
     const { timeoutMs, signal } = this.#sweep;
-    for (const child of this.#running.keys()) this.ignoredSigterm ||= !(await child.terminate(timeoutMs, signal));
+    for (const child of this.#running.keys()) {
+      const hasExited = !this.ignoredSigterm && (await child.terminate(timeoutMs, signal));
+      if (!hasExited) this.ignoredSigterm = true;
+    }
+
     const step = this.ignoredSigterm ? "The command was still running, and got SIGKILL." : "The command exited.";
     await this.crash(step, disconnects);
   }
 
   /** Kills the command, and restarts it. `disconnects` resolves to whether the command's connections have closed. */
   async crash(step: string, disconnects: () => Promise<boolean>): Promise<void> {
-    const ended = await Promise.all([...this.#running.keys()].map((child) => this.#end(child, 0)));
+    const havePipesClosed = await Promise.all([...this.#running.keys()].map((child) => this.#end(child, NO_GRACE_MS)));
     this.addStep(step);
-    this.hasSurvivor = ended.includes(false) || !(await disconnects());
-    if (!this.hasSurvivor) await this.#restart(0);
+
+    // A process has survived if it keeps the command's output pipes or its connections open.
+    this.hasSurvivor = havePipesClosed.includes(false) || !(await disconnects());
+    if (!this.hasSurvivor) await this.#restart(FIRST_INSTANCE);
   }
 
   /**
@@ -213,7 +231,7 @@ export class Application {
     this.#endsWhenIdle = true;
     for (const child of others) child.setPaused(true);
     try {
-      await wait(await this.#start(1));
+      await wait(await this.#start(SECOND_INSTANCE));
     } finally {
       for (const child of others) child.setPaused(false);
     }

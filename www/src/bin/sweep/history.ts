@@ -25,19 +25,22 @@ export interface Step extends HistoryEntry {
 interface Resumption {
   fetch: RecordEvent;
   /** The earlier fetch that it repeats or follows. */
-  before: RecordEvent;
+  earlier: RecordEvent;
 }
 
-const nameOf = ({ partition }: RecordEvent | Finding): string =>
+const partitionNameOf = ({ partition }: RecordEvent | Finding): string =>
   partition ? `${partition.topic}-${partition.partition}` : "";
 const endOf = ({ offset, count }: RecordEvent): number => offset + count;
 const isEmptyFetch = ({ kind, count }: RecordEvent): boolean => kind === "fetched" && count === 0;
 const isSend = ({ kind }: RecordEvent): boolean => kind === "sent" || kind === "resent";
-/** Whether two events are about the same partition and group. A fetch's group can be unknown. */
-const hasSubjectOf = (a: RecordEvent, b: RecordEvent): boolean =>
-  nameOf(a) === nameOf(b) && (!a.group || !b.group || a.group === b.group);
-/** Whether two events have the same kind, partition and group. */
-const isLike = (a: RecordEvent, b: RecordEvent): boolean => a.kind === b.kind && hasSubjectOf(a, b);
+
+/** Whether two events are about the same partition and group. A fetch's group can be unknown, and then matches any. */
+function haveSameSubject(a: RecordEvent, b: RecordEvent): boolean {
+  const isGroupUnknown = !a.group || !b.group;
+  return partitionNameOf(a) === partitionNameOf(b) && (isGroupUnknown || a.group === b.group);
+}
+
+const haveSameKindAndSubject = (a: RecordEvent, b: RecordEvent): boolean => a.kind === b.kind && haveSameSubject(a, b);
 const overlaps = (a: RecordEvent, b: RecordEvent): boolean =>
   Math.max(a.offset, b.offset) < Math.min(endOf(a), endOf(b));
 
@@ -54,7 +57,7 @@ export function historyOf(all: RecordEvent[], steps: Step[], findings: Finding[]
 function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
   const labelOf = labeller(events);
   const history: HistoryEntry[] = [];
-  const fetches: RecordEvent[] = [];
+  const earlierFetches: RecordEvent[] = [];
 
   // The steps divide the events into periods. The first period has no step before it.
   for (const [index, step] of [undefined, ...steps].entries()) {
@@ -65,41 +68,51 @@ function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
     // An empty fetch is of interest only after a start, where it shows the offset at which a consumer begins.
     const merged = merge(step?.isStart ? period : period.filter((event) => !isEmptyFetch(event)));
 
-    const resumptions = step?.isStart ? resumptionsIn(merged, fetches) : [];
+    const resumptions = step?.isStart ? resumptionsIn(merged, earlierFetches) : [];
     const afterStep = step ? firstOfEachKind(merged, step.isStart ? 1 : WRITES_MAX) : [];
     const beforeNextStep = nextStep ? lastOfEachKind(merged) : [];
     const shown = new Set([...afterStep, ...beforeNextStep]);
 
     if (step) history.push({ us: step.us, text: step.text });
     for (const event of merged) {
-      const resumption = resumptions.find(({ fetch }) => isLike(fetch, event));
+      const resumption = resumptions.find(({ fetch }) => haveSameKindAndSubject(fetch, event));
       const repeatsResumption = resumption !== undefined && isEmptyFetch(event);
       if (resumption?.fetch === event) history.push({ us: event.us, text: describeResumption(resumption, events) });
       else if (shown.has(event) && !repeatsResumption) history.push({ us: event.us, text: sentence(event, labelOf) });
     }
 
-    for (const event of merged) if (event.kind === "fetched" && event.count > 0) fetches.push(event);
+    for (const event of merged) if (event.kind === "fetched" && event.count > 0) earlierFetches.push(event);
   }
   return history;
 }
 
-/**
- * Finds where each group resumes each partition in `period`, given the `earlier` fetches.
- * That is the first fetch that repeats records. If none does, it is simply the first fetch.
- * A repeating fetch is preferred because, in a rebalance, the previous owner can still fetch before the new one starts.
- */
-function resumptionsIn(period: RecordEvent[], earlier: RecordEvent[]): Resumption[] {
+/** Finds where each group resumes each partition in `period`. */
+function resumptionsIn(period: RecordEvent[], earlierFetches: RecordEvent[]): Resumption[] {
   const fetches = period.filter(({ kind }) => kind === "fetched");
   return firstOfEachKind(fetches, 1).flatMap((first) => {
-    let known = earlier.filter((fetch) => isLike(fetch, first));
-    const last = known.at(-1);
-    for (const fetch of fetches.filter((fetch) => isLike(fetch, first))) {
-      const before = known.findLast((other) => overlaps(other, fetch));
-      if (before) return { fetch, before };
-      known = merge([...known, fetch]);
-    }
-    return last ? { fetch: first, before: last } : [];
+    const hasSubject = (fetch: RecordEvent): boolean => haveSameKindAndSubject(fetch, first);
+    return findResumption(fetches.filter(hasSubject), earlierFetches.filter(hasSubject), first) ?? [];
   });
+}
+
+/**
+ * The resumption of one partition by one group: the first of `fetches` that repeats records, or else `first`.
+ * A repeating fetch is preferred because, in a rebalance, the previous owner can still fetch before the new one starts.
+ */
+function findResumption(
+  fetches: RecordEvent[],
+  earlierFetches: RecordEvent[],
+  first: RecordEvent,
+): Resumption | undefined {
+  let fetchedSoFar = earlierFetches;
+  for (const fetch of fetches) {
+    const repeated = fetchedSoFar.findLast((other) => overlaps(other, fetch));
+    if (repeated) return { fetch, earlier: repeated };
+    fetchedSoFar = merge([...fetchedSoFar, fetch]);
+  }
+
+  const previous = earlierFetches.at(-1);
+  return previous && { fetch: first, earlier: previous };
 }
 
 /**
@@ -118,8 +131,8 @@ function labeller(events: RecordEvent[]): (value: string) => string {
 function inNearestPartitions(events: RecordEvent[], us: number): RecordEvent[] {
   const active = events.filter((event) => event.partition && !isEmptyFetch(event));
   active.sort((a, b) => Math.abs(a.us - us) - Math.abs(b.us - us));
-  const names = [...new Set(active.map(nameOf))].slice(0, PARTITIONS_MAX);
-  return events.filter((event) => !event.partition || names.includes(nameOf(event)));
+  const names = [...new Set(active.map(partitionNameOf))].slice(0, PARTITIONS_MAX);
+  return events.filter((event) => !event.partition || names.includes(partitionNameOf(event)));
 }
 
 /**
@@ -130,14 +143,17 @@ function merge(events: RecordEvent[]): RecordEvent[] {
   const merged = new Set<RecordEvent>();
   const last = new Map<string, RecordEvent>();
   for (const event of events.map((event) => ({ ...event }))) {
-    const key = (kind: RecordEvent["kind"]): string => [kind, nameOf(event), event.group].join(" ");
-    const fetch = last.get(key("fetched"));
-    const request = last.get(key("commit-sent"));
-    if (event.kind === "fetched" && fetch && endOf(fetch) === event.offset) {
-      fetch.count += event.count;
+    const key = (kind: RecordEvent["kind"]): string => [kind, partitionNameOf(event), event.group].join(" ");
+    const previousFetch = last.get(key("fetched"));
+    if (event.kind === "fetched" && previousFetch && endOf(previousFetch) === event.offset) {
+      previousFetch.count += event.count;
       continue;
     }
-    if (["committed", "commit-failed"].includes(event.kind) && request?.offset === event.offset) merged.delete(request);
+
+    const commitRequest = last.get(key("commit-sent"));
+    const isCommitResult = event.kind === "committed" || event.kind === "commit-failed";
+    if (isCommitResult && commitRequest?.offset === event.offset) merged.delete(commitRequest);
+
     merged.add(event);
     last.set(key(event.kind), event);
   }
@@ -149,7 +165,7 @@ function firstOfEachKind(events: RecordEvent[], writesMax: number): RecordEvent[
   const first: RecordEvent[] = [];
   for (const event of events) {
     const countMax = event.kind === "appended" ? writesMax : 1;
-    const count = first.filter((other) => isLike(event, other)).length;
+    const count = first.filter((other) => haveSameKindAndSubject(event, other)).length;
     if (count < countMax) first.push(event);
   }
   return first;
@@ -160,7 +176,7 @@ function lastOfEachKind(events: RecordEvent[]): RecordEvent[] {
   const last = firstOfEachKind(events.toReversed(), 1);
   const isOutdatedResult = (event: RecordEvent): boolean =>
     ["appended", "acknowledged"].includes(event.kind) &&
-    last.some((other) => isSend(other) && hasSubjectOf(event, other) && other.us > event.us);
+    last.some((other) => isSend(other) && haveSameSubject(event, other) && other.us > event.us);
   return last.filter((event) => !isOutdatedResult(event));
 }
 
@@ -168,30 +184,30 @@ const offsets = (from: number, end: number): string =>
   end - from > 1 ? `offsets ${from}–${end - 1}` : `offset ${from}`;
 const readerOf = ({ group }: RecordEvent): string => (group ? `Group ${group}` : "A consumer");
 
-function describeResumption({ fetch, before }: Resumption, events: RecordEvent[]): string {
+function describeResumption({ fetch, earlier }: Resumption, events: RecordEvent[]): string {
   // The offsets that both fetches have. The range is empty if nothing is fetched again.
-  const from = Math.max(fetch.offset, before.offset);
-  const to = Math.min(endOf(fetch), endOf(before));
+  const from = Math.max(fetch.offset, earlier.offset);
+  const to = Math.min(endOf(fetch), endOf(earlier));
   // The lowest offset of the earlier fetch that is ever fetched again.
   const firstRepeated = events
-    .filter((later) => later.us >= fetch.us && isLike(later, fetch) && overlaps(later, before))
+    .filter((later) => later.us >= fetch.us && haveSameKindAndSubject(later, fetch) && overlaps(later, earlier))
     .reduce((lowest, { offset }) => Math.min(lowest, offset), from);
 
-  let text = `${readerOf(fetch)} resumed ${nameOf(fetch)} at offset ${fetch.offset}`;
+  let text = `${readerOf(fetch)} resumed ${partitionNameOf(fetch)} at offset ${fetch.offset}`;
   text += to > from ? `, and fetched ${offsets(from, to)} again.` : ".";
-  if (firstRepeated > before.offset) text += ` It does not get ${offsets(before.offset, firstRepeated)} again.`;
+  if (firstRepeated > earlier.offset) text += ` It does not get ${offsets(earlier.offset, firstRepeated)} again.`;
   return text;
 }
 
 function describeMoveBack(finding: Finding): HistoryEntry {
   const { us, group, offset, previousOffset } = finding;
-  const text = `Group ${group} committed offset ${offset} for ${nameOf(finding)}, which moved it back from offset ${previousOffset}. It stayed there.`;
+  const text = `Group ${group} committed offset ${offset} for ${partitionNameOf(finding)}, which moved it back from offset ${previousOffset}. It stayed there.`;
   return { us, text };
 }
 
 function sentence(event: RecordEvent, labelOf: (value: string) => string): string {
   const { kind, offset, count, value, error } = event;
-  const name = nameOf(event);
+  const name = partitionNameOf(event);
   const reader = readerOf(event);
   const range = offsets(offset, endOf(event));
   let records = counted(count, "record");

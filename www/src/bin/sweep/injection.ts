@@ -19,16 +19,22 @@ const PAUSE_MIN_MS = 3_000;
 const DISCONNECT_POLLS_MAX = 200;
 const POLL_MS = 10;
 
-type Trigger = Pick<InjectedFault, "hits" | "cancel">;
+interface Trigger {
+  /** Checks whether the moment of the fault has come. It is called about every millisecond. */
+  poll(): boolean;
+  cancel: InjectedFault["cancel"];
+}
 
 /** A trigger that matches `ms` after the first response with records, not counting the first `skip` such responses. */
 function afterDelivery({ loop }: WasmCluster, api: string, { skip, ms }: Delivery): Trigger {
-  let due: number | undefined;
+  const hasDelivered = (): boolean =>
+    loop.engine.deliveries() > skip && loop.engine.requestCounts().some((sent) => sent.api === api);
+
+  let dueAtMs: number | undefined;
   return {
-    get hits() {
-      if (loop.engine.deliveries() > skip && loop.engine.requestCounts().some((sent) => sent.api === api))
-        due ??= performance.now() + ms;
-      return due !== undefined && performance.now() >= due ? 1 : 0;
+    poll() {
+      if (hasDelivered()) dueAtMs ??= performance.now() + ms;
+      return dueAtMs !== undefined && performance.now() >= dueAtMs;
     },
     cancel: () => Promise.resolve(),
   };
@@ -75,10 +81,10 @@ export class Injection {
     if (typeof fault.trigger !== "function")
       return new Injection(fault, cluster, afterDelivery(cluster, fault.api, fault.trigger));
 
-    const trigger = await cluster.inject(fault.trigger(delayMs)).catch((cause: unknown) => {
+    const injected = await cluster.inject(fault.trigger(delayMs)).catch((cause: unknown) => {
       throw new UsageError(`--only ${fault.text}: ${messageOf(cause)}`, { cause });
     });
-    return new Injection(fault, cluster, trigger);
+    return new Injection(fault, cluster, { poll: () => injected.hits !== 0, cancel: () => injected.cancel() });
   }
 
   private constructor(fault: Fault, cluster: WasmCluster, trigger: Trigger) {
@@ -90,7 +96,10 @@ export class Injection {
 
   /** Injects the fault if its trigger has matched. The fault happens at most once. */
   async causeIfDue(application: Application, sweep: Sweep): Promise<void> {
-    if (!this.#isArmed || this.#trigger.hits === 0) return;
+    if (!this.#isArmed) return;
+    const isDue = this.#trigger.poll();
+    if (!isDue) return;
+
     const { kind, action } = this.#fault;
     if ((action === "shutdown" || action === "crash") && !application.isRunning) return;
 

@@ -54,35 +54,45 @@ type Tried = Omit<Judged, "run"> & { fault: Fault };
 
 export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
   let first: Judged | undefined;
-  let all = sweep.only ? [sweep.only] : [];
-  if (!sweep.only) {
+  let possible: Fault[] = [];
+  if (sweep.only) {
+    possible = [sweep.only];
+  } else {
     console.error("Running the command without a fault");
     first = await runOnce(sweep, undefined, undefined, print);
     checkFirst(sweep, first.run);
-    if (first.verdict.gaps.length === 0) all = plan(sweep, first.run, print);
+    if (first.verdict.gaps.length === 0) possible = plan(sweep, first.run, print);
   }
 
-  const faults = all.slice(0, sweep.runsMax);
+  const selected = possible.slice(0, sweep.runsMax);
+  const tried = await tryFaults(sweep, selected, first?.run, print);
+
+  const runs = [...(first ? [first] : []), ...tried].map(({ result }) => result);
+  const incomplete = gapIn(tried, first?.verdict, sweep) ?? untriedKind(possible, selected) ?? null;
+  const passed = !incomplete && runs.every(({ passed }) => passed);
+  const coverage = sweep.only ? null : { tried: runs.filter(({ hit }) => hit).length, possible: possible.length };
+  const summary = { passed, incomplete, leftOut: possible.length - selected.length, coverage, runs };
+  printSummary(sweep, summary, first?.verdict, tried, print);
+  return summary;
+}
+
+/** Runs the command once for each fault. */
+async function tryFaults(sweep: Sweep, faults: Fault[], baseline: Run | undefined, print: Print): Promise<Tried[]> {
   const tried: Tried[] = [];
   let ignoresSigterm = false;
   for (const [index, fault] of faults.entries()) {
     // Each further shutdown would take the whole timeout.
     if (ignoresSigterm && fault.kind === "shutdown") continue;
+
     console.error(`[${index + 1}/${faults.length}] ${fault.text}`);
-    const { run, verdict, result } = await runOnce(sweep, fault, first?.run, print);
+    const { run, verdict, result } = await runOnce(sweep, fault, baseline, print);
     tried.push({ fault, verdict, result });
-    ignoresSigterm ||= run.ignoredSigterm;
+
+    if (run.ignoredSigterm) ignoresSigterm = true;
     // A surviving process could do the work of later runs.
     if (run.hasSurvivor) break;
   }
-
-  const runs = [...(first ? [first] : []), ...tried].map(({ result }) => result);
-  const incomplete = gapIn(tried, first?.verdict, sweep) ?? untriedKind(all, faults) ?? null;
-  const passed = !incomplete && runs.every(({ passed }) => passed);
-  const coverage = sweep.only ? null : { tried: runs.filter(({ hit }) => hit).length, possible: all.length };
-  const summary = { passed, incomplete, leftOut: all.length - faults.length, coverage, runs };
-  printSummary(sweep, summary, first?.verdict, tried, print);
-  return summary;
+  return tried;
 }
 
 function runOnce(sweep: Sweep, fault: Fault | undefined, baseline: Run | undefined, print: Print): Promise<Judged> {
@@ -192,22 +202,28 @@ function gapIn(tried: Tried[], first: Verdict | undefined, { apis, only }: Sweep
   const advice = only
     ? "Check its api and skip."
     : "The command must do the same work in every run, so turn off any cache of test results.";
-  const hits = tried.filter(({ result }) => result.hit).map(({ fault }) => fault);
-  const missedKind = tried.find(({ fault }) => hits.every(({ kind }) => kind !== fault.kind))?.fault.kind;
+  const injected = tried.filter(({ result }) => result.hit).map(({ fault }) => fault);
+  const injectedKinds = new Set(injected.map(({ kind }) => kind));
+  const injectedApis = new Set(injected.map(({ api }) => api));
+
+  const missedKind = tried.find(({ fault }) => !injectedKinds.has(fault.kind))?.fault.kind;
   if (missedKind === "rebalance")
     return "no second instance of the command joined a group. Two must be able to run at once: derive ports from STEPLOG_INSTANCE.";
-  if (missedKind) return `no ${hits.length > 0 ? `${missedKind} ` : ""}fault matched a request. ${advice}`;
+  if (missedKind) return `no ${injected.length > 0 ? `${missedKind} ` : ""}fault matched a request. ${advice}`;
 
-  const important = [...writes(), ...apis];
-  const missed = tried.find(({ fault }) => important.includes(fault.api) && hits.every(({ api }) => api !== fault.api));
+  const importantApis = [...writes(), ...apis];
+  const missed = tried.find(({ fault }) => importantApis.includes(fault.api) && !injectedApis.has(fault.api));
   if (missed) return `no fault on ${missed.fault.api} matched a request. ${advice}`;
 
-  const open = tried.filter(({ result }) => result.incomplete);
-  const gaps = new Set(open.flatMap(({ verdict }) => verdict.gaps));
-  return open.length > 0 ? [`${counted(open.length, "run")} could not be judged.`, ...gaps].join(" ") : undefined;
+  const unjudged = tried.filter(({ result }) => result.incomplete);
+  if (unjudged.length === 0) return undefined;
+
+  const gaps = new Set(unjudged.flatMap(({ verdict }) => verdict.gaps));
+  return [`${counted(unjudged.length, "run")} could not be judged.`, ...gaps].join(" ");
 }
 
-function untriedKind(all: Fault[], tried: Fault[]): string | undefined {
-  const untried = all.find(({ kind }) => tried.every((fault) => fault.kind !== kind));
+/** Why the sweep is incomplete, if `--runs` has left out every fault of a kind. */
+function untriedKind(possible: Fault[], selected: Fault[]): string | undefined {
+  const untried = possible.find(({ kind }) => selected.every((fault) => fault.kind !== kind));
   return untried && `it tried no ${untried.kind} fault. Raise --runs.`;
 }

@@ -88,24 +88,24 @@ export class CommandReader {
     const commands: Commands = { lines: [], calls: [], leftOut: [], addresses: [], files: [] };
     // An unmarked block may be a transcript with root's prompt, `#`, which would otherwise begin a comment.
     const asRoot = block.isOptional ? rootTranscript(block.text) : undefined;
-    const rest = asRoot || readTranscript(block.text, false);
+    const unread = asRoot || readTranscript(block.text, false);
     let firstKafkaLimit: Message | undefined;
     let isWorthRunning = false;
 
-    while (rest[0]) {
-      const first = rest[0];
+    while (unread[0]) {
+      const first = unread[0];
       if (!isCommand(first)) {
         commands.lines.push(first);
-        rest.shift();
+        unread.shift();
         continue;
       }
       if (withoutShellPrompt(first.line).trim() === "") {
-        rest.shift();
+        unread.shift();
         continue;
       }
 
-      const entered = this.#enterCompleted(rest, block, commands);
-      rest.splice(0, entered.lines.length);
+      const entered = this.#enterCompleted(unread, block, commands);
+      unread.splice(0, entered.lines.length);
 
       const isForKafka = callsKafka(textOf(entered.lines));
       const why = block.isOptional ? this.#limitOf(entered, isForKafka, commands) : undefined;
@@ -115,7 +115,7 @@ export class CommandReader {
         continue;
       }
 
-      const hasRecords = rest.find(({ kind }) => kind !== "output")?.kind === "record";
+      const hasRecords = unread.find(({ kind }) => kind !== "output")?.kind === "record";
       const calls = entered.calls.filter((call) => !this.#limitOfCall(call));
       commands.calls.push(...calls.map((call) => ({ ...call, hasRecords })));
       commands.lines.push(...entered.lines);
@@ -150,8 +150,8 @@ export class CommandReader {
   #enterCompleted(lines: PastedLine[], block: Fence & Partial<Block>, commands: Commands): Entered {
     const entered = this.#enter(lines);
     const files = entered.calls.flatMap((call) => [
-      ...this.#givenJson(call, block, lines[0]?.line ?? ""),
-      ...this.#givenProperties(call, block),
+      ...this.#commandsWritingJson(call, block, lines[0]?.line ?? ""),
+      ...this.#commandsWritingProperties(call, block),
     ]);
     const addresses = block.isOptional ? this.#addressPlaceholders(entered.calls) : [];
     if (files.length === 0 && addresses.length === 0) return entered;
@@ -175,7 +175,7 @@ export class CommandReader {
   }
 
   /** The commands that write the properties files of a call, where the chapter prints their content. */
-  #givenProperties({ options, lacksFile }: ListedCall, block: Fence): string[] {
+  #commandsWritingProperties({ options, lacksFile }: ListedCall, block: Fence): string[] {
     if (!lacksFile) return [];
 
     const commands = [];
@@ -189,7 +189,7 @@ export class CommandReader {
   }
 
   /** The command that writes the JSON file of a call, if the chapter prints its content. */
-  #givenJson({ options, lacksFile, placeholders }: ListedCall, block: Fence, command: string): string[] {
+  #commandsWritingJson({ options, lacksFile, placeholders }: ListedCall, block: Fence, command: string): string[] {
     const [option = "", path = ""] = options.find(([name]) => takesJson(name)) ?? [];
     if (!path || placeholders.length > 0) return [];
 
@@ -223,8 +223,8 @@ export class CommandReader {
   /** Why a command is left out. Undefined if some of it can run, or if it has a mistake that its Run should show. */
   #limitOf(entered: Entered, isForKafka: boolean, { calls, leftOut }: Commands): Message | undefined {
     const limits = entered.calls.filter(isKafkaTool).map((call) => this.#limitOfCall(call));
-    // At least one call can run.
-    if (limits.includes(undefined)) return undefined;
+    const canAnyCallRun = limits.includes(undefined);
+    if (canAnyCallRun) return undefined;
 
     const unset = this.#limitOfVariable(entered.unsetVariable);
     // The command is for Kafka, but an unset variable has kept it from calling any tool.
