@@ -33,7 +33,7 @@ const REPAIRS = new Map([
 interface Control {
   cluster: WasmCluster;
   token: string;
-  /** For each helper, a promise that resolves once it has disconnected and its faults have been undone. */
+  /** Each helper's promise, which resolves once the helper has disconnected and its faults have been undone. */
   cleanups: Map<Socket, Promise<void>>;
 }
 

@@ -20,7 +20,7 @@ const SHUTDOWN_MS = 10_000;
 /** Kafka's default `group.max.session.timeout.ms`. */
 const SESSION_MAX_MS = 1_800_000;
 const ADVANCE_MS = 1_000;
-/** With this grace period, a process gets SIGKILL at once. */
+/** The grace period with which a process gets SIGKILL at once. */
 const NO_GRACE_MS = 0;
 /** The values of STEPLOG_INSTANCE. */
 const FIRST_INSTANCE = 0;
@@ -204,7 +204,8 @@ export class Application {
   async shutDown(disconnects: () => Promise<boolean>): Promise<void> {
     const { timeoutMs, signal } = this.#sweep;
     for (const child of this.#running.keys()) {
-      const hasExited = !this.ignoredSigterm && (await child.terminate(timeoutMs, signal));
+      if (this.ignoredSigterm) break;
+      const hasExited = await child.terminate(timeoutMs, signal);
       if (!hasExited) this.ignoredSigterm = true;
     }
 
