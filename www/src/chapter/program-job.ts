@@ -65,10 +65,11 @@ export class ProgramJob extends Job {
     const { check, checks } = this;
     const program = this.#program && { ...this.#program, problems: this.#problems };
 
+    if (!this.consumer) return { check, checks, program, received: undefined };
+
     // A consumer that has no count yet may still be in its first poll.
     const wasWaiting = this.isRunning || this.stop !== undefined;
-    const received = program?.received ?? (wasWaiting ? 0 : undefined);
-    return { check, checks, program, received: this.consumer ? received : undefined };
+    return { check, checks, program, received: program?.received ?? (wasWaiting ? 0 : undefined) };
   }
 
   protected read(): unknown[] {

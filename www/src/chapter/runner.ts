@@ -137,11 +137,7 @@ export class Runner<L extends Lab> {
     if (discarded.length === 0) return;
     for (const { block } of discarded.slice(1)) this.#runs.delete(block.tags[0]);
 
-    // Remove the discarded blocks from the history. The listing's own set-ups are recorded after it, although they ran
-    // before it. So the entries between the listing and the next discarded block are put back.
-    const [, ...since] = cluster.history.splice(cluster.history.lastIndexOf(pre));
-    const firstDiscarded = since.findIndex((tag) => discarded.some(({ block }) => block.tags[0] === tag));
-    cluster.history.push(...(firstDiscarded < 0 ? since : since.slice(0, firstDiscarded)));
+    removeFromHistory(cluster.history, pre, discarded);
 
     // The plan's commands that the rewind has undone must run again.
     const done = this.#prepared.get(cluster);
@@ -169,8 +165,10 @@ export class Runner<L extends Lab> {
 
     const check = block.language === "java" ? compileBlock(await this.#host.loadCompiler(), chapter, block) : undefined;
     if (check && (check.errors.length > 0 || !check.canRun)) {
-      // The listing does not start, but its lab and its set-up must still be right.
-      if (!block.client || check.errors.length === 0) await this.#prepare(chapter, block, {});
+      // The listing does not start, but its lab and its set-up must still be right. The exception is a scenario's
+      // client with errors, because the scenario is opened with that listing as one of its programs.
+      const isBrokenClient = block.client !== "" && check.errors.length > 0;
+      if (!isBrokenClient) await this.#prepare(chapter, block, {});
       return { block, outcome: { check } };
     }
 
@@ -235,8 +233,9 @@ export class Runner<L extends Lab> {
 
     const earlier = this.earlier(chapter, block);
     // The set-ups of earlier blocks are due too, except on a scenario or a copy of a lesson, which is new for each Run.
-    const isAlone = block.client !== "" || (cluster.kind === "copy" && !earlier[0]?.client);
-    const due = isAlone ? [block] : [...earlier, block];
+    const isOnLessonCopy = cluster.kind === "copy" && !earlier[0]?.client;
+    const hasNewCluster = block.client !== "" || isOnLessonCopy;
+    const due = hasNewCluster ? [block] : [...earlier, block];
 
     // A retry of the block that has just failed is not recorded again, so that it does not count as out of order.
     const { history } = cluster;
@@ -303,6 +302,18 @@ export class Runner<L extends Lab> {
       throw error;
     });
     return cluster;
+  }
+}
+
+/**
+ * Removes a listing and the blocks that were discarded with it from a cluster's history. The listing's own set-ups
+ * stay: they ran before it, although they are recorded after it.
+ */
+function removeFromHistory(history: Tag[], listing: Tag, discarded: Job[]): void {
+  const [, ...afterListing] = history.splice(history.lastIndexOf(listing));
+  for (const tag of afterListing) {
+    if (discarded.some(({ block }) => block.tags[0] === tag)) return;
+    history.push(tag);
   }
 }
 

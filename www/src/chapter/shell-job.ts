@@ -33,9 +33,9 @@ export class ShellJob extends Job {
   readonly #queue = new LineQueue();
   readonly #commands: CommandOutcome[] = [];
   /** The place in the block, and the text, of each command that has been entered. */
-  readonly #lines: Pick<CommandOutcome, "line" | "text" | "isForKafka" | "records">[] = [];
+  readonly #enteredCommands: Pick<CommandOutcome, "line" | "text" | "isForKafka" | "records">[] = [];
   /** How many characters of the block's text have been entered. */
-  #entered = 0;
+  #enteredLength = 0;
   #view: TerminalView;
   #isViewStale = false;
   #printed: PrintedLine[] = [];
@@ -127,18 +127,19 @@ export class ShellJob extends Job {
   }
 
   protected read(): unknown[] {
-    const line = this.#lines.at(-1);
-    if (line !== undefined && this.isRunning) {
+    const command = this.#enteredCommands.at(-1);
+    if (command !== undefined && this.isRunning) {
       const outcome = this.run.session.lineOutcome(this.terminal);
       this.#isViewStale = true;
-      this.#commands[this.#lines.length - 1] = {
+      this.#commands[this.#enteredCommands.length - 1] = {
         ...outcome,
-        ...line,
+        ...command,
         ...this.#remarks(outcome.isBusy ? [] : this.view.lines),
       };
       if (outcome.consumer?.group) this.groups.add(outcome.consumer.group);
     }
-    return [this.#entered, this.#current?.sent, this.#current?.received];
+
+    return [this.#enteredLength, this.#current?.sent, this.#current?.received];
   }
 
   /** The hints and the last lines of the terminal's latest command. */
@@ -190,10 +191,10 @@ export class ShellJob extends Job {
   #advanceTo(line: string): number {
     const text = textOf(this.block);
     const written = this.#planned?.lines.find((planned) => planned.line === line)?.written ?? line;
-    const offset = text.indexOf(written, this.#entered);
-    const lineNumber = text.slice(0, Math.max(offset, this.#entered)).split("\n").length;
+    const offset = text.indexOf(written, this.#enteredLength);
+    const lineNumber = text.slice(0, Math.max(offset, this.#enteredLength)).split("\n").length;
 
-    if (offset >= 0) this.#entered = offset + written.length;
+    if (offset >= 0) this.#enteredLength = offset + written.length;
     return lineNumber;
   }
 
@@ -203,7 +204,7 @@ export class ShellJob extends Job {
 
     // From here on, the terminal's outcome is that of the new line.
     if (state === "ready")
-      this.#lines.push({
+      this.#enteredCommands.push({
         line: lineNumber,
         text: line,
         isForKafka: callsKafka(line),

@@ -253,7 +253,7 @@ function skipped(...notes: string[]): Verdict {
  * Some things that steplog does not support show only when a block runs. This turns such failures into commands that
  * were left out. If nothing of interest remains, the whole block is unsupported.
  */
-function withoutLimits(outcome: Outcome): Outcome {
+function withUnsupportedLeftOut(outcome: Outcome): Outcome {
   const { commands = [], leftOut = [], program } = outcome;
   if (program?.isUnsupported && program.state.kind === "stopped") return { unsupported: program.state.why };
 
@@ -269,15 +269,15 @@ function withoutLimits(outcome: Outcome): Outcome {
     if (!hasOnlyLimits) remaining.push({ ...command, failures });
   }
 
-  const hasResult = outcome.obstacle ?? remaining.some(({ isForKafka, failures }) => isForKafka || failures.length > 0);
-  if (limited[0] && !hasResult) return { unsupported: limited[0].why };
+  const hasRemainingResult = remaining.some(({ isForKafka, failures }) => isForKafka || failures.length > 0);
+  if (limited[0] && !outcome.obstacle && !hasRemainingResult) return { unsupported: limited[0].why };
   return { ...outcome, commands: remaining, leftOut: [...leftOut, ...limited] };
 }
 
 interface Failures {
   problems: Problem[];
   /** The failure that the block is marked with, which is no problem. */
-  marked?: Problem | undefined;
+  expectedFailure?: Problem | undefined;
 }
 
 /** Finds what has gone wrong, and compares that with any failure that the block is marked with. */
@@ -293,22 +293,22 @@ function failuresOf(block: Marked, outcome: Outcome, language: Language): Failur
   const text = verdictMessages[language];
   if (problems.length === 0) return { problems: [{ text: text.didNotFail }] };
   const failure = compiles ? "run" : "compile";
-  if (block.mustFail === failure) return { problems: [], marked: problems[0] };
+  if (block.mustFail === failure) return { problems: [], expectedFailure: problems[0] };
 
   // The block has failed, but not in the way that it is marked with.
   return { problems: compiles ? problems : [...errors, { text: text.failsToCompile }] };
 }
 
-export function verdictOf(block: Marked, whole: Outcome, language: Language): Verdict {
-  const outcome = block.isOptional ? withoutLimits(whole) : whole;
+export function verdictOf(block: Marked, rawOutcome: Outcome, language: Language): Verdict {
+  const outcome = block.isOptional ? withUnsupportedLeftOut(rawOutcome) : rawOutcome;
   const { commands = [], outputs = [[]], obstacle, unsupported } = outcome;
   if (unsupported) return skipped(unsupported[language]);
 
   const text = verdictMessages[language];
   const caveats = caveatsOf(outcome);
   const notes = notesOf(outcome, caveats, language);
-  const { problems, marked } = failuresOf(block, outcome, language);
-  if (marked) notes.push(text.failedAsMarked(marked.text));
+  const { problems, expectedFailure } = failuresOf(block, outcome, language);
+  if (expectedFailure) notes.push(text.failedAsMarked(expectedFailure.text));
 
   const { expected } = block;
   const repairs = commands.flatMap((command) => repairProblems(command, block, language));
@@ -318,8 +318,9 @@ export function verdictOf(block: Marked, whole: Outcome, language: Language): Ve
 
   // A block in which no command has run is skipped. That must not happen while its commands are still to come.
   // The page passes no `isOptional` for a running block, so that field tells the two cases apart.
-  const hasRunNothing = block.isOptional !== undefined && whole.commands?.every(({ hasRun }) => !hasRun);
-  if (status === "passed" && hasRunNothing) return skipped(text.ranNothing, ...notes);
+  const hasEnded = block.isOptional !== undefined;
+  const hasRunNothing = rawOutcome.commands?.every(({ hasRun }) => !hasRun);
+  if (status === "passed" && hasEnded && hasRunNothing) return skipped(text.ranNothing, ...notes);
 
   return { status, problems, repairs, hasOtherOutput, caveats, notes };
 }

@@ -66,7 +66,7 @@ export abstract class BlockControls extends LitElement {
   /** Caches the verdict of a block that has ended, because comparing its output is too slow to do in each frame. */
   readonly #verdict = new Memo<Verdict>();
   /** The host's block, while the editor or the stepped listing takes its place. */
-  #hidden: HTMLElement | undefined;
+  #hiddenFrame: HTMLElement | undefined;
   /** The job that ran this element's previous text, if the host has replaced the text. It must not be shown. */
   #staleJob: Job | undefined;
   #wasRunning = false;
@@ -104,7 +104,7 @@ export abstract class BlockControls extends LitElement {
 
   static async #loadRunner(): Promise<PageRunner> {
     const { PageRunner } = await loadChunk(import("./page-runner.js"));
-    runner ??= new PageRunner((cluster) => connected.forEach((controls) => controls.#follow(cluster)));
+    runner ??= new PageRunner((cluster) => connected.forEach((controls) => controls.#redrawIfAffected(cluster)));
     return runner;
   }
 
@@ -159,7 +159,8 @@ export abstract class BlockControls extends LitElement {
    * render it again, or reuse its element for the listing of another page or tab.
    */
   #attachEdit(): void {
-    if (!this.isConnected || this.#edit?.isStale === false) return;
+    const isAttached = this.#edit !== undefined && !this.#edit.isStale;
+    if (!this.isConnected || isAttached) return;
 
     const { block, pre } = this.command;
     // The run of the text that the element had before is not shown.
@@ -314,10 +315,10 @@ export abstract class BlockControls extends LitElement {
   }
 
   #hide(frame: HTMLElement | undefined): void {
-    if (frame === this.#hidden) return;
-    for (const name of Object.keys(HIDDEN)) this.#hidden?.style.removeProperty(name);
+    if (frame === this.#hiddenFrame) return;
+    for (const name of Object.keys(HIDDEN)) this.#hiddenFrame?.style.removeProperty(name);
     for (const [name, value] of Object.entries(HIDDEN)) frame?.style.setProperty(name, value, "important");
-    this.#hidden = frame;
+    this.#hiddenFrame = frame;
   }
 
   /** Scrolls the result into view, unless the reader has scrolled away from the block. */
@@ -378,7 +379,7 @@ export abstract class BlockControls extends LitElement {
     }
   }
 
-  #withoutButtons<Result>(loading: Promise<Result>): Promise<Result> {
+  #withButtonsDisabled<Result>(loading: Promise<Result>): Promise<Result> {
     this.starting = true;
     return loading.finally(() => (this.starting = false));
   }
@@ -387,7 +388,7 @@ export abstract class BlockControls extends LitElement {
    * Waits for something that needs the engine. Meanwhile the buttons do nothing, and the engine's download is shown.
    */
   protected waitFor<Result>(loading: Promise<Result>): Promise<Result> {
-    return this.#withoutButtons(this.#engine.during(loading));
+    return this.#withButtonsDisabled(this.#engine.during(loading));
   }
 
   /** Starts the block, or `commands` in its place. This does not start the clock; the caller does that. */
@@ -415,9 +416,14 @@ export abstract class BlockControls extends LitElement {
   }
 
   /** Renders again if a change of this cluster may affect the block. Undefined stands for all clusters. */
-  #follow(cluster: ChapterCluster | undefined): void {
+  #redrawIfAffected(cluster: ChapterCluster | undefined): void {
+    if (!cluster) {
+      this.requestUpdate();
+      return;
+    }
+
     const mayChange = this.isRunning || this.#wasRunning || this.run?.job.block.language === "java";
-    if (!cluster || (this.run?.cluster === cluster && mayChange)) this.requestUpdate();
+    if (this.run?.cluster === cluster && mayChange) this.requestUpdate();
   }
 
   async #showStage(): Promise<void> {
@@ -445,7 +451,7 @@ export abstract class BlockControls extends LitElement {
   /** Loads the editor. Meanwhile the page shows the author's text, so the buttons, which run the edit, are disabled. */
   async #loadEditor(): Promise<void> {
     if (this.isEditorLoaded) return;
-    await this.#withoutButtons(loadChunk(import("./block-editor.js")));
+    await this.#withButtonsDisabled(loadChunk(import("./block-editor.js")));
     this.isEditorLoaded = true;
   }
 

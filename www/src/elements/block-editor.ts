@@ -75,7 +75,16 @@ export class BlockEditor extends LitElement {
     const parent = this.shadowRoot?.querySelector("div");
     if (!root || !parent || !this.isConnected) return;
 
-    const editor: CodeEditor = (this.#editor ??= new CodeEditor({
+    const editor = (this.#editor ??= this.#createEditor(root, parent));
+
+    editor.text = this.text;
+    if (!changed.has("check")) return;
+    editor.mark(this.#diagnostics());
+    if (this.#diagnostics().length > 0) this.focus();
+  }
+
+  #createEditor(root: ShadowRoot, parent: Element): CodeEditor {
+    const editor: CodeEditor = new CodeEditor({
       root,
       parent,
       text: this.text,
@@ -86,11 +95,7 @@ export class BlockEditor extends LitElement {
       changed: () => {
         if (editor.text !== this.text) this.listener.changed(editor.text);
       },
-    }));
-
-    editor.text = this.text;
-    if (!changed.has("check")) return;
-    editor.mark(this.#diagnostics());
-    if (this.#diagnostics().length > 0) this.focus();
+    });
+    return editor;
   }
 }

@@ -62,18 +62,24 @@ function labAttributes(lab: Element, lesson: LessonInfo, file: TextFile | undefi
   };
 }
 
+/** The block, after the earlier blocks on which it depends. */
+function withDependencies(labs: PageLabs, chapter: Chapter, block: Block): Block[] {
+  const lab = labs.labOf(block);
+  const earlier = new Runner(labs).earlier(chapter, block);
+
+  // A block needs no earlier blocks if each Run gets a new cluster. That holds for a listing that is a client of a
+  // lab's scenario, and for a block that runs on a copy of a lesson.
+  const isScenarioClient = block.client !== "";
+  const runsOnLessonCopy = lab && lab.mode !== "playground" && !earlier[0]?.client;
+  return isScenarioClient || runsOnLessonCopy ? [block] : [...earlier, block];
+}
+
 /** The files and steps that repeat `block`, after the earlier blocks on which it depends. */
 export async function realRunOf(chapter: Chapter, block: Block, last: LastRun, language: Language): Promise<RealRun> {
   const compiler = await loadJava();
   const labs = new PageLabs();
   const lab = labs.labOf(block);
-
-  const earlier = new Runner(labs).earlier(chapter, block);
-  // A block needs no earlier blocks if each Run gets a new cluster. That holds for a listing that is a client of a
-  // lab's scenario, and for a block that runs on a copy of a lesson.
-  const isScenarioClient = block.client !== "";
-  const runsOnLessonCopy = lab && lab.mode !== "playground" && !earlier[0]?.client;
-  const due = isScenarioClient || runsOnLessonCopy ? [block] : [...earlier, block];
+  const due = withDependencies(labs, chapter, block);
 
   // The corrections of refused commands, and the cluster's topics, are known only after a simulated run.
   // There is no such run for a visible lab, because it would change what the reader sees.

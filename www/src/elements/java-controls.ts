@@ -88,26 +88,26 @@ export class JavaControls extends BlockControls {
     return this.check.errors.length > 0 ? undefined : this.check;
   }
 
-  protected override async start(steps = false): Promise<void> {
+  protected override async start(startsStepped = false): Promise<void> {
     this.files = undefined;
     const check = await this.#compile();
-    if (check?.canRun) await this.#run(check.sources, steps);
+    if (check?.canRun) await this.#run(check.sources, startsStepped);
   }
 
-  async #run(sources: Source[], steps = false): Promise<void> {
+  async #run(sources: Source[], startsStepped = false): Promise<void> {
     if (!this.check) return;
 
     const hasSameSources = hasFiles(this.#programs?.process(this.#name), sources);
     const { cluster, paced } = await this.startJob({
       check: { ...this.check, sources },
       args: this.#args,
-      isStepped: steps,
+      isStepped: startsStepped,
     });
 
     // Breakpoints stay only while the same text is stepped again.
-    if (!steps || !hasSameSources) cluster.run.breakpoints.delete(this.#name);
+    if (!startsStepped || !hasSameSources) cluster.run.breakpoints.delete(this.#name);
     // While another program is paused at a line, a plain Run must not resume time.
-    if (steps || !paced.java.isHeld) await paced.java.begin(this.#name, steps);
+    if (startsStepped || !paced.java.isHeld) await paced.java.begin(this.#name, startsStepped);
   }
 
   protected override updated(): void {
@@ -148,7 +148,7 @@ export class JavaControls extends BlockControls {
 
   protected override buttons(): TemplateResult {
     const language = languageOf(this);
-    const start = (steps: boolean) => this.start(steps);
+    const start = (startsStepped: boolean) => this.start(startsStepped);
     const hasEditor = false;
     const runButtons =
       this.#programs?.buttons(this.#name, start, this.button, language, hasEditor) ??

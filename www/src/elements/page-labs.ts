@@ -60,6 +60,13 @@ const keyOf = (lab: StepLab | undefined, brokers: number[]): string =>
     lab ? [location.href, lab.outerHTML, lab.experiment, lab.src, lab.seed, lab.knobs, lab.state] : brokers,
   );
 
+/** Warns the author of a hidden lab that no code block can use. */
+function warnOfUnreachableLab(): void {
+  const isUnreachable = ({ hidden, mode, id }: StepLab): boolean => Boolean(hidden) && mode !== "playground" && !id;
+  if (labsAround(document.body).some(isUnreachable))
+    console.warn('steplog: code blocks use a hidden <step-lab> only if it has mode="playground", or if they name it.');
+}
+
 export class PageLabs implements Host<StepLab> {
   readonly loadEngine = loadEngine;
   readonly loadCompiler = loadJava;
@@ -83,19 +90,18 @@ export class PageLabs implements Host<StepLab> {
     await this.#spare.opened;
   }
 
+  /** Takes the cluster that `openAhead` has started, if it was started for this key. */
+  #takeSpare(key: string): Promise<Hidden | undefined> | undefined {
+    const spare = this.#spare;
+    if (spare?.key !== key) return undefined;
+
+    this.#spare = undefined;
+    return spare.opened;
+  }
+
   async open(lab: StepLab | undefined, brokers: number[]): Promise<Opened> {
-    const isUnreachable = ({ hidden, mode, id }: StepLab): boolean => Boolean(hidden) && mode !== "playground" && !id;
-
-    if (!lab && labsAround(document.body).some(isUnreachable))
-      console.warn(
-        'steplog: code blocks use a hidden <step-lab> only if it has mode="playground", or if they name it.',
-      );
-
-    if (!lab || isUnseen(lab)) {
-      const spare = this.#spare?.key === keyOf(lab, brokers) ? this.#spare : undefined;
-      if (spare) this.#spare = undefined;
-      return (await spare?.opened) ?? openUnseen(lab, brokers);
-    }
+    if (!lab) warnOfUnreachableLab();
+    if (!lab || isUnseen(lab)) return (await this.#takeSpare(keyOf(lab, brokers))) ?? openUnseen(lab, brokers);
 
     const source = sourceOf(lab, labMessages[languageOf(lab)]);
     const shown = await lab.loadShown();

@@ -83,8 +83,8 @@ export class PageRunner {
 
     const lab = this.#labs.labOf(block);
     lab?.addEventListener("step-change", this.#lessonMoved);
-    const moves = lab && this.#moves.get(lab);
-    const hasMoved = (): boolean => lab !== undefined && this.#moves.get(lab) !== moves;
+    const movesBefore = lab && this.#moves.get(lab);
+    const hasMoved = (): boolean => lab !== undefined && this.#moves.get(lab) !== movesBefore;
 
     // If the lesson moves meanwhile, the block's copy of it is discarded, and the block must start again.
     const run = await this.#runner.start(chapter, block, language, choices).catch((error: unknown) => {

@@ -51,12 +51,15 @@ export async function reveal(lab: Element, behavior: ScrollBehavior): Promise<vo
 
   // Some headers appear only once the page has scrolled.
   await scrollingEnded(lab);
-  const header = headerBottom(lab);
-  const now = lab.getBoundingClientRect();
-  const covered = header - now.top;
-  // Meanwhile the reader may have gone elsewhere.
-  if (covered >= 1 && latest === lab && now.bottom > header)
-    scrollerOf(lab).scrollBy({ top: -covered - (header > 0 ? GAP_PX : 0), behavior });
+  const headerEdge = headerBottom(lab);
+  const scrolled = lab.getBoundingClientRect();
+  const coveredPx = headerEdge - scrolled.top;
+  // Meanwhile the reader may have gone to another lab, or scrolled past this one.
+  const isStillWanted = latest === lab && scrolled.bottom > headerEdge;
+  if (coveredPx < 1 || !isStillWanted) return;
+
+  const gapPx = headerEdge > 0 ? GAP_PX : 0;
+  scrollerOf(lab).scrollBy({ top: -coveredPx - gapPx, behavior });
 }
 
 async function scrollingEnded(element: Element): Promise<void> {

@@ -62,7 +62,7 @@ export class Stage extends Viewer<LiveRun> {
   @property({ attribute: false }) job!: Job;
   @state() private view: (typeof VIEWS)[number] = "cluster";
   /** The programs of other blocks that had ended when this one started. */
-  #ended: string[] = [];
+  #endedPrograms: string[] = [];
   protected override readonly ownsRun = false;
   readonly #part = new Memo<ShownPart>();
   /** After an action in the picture, time keeps running until this instant, even if the block has ended. */
@@ -158,8 +158,8 @@ export class Stage extends Viewer<LiveRun> {
     const journal = this.run?.journal ?? [];
     this.reportedErrors = journal.filter(({ error }) => error).length;
 
-    const added = journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : []));
-    this.#ended = added.filter((name) => name !== this.#program && !isAlive(this.paced.java.process(name)));
+    const programs = journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : []));
+    this.#endedPrograms = programs.filter((name) => name !== this.#program && !isAlive(this.paced.java.process(name)));
     this.paced.cluster.run.watchers.add(this.#watcher);
   }
 
@@ -200,7 +200,7 @@ export class Stage extends Viewer<LiveRun> {
   }
 
   protected override shownPart(run: LiveRun): ShownPart {
-    return this.#part.of([run.state, this.#ended], () => this.#selectPart(run));
+    return this.#part.of([run.state, this.#endedPrograms], () => this.#selectPart(run));
   }
 
   /** The words of the block that may name topics and groups. A scenario gets none, so that all of it is drawn. */
@@ -222,9 +222,9 @@ export class Stage extends Viewer<LiveRun> {
   #selectPart({ controls, session }: LiveRun): ShownPart {
     const words = this.#blockWords();
     const topics = controls.topics.map(({ name }) => name).filter((name) => words.includes(name));
-    const named = { topics, groups: words, toolsSinceUs: this.job.beginUs };
+    const scope = { topics, groups: words, toolsSinceUs: this.job.beginUs };
     const omitsTopics = topics.length > 0 && topics.length < controls.topics.length;
-    if (this.#ended.length === 0 && !omitsTopics) return named;
+    if (this.#endedPrograms.length === 0 && !omitsTopics) return scope;
 
     const usesOnlyOtherTopics = (client: ClientView): boolean => {
       const isNamed = belongsTo(client, this.#program) || words.includes(client.group ?? "");
@@ -233,11 +233,11 @@ export class Stage extends Viewer<LiveRun> {
       const used = topicsOf(client);
       return used.length > 0 && !used.some((topic) => topics.includes(topic));
     };
-    const hasEnded = (client: ClientView): boolean => this.#ended.some((program) => belongsTo(client, program));
+    const hasEnded = (client: ClientView): boolean => this.#endedPrograms.some((program) => belongsTo(client, program));
 
-    const { clients } = session.scene({ columns: 1, chips: RECORDS_FOR_TOPICS, ...named });
+    const { clients } = session.scene({ columns: 1, chips: RECORDS_FOR_TOPICS, ...scope });
     const drawn = clients.filter((client) => !usesOnlyOtherTopics(client) && !hasEnded(client));
-    return drawn.length < clients.length ? { ...named, cards: drawn.map(({ name }) => name) } : named;
+    return drawn.length < clients.length ? { ...scope, cards: drawn.map(({ name }) => name) } : scope;
   }
 
   /** Why the block's program has failed. Its client's card cannot say, since it may have thrown before creating one. */

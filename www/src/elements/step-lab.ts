@@ -164,18 +164,19 @@ export class StepLab extends LitElement implements StepLabElement {
     if (!changed.has("step")) return;
 
     await player.playback.stop();
-    const start = this.#start();
+    const start = this.#startDestination();
     player.holdsFirstStep = start === "first";
     await player.run.go(start);
   }
 
-  #start(): Destination {
+  /** Where the `step` attribute opens the lesson. */
+  #startDestination(): Destination {
     const step = parseStep(this.step, labMessages[this.#language]) ?? "first";
     return typeof step === "number" ? { step } : step;
   }
 
   /** Opens the lesson or the playground. `asLesson` forces the lesson, and ignores any link and saved work. */
-  async #load(asLesson = false): Promise<void> {
+  async #load({ asLesson = false } = {}): Promise<void> {
     this.#unload();
     this.#loading = new AbortController();
     const { signal } = this.#loading;
@@ -195,7 +196,7 @@ export class StepLab extends LitElement implements StepLabElement {
       const opensPlayground = this.mode === "playground" || link?.playground || restored;
       if (opensPlayground && !asLesson) return await this.#openPlayground(saved, restored ?? link, signal);
 
-      const start = link?.destination ?? this.#start();
+      const start = link?.destination ?? this.#startDestination();
       const view = link?.view ?? parseView(this.view, text);
       const seed = parseSeed(link?.seed || this.seed, text);
       const knobs = parseKnobs(link?.knobs || this.knobs, text);
@@ -242,7 +243,7 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   /** Resolves to whether the player has a session. If the engine does not load, the lesson goes on without it. */
-  async #needEngine(player: Player): Promise<boolean> {
+  async #loadEngineFor(player: Player): Promise<boolean> {
     // The views' scripts arrive before the engine. A failure is reported when a view is drawn.
     this.#loadViews(player).catch(() => undefined);
     try {
@@ -277,7 +278,7 @@ export class StepLab extends LitElement implements StepLabElement {
   async #leavePlayground(): Promise<void> {
     this.playground = undefined;
     if (this.player) this.#emit("step-change", this.#status(this.player));
-    else await this.#load(true);
+    else await this.#load({ asLesson: true });
   }
 
   #unload(): void {
@@ -356,7 +357,7 @@ export class StepLab extends LitElement implements StepLabElement {
     if (!player) return;
 
     if (player.needsEngine(command)) {
-      const hasEngine = await this.#needEngine(player);
+      const hasEngine = await this.#loadEngineFor(player);
       // The reader may go on while the engine loads. A command that has waited for it is then out of date.
       if (!hasEngine || this.#latestCommand !== command) return;
     }
@@ -468,7 +469,7 @@ export class StepLab extends LitElement implements StepLabElement {
     if (playground) return html`<step-playground .opening=${playground} .language=${language}></step-playground>`;
 
     const engineStatus = this.#engine.render(language, () => {
-      if (player) void this.#needEngine(player);
+      if (player) void this.#loadEngineFor(player);
     });
     if (!player)
       return html`<div class="waiting" lang=${language} aria-busy="true">
@@ -516,13 +517,14 @@ export class StepLab extends LitElement implements StepLabElement {
     else this.#room.measure(now, now.lesson);
     this.#shown = { state: now, isAtStart };
 
-    const needsEngine = !player.run.session && (this.#room.split || !player.canDraw(player.view));
-    if (needsEngine && this.#engine.isIdle) void this.#needEngine(player);
+    const lacksEngine = !player.run.session && (this.#room.split || !player.canDraw(player.view));
+    if (lacksEngine && this.#engine.isIdle) void this.#loadEngineFor(player);
 
     // A measurement may have asked for another render.
     if (!this.isUpdatePending) this.#motion.update(this.renderRoot, player);
-    if (before?.isAtStart !== isAtStart || !isSamePlace(before.state, now))
-      this.#emit(before ? "step-change" : "step-ready", this.#status(player));
+
+    const hasMoved = before?.isAtStart !== isAtStart || !isSamePlace(before.state, now);
+    if (hasMoved) this.#emit(before ? "step-change" : "step-ready", this.#status(player));
   }
 
   #status(player: Player): LabStatus {

@@ -50,7 +50,7 @@ export class StepConsole extends LitElement {
   /** The index of the terminal that is shown. */
   @state() private selected = 0;
   /** How many terminals have a tab. */
-  @state() private count = 1;
+  @state() private tabCount = 1;
   /** The completions that Tab has found, if there are several. */
   @state() private candidates: string[] = [];
   /** How many lines of the last paste were not entered, because they look like output. */
@@ -60,7 +60,7 @@ export class StepConsole extends LitElement {
   #views: TerminalView[] = [];
   #waiting = new LineQueue();
   /** The line in flight to the engine: its terminal, and the value of `actions` when it was sent. */
-  #sent: { terminal: number; actions: number } | undefined;
+  #inFlight: { terminal: number; actions: number } | undefined;
   readonly #history: string[] = [];
   /** The index of the history's entry that is in the field. */
   #recalled = 0;
@@ -73,16 +73,16 @@ export class StepConsole extends LitElement {
   protected override willUpdate(changed: PropertyValues): void {
     if (changed.has("session")) {
       this.selected = 0;
-      this.count = 1;
+      this.tabCount = 1;
       this.discardWaiting();
     }
     if (!changed.has("position") && !changed.has("session")) return;
 
     this.#views = Array.from({ length: TERMINALS_MAX }, (_, id) => this.session.terminal(id));
     const lastUsed = this.#views.findLastIndex(({ lines }) => lines.length > 0);
-    this.count = Math.max(this.count, lastUsed + 1);
-    const hasLineArrived = this.#sent?.actions !== this.actions;
-    if (hasLineArrived) this.#sent = undefined;
+    this.tabCount = Math.max(this.tabCount, lastUsed + 1);
+    const hasLineArrived = this.#inFlight?.actions !== this.actions;
+    if (hasLineArrived) this.#inFlight = undefined;
   }
 
   protected override updated(): void {
@@ -98,7 +98,7 @@ export class StepConsole extends LitElement {
 
   /** Whether a line for this terminal waits, or may be on its way to the engine. */
   #hasPending(terminal: number): boolean {
-    return this.#sent?.terminal === terminal || this.#waiting.of(terminal).length > 0;
+    return this.#inFlight?.terminal === terminal || this.#waiting.of(terminal).length > 0;
   }
 
   /** Queues the lines of a text. Each is sent once the terminal reads. */
@@ -115,7 +115,7 @@ export class StepConsole extends LitElement {
     if (terminal === undefined) return false;
 
     this.selected = terminal;
-    this.count = Math.max(this.count, terminal + 1);
+    this.tabCount = Math.max(this.tabCount, terminal + 1);
     this.#followsOutput = true;
     this.#send(terminal, commands, "reader");
     return true;
@@ -144,7 +144,7 @@ export class StepConsole extends LitElement {
   /** Drops all waiting lines. The playground calls this when the engine has refused a line. */
   discardWaiting(): void {
     this.#waiting = new LineQueue();
-    this.#sent = undefined;
+    this.#inFlight = undefined;
   }
 
   override render(): TemplateResult {
@@ -153,17 +153,17 @@ export class StepConsole extends LitElement {
     const status = this.candidates.join("  ") || (this.skipped > 0 ? text.skipped(this.skipped) : "");
 
     const showsWelcome = !this.readOnly && (lines.length === 0 || this.suggested.length > 0);
-    const canAddTerminal = this.count < TERMINALS_MAX && !this.readOnly;
+    const canAddTerminal = this.tabCount < TERMINALS_MAX && !this.readOnly;
 
     const terminalButtons = this.#views
-      .slice(0, this.count)
+      .slice(0, this.tabCount)
       .map(
         (view, id) =>
           html`<button aria-pressed=${id === this.selected} @click=${() => this.#select(id)}>
             ${text.terminal(id + 1)}${view.running ? html`<i title=${text.running}></i>` : nothing}
           </button>`,
       );
-    const addButton = html`<button aria-label=${text.newTerminal} @click=${() => this.#select(this.count++)}>
+    const addButton = html`<button aria-label=${text.newTerminal} @click=${() => this.#addAndSelectTerminal()}>
       +
     </button>`;
     const interruptButton = html`<button class="interrupt" @click=${() => this.#pressKey("interrupt")}>Ctrl-C</button>`;
@@ -254,6 +254,11 @@ export class StepConsole extends LitElement {
     </div>`;
   }
 
+  #addAndSelectTerminal(): void {
+    this.tabCount++;
+    this.#select(this.tabCount - 1);
+  }
+
   #select(terminal: number): void {
     this.selected = terminal;
     this.#followsOutput = true;
@@ -339,10 +344,10 @@ export class StepConsole extends LitElement {
 
   /** Sends the next queued line that a terminal can take. Only one line is in flight at a time. */
   #sendWaiting(): void {
-    const action = this.#sent ? undefined : this.#waiting.next(this.#views);
+    const action = this.#inFlight ? undefined : this.#waiting.next(this.#views);
     this.skipped = this.#waiting.skipped;
     if (!action) return;
-    this.#sent = { terminal: action.terminal, actions: this.actions };
+    this.#inFlight = { terminal: action.terminal, actions: this.actions };
     command(this, { do: "apply", action });
   }
 

@@ -148,27 +148,37 @@ export class Exercise {
     await this.#runChecker(text, faults, async ({ failure }) => {
       this.#claimedFailure = undefined;
       if (!failure) return undefined;
-      await this.#programs.load(program, text, failure.actions, run.state.position.us);
 
-      // The reader is offered the run that the check has replaced. That is the run of `origin` if it has this code.
-      // After a reload the code may be the reader's own instead, and then it is the run of the saved work.
-      const programAction = run.session.programActions(program, text).at(-1) ?? "";
-      const isOriginsFailure = origin && origin.failure !== false && origin.actions.includes(programAction);
-      const { actions } = isOriginsFailure ? origin : link;
-      if (JSON.stringify(actions) !== JSON.stringify(run.session.linkActions())) this.replacedActions = actions;
+      await this.#programs.load(program, text, failure.actions, run.state.position.us);
+      this.#offerReplacedRun(link, origin, text);
       return this.#journal;
     });
   }
 
-  /** The kinds of fault under which a link's run fails, or false if it is no link to a failing run. */
-  #linkedFailure(link: Link, origin: Link | undefined): string[] | false {
+  /**
+   * Lets the reader replay the run that the check has replaced. That is the run of `origin` if it has the checked code.
+   * After a reload the code may be the reader's own instead, and then it is the run of the saved work, `link`.
+   */
+  #offerReplacedRun(link: Link, origin: Link | undefined, code: string): void {
+    const { session } = this.#run;
+    const programAction = session.programActions(this.view.program, code).at(-1) ?? "";
+    const mayOriginFail = origin !== undefined && origin.failure !== false;
+    const { actions } = mayOriginFail && origin.actions.includes(programAction) ? origin : link;
+
+    const isSameRun = JSON.stringify(actions) === JSON.stringify(session.linkActions());
+    if (!isSameRun) this.replacedActions = actions;
+  }
+
+  /** The kinds of fault under which a link's run fails. Undefined if it is no link to a failing run. */
+  #linkedFailure(link: Link, origin: Link | undefined): string[] | undefined {
+    if (link.failure === false) return undefined;
     if (link.failure !== undefined) return link.failure;
 
     // An old link does not say whether it fails, so its injected faults are taken as a failure. Saved work is not
     // treated that way, because the check would replace faults of which the reader has no other copy.
     const isOrigin = link.text === origin?.text;
     const injected = isOrigin ? this.#run.session.linkedFaults(link.actions) : [];
-    return injected.length > 0 ? injected : false;
+    return injected.length > 0 ? injected : undefined;
   }
 
   /** Opens a link's own run instead of the check's. Its faults may have been placed by hand. */

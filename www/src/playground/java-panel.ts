@@ -65,7 +65,7 @@ export class StepJavaPanel extends LitElement {
   /** The program's command-line arguments. The preparation view edits this array in place. */
   #args: string[] = [];
   /** The program whose text is in the editor. */
-  #edited: { programs: JavaPrograms; name: string } | undefined;
+  #editedProgram: { programs: JavaPrograms; name: string } | undefined;
 
   static override styles = [
     shared,
@@ -173,10 +173,10 @@ export class StepJavaPanel extends LitElement {
   protected override updated(): void {
     const { programs, name, shadowRoot: root } = this;
     const parent = root?.querySelector(".text");
-    const isOpen = this.#edited?.programs === programs && this.#edited.name === name;
-    if (!root || !parent || isOpen) return;
+    const hasEditorForProgram = this.#editedProgram?.programs === programs && this.#editedProgram.name === name;
+    if (!root || !parent || hasEditorForProgram) return;
 
-    this.#edited = { programs, name };
+    this.#editedProgram = { programs, name };
     this.#args = [...(programs.process(name)?.files[0]?.arguments ?? [])];
     this.#editor?.destroy();
     this.#editor = new CodeEditor({
@@ -238,7 +238,7 @@ export class StepJavaPanel extends LitElement {
 
     const actions = {
       button,
-      compile: () => this.#compile(),
+      compile: () => this.#compileForAction(),
       start: (sources: Source[]) => programs.start(name, sources, false),
       args: this.#args,
     };
@@ -279,7 +279,7 @@ export class StepJavaPanel extends LitElement {
   }
 
   /** Compiles the edited text. If it has errors, this moves the cursor to the first, and returns undefined. */
-  #compile(): JavaCheck | undefined {
+  #compileForAction(): JavaCheck | undefined {
     const compilation = this.#compileSources();
     const [firstError] = this.#showErrors(compilation);
     if (!firstError) return compilation;
@@ -290,22 +290,22 @@ export class StepJavaPanel extends LitElement {
 
   /** Compiles and starts the program. With `isStepped`, it pauses before its first line. */
   async #start(isStepped: boolean): Promise<void> {
-    const compilation = this.#compile();
+    const compilation = this.#compileForAction();
     if (!compilation) return;
     await this.programs.start(this.name, compilation.sources, isStepped);
     this.files = undefined;
   }
 
   /** Puts the editor's text into the run, and so into its link. Resolves to the text, or undefined if it has errors. */
-  async #load(): Promise<string | undefined> {
-    const text = this.#compile()?.sources[0]?.text;
+  async #loadIntoRun(): Promise<string | undefined> {
+    const text = this.#compileForAction()?.sources[0]?.text;
     if (text !== undefined) await this.programs.load(this.name, text);
     this.files = undefined;
     return text;
   }
 
   async #gradeExercise(exercise: Exercise): Promise<void> {
-    const text = await this.#load();
+    const text = await this.#loadIntoRun();
     if (text !== undefined) await exercise.check(text);
   }
 
@@ -316,8 +316,13 @@ export class StepJavaPanel extends LitElement {
   }
 
   async #share(): Promise<void> {
-    const isLoaded = this.#editor?.text === this.#runText || (await this.#load()) !== undefined;
-    if (isLoaded) request(this, { do: "menu", menu: { menu: "share" }, anchor: this });
+    // The link must have the editor's code. Code with errors cannot be put into the run, so it is not shared.
+    if (this.#editor?.text !== this.#runText) {
+      const loadedText = await this.#loadIntoRun();
+      if (loadedText === undefined) return;
+    }
+
+    request(this, { do: "menu", menu: { menu: "share" }, anchor: this });
   }
 
   #toggleFiles(): void {
@@ -326,7 +331,7 @@ export class StepJavaPanel extends LitElement {
       return;
     }
 
-    const sources = this.#compile()?.sources;
+    const sources = this.#compileForAction()?.sources;
     if (!sources) return;
 
     const { programs, name } = this;
@@ -378,7 +383,7 @@ export class StepJavaPanel extends LitElement {
   #exerciseActions(exercise: Exercise, stepped: string | undefined, button: Button): TemplateResult {
     const { programs, name, language } = this;
     const messages = exerciseMessages[language];
-    const start = (steps: boolean): Promise<void> => this.#start(steps);
+    const start = (isStepped: boolean): Promise<void> => this.#start(isStepped);
     if (stepped !== undefined) return programs.buttons(stepped, start, button, language);
 
     const checkButton = exercise.progress
@@ -403,7 +408,7 @@ export class StepJavaPanel extends LitElement {
     return html`<select aria-label=${javaMessages[language].program} @change=${choose}>
         ${names.map((other) => html`<option .selected=${other === name}>${other}</option>`)}
       </select>
-      ${programs.buttons(name, (steps) => this.#start(steps), button, language)}`;
+      ${programs.buttons(name, (isStepped) => this.#start(isStepped), button, language)}`;
   }
 
   #actions(stepped: string | undefined, button: Button): TemplateResult {

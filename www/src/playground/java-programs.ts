@@ -28,8 +28,8 @@ const ASSIGNMENT_US_MAX = 320e6;
 /** During that wait, time is skipped in steps of at least this length. */
 const ASSIGNMENT_STEP_US_MIN = 0.5e6;
 
-/** Compiles a program and starts it. With `steps`, it pauses before its first line. */
-type Start = (steps: boolean) => unknown;
+/** Compiles a program and starts it. With `startsStepped`, it pauses before its first line. */
+type Start = (startsStepped: boolean) => unknown;
 
 /** A program's process, as read from the session for one state of the run. */
 interface CachedProcess {
@@ -118,28 +118,28 @@ export class JavaPrograms {
     return this.#run.session.jvmFiles(name, text);
   }
 
-  /** Starts a program, replacing any of that name. With `steps`, it pauses before its first line. */
-  async start(name: string, files: Source[], steps: boolean): Promise<void> {
+  /** Starts a program, replacing any of that name. With `startsStepped`, it pauses before its first line. */
+  async start(name: string, files: Source[], startsStepped: boolean): Promise<void> {
     const run = this.#run;
     if (this.reruns(name)) {
       await this.load(name, files[0]?.text ?? "");
-      return this.begin(name, steps);
+      return this.begin(name, startsStepped);
     }
 
     const earlier = this.process(name);
-    const keepsBreakpoints = steps && hasFiles(earlier, files);
+    const keepsBreakpoints = startsStepped && hasFiles(earlier, files);
     if (!keepsBreakpoints) run.breakpoints.delete(name);
 
-    const plays = !steps && !this.isHeld;
-    if (steps) this.showSteps(name);
+    const plays = !startsStepped && !this.isHeld;
+    if (startsStepped) this.showSteps(name);
     run.pause();
     await run.apply(startAction(name, files, earlier), plays);
-    if (steps || plays) await this.begin(name, steps);
+    if (startsStepped || plays) await this.begin(name, startsStepped);
   }
 
-  /** Lets a program that has been started proceed. With `steps` it goes to its first line; otherwise time runs. */
-  async begin(name: string, steps: boolean): Promise<void> {
-    if (!steps) return this.resume();
+  /** Lets a started program proceed. With `startsStepped` it goes to its first line; otherwise time runs. */
+  async begin(name: string, startsStepped: boolean): Promise<void> {
+    if (!startsStepped) return this.resume();
     this.showSteps(name);
     await this.#run.stepProgram(name, "first");
   }

@@ -36,6 +36,15 @@ function pastedLines(text: string, view: TerminalView, origin: Origin): PastedLi
   return readTranscript(text, view.state === "producing");
 }
 
+/** What a terminal receives for a line, without a copied prompt. Undefined if the line is not entered. */
+function textToEnter({ line, kind, hasPrompts }: PastedLine, { state }: TerminalView): string | undefined {
+  // After a line that ends in `\`, the next line continues the command, even if it looks like output or a key.
+  if (state === "continuing") return hasPrompts ? withoutInputPrompt(line) : line;
+  // A key such as Ctrl-C is not text, and output was never typed.
+  if (endsInput(line) || kind === "output") return undefined;
+  return kind === "record" ? withoutInputPrompt(line) : line;
+}
+
 type TerminalAction = Extract<UserAction, { terminal: number }>;
 
 export class LineQueue {
@@ -88,8 +97,11 @@ export class LineQueue {
 
   /** Removes the lines of a terminal up to its next command. */
   skipToCommand(terminal: number): void {
-    for (let first = this.#first(terminal); first && !looksLikeCommand(first); first = this.#first(terminal))
+    let first = this.#first(terminal);
+    while (first && !looksLikeCommand(first)) {
       this.#remove(first);
+      first = this.#first(terminal);
+    }
   }
 
   /** Lets the first line of a terminal go to its producer, although it looks like a command. */
@@ -112,7 +124,7 @@ export class LineQueue {
     const endOfInput = { kind: "signal", terminal, signal: "end-of-input" } as const;
 
     for (let first = this.#first(terminal); first; first = this.#first(terminal)) {
-      const { line, origin, kind, hasPrompts } = first;
+      const { line, origin } = first;
       const obstacle = obstacleOf(first, view);
       // For a code block the queue decides: the next command ends a producer, and a record without one is dropped.
       if (origin === "block" && obstacle === "producer") return endOfInput;
@@ -123,15 +135,10 @@ export class LineQueue {
       if (endsInput(line) && view.running) return endOfInput;
       if (isDropped) continue;
 
-      // After a line that ends in `\`, the next line continues the command, even if it looks like output or a key.
-      if (view.state === "continuing")
-        return { kind: "console", terminal, line: hasPrompts ? withoutInputPrompt(line) : line };
-      // A key such as Ctrl-C has no effect when nothing is running.
-      if (endsInput(line)) continue;
-      if (kind !== "output")
-        return { kind: "console", terminal, line: kind === "record" ? withoutInputPrompt(line) : line };
+      const entered = textToEnter(first, view);
+      if (entered !== undefined) return { kind: "console", terminal, line: entered };
 
-      if (origin === "reader" && line.trim() !== "") this.skipped++;
+      if (origin === "reader" && !endsInput(line) && line.trim() !== "") this.skipped++;
     }
     return undefined;
   }

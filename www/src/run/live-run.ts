@@ -202,15 +202,17 @@ export class LiveRun implements OpenRun {
   /** Moves to an instant. If an earlier seek is still queued or being computed, this replaces its target. */
   seek(us: number): Promise<void> {
     this.#wantedUs = us;
-    const take = (): number | undefined => {
-      const wanted = this.#wantedUs;
-      this.#wantedUs = undefined;
-      return wanted;
-    };
     return this.#enqueue(async () => {
-      const wanted = take();
-      if (wanted !== undefined) await this.#reach(wanted, false, take);
+      const targetUs = this.#takeWantedUs();
+      if (targetUs !== undefined) await this.#reach(targetUs, false, () => this.#takeWantedUs());
     });
+  }
+
+  /** Returns the target of the latest `seek` and clears it, so that only one move goes there. */
+  #takeWantedUs(): number | undefined {
+    const wantedUs = this.#wantedUs;
+    this.#wantedUs = undefined;
+    return wantedUs;
   }
 
   seekEvent(event: number): Promise<void> {
@@ -282,7 +284,8 @@ export class LiveRun implements OpenRun {
       let spanUs = 0;
       while (!isBackward && !find() && spanUs < STEP_US_MAX && !this.problem) {
         spanUs = Math.max(SETTLE_US, 2 * spanUs);
-        if ((await this.#compute(us + spanUs)) === undefined) return;
+        const reachedUs = await this.#compute(us + spanUs);
+        if (reachedUs === undefined) return;
       }
 
       const stop = find();
@@ -349,11 +352,11 @@ export class LiveRun implements OpenRun {
     try {
       this.session.runUntil(target);
       const { done, computedUs, stopped } = this.session.work(budgetMs);
-      if (stopped) this.#stop(stopped);
+      if (stopped) this.#stopWithProblem(stopped);
       this.#seekUnlessBreakpoint(done ? target : Math.max(this.us, Math.min(target, computedUs)));
       this.us = this.session.position().us;
     } catch (error) {
-      this.#stop(error);
+      this.#stopWithProblem(error);
     }
   }
 
@@ -385,17 +388,17 @@ export class LiveRun implements OpenRun {
    */
   async #compute(us: number, newTarget?: () => number | undefined): Promise<number | undefined> {
     const { session } = this;
-    let from: number | undefined;
+    let startUs: number | undefined;
     try {
       session.runUntil(us);
       for (;;) {
         const { ready, done, computedUs, unapplied, stopped } = session.work(SLICE_MS);
-        if (stopped) this.#stop(stopped);
+        if (stopped) this.#stopWithProblem(stopped);
         this.unapplied = unapplied;
         if (ready && done) break;
 
-        from ??= computedUs;
-        this.progress = Math.min(1, (computedUs - from) / Math.max(1, us - from));
+        startUs ??= computedUs;
+        this.progress = Math.min(1, (computedUs - startUs) / Math.max(1, us - startUs));
         this.#listener?.progressed(this.progress);
         await nextTask();
         if (this.closed) return undefined;
@@ -404,12 +407,12 @@ export class LiveRun implements OpenRun {
         const target = newTarget?.();
         if (target === undefined) continue;
         us = target;
-        from = undefined;
+        startUs = undefined;
         session.runUntil(us);
       }
     } catch (error) {
-      this.#stop(error);
-      if (!isReadable(session)) throw error;
+      this.#stopWithProblem(error);
+      if (!canReadPosition(session)) throw error;
     } finally {
       this.progress = undefined;
       this.#listener?.progressed(undefined);
@@ -417,7 +420,7 @@ export class LiveRun implements OpenRun {
     return us;
   }
 
-  #stop(error: unknown): void {
+  #stopWithProblem(error: unknown): void {
     this.halt();
     this.problem = textsOf(error);
   }
@@ -468,7 +471,7 @@ export class LiveRun implements OpenRun {
   }
 }
 
-function isReadable(session: Session): boolean {
+function canReadPosition(session: Session): boolean {
   try {
     session.position();
     return true;

@@ -98,8 +98,9 @@ export function samplesProgram({ subscription, deserializers }: WaitingConsumer)
   const value = typeOf(deserializers.value);
   const data = `${SAMPLES[key]?.('"key-" + i')}, ${SAMPLES[value]?.('"sample-" + i')}`;
   const sends = topicsOf(subscription).map(([topic, assigned]) => {
-    const some = assigned.slice(0, RECORDS_PER_TOPIC);
-    const partition = some.length > 1 ? `List.of(${some.join(", ")}).get(i % ${some.length})` : (some[0] ?? 0);
+    const targets = assigned.slice(0, RECORDS_PER_TOPIC);
+    const partition =
+      targets.length > 1 ? `List.of(${targets.join(", ")}).get(i % ${targets.length})` : (targets[0] ?? 0);
     return `        producer.send(new ProducerRecord<>(${JSON.stringify(topic)}, ${partition}, ${data}));`;
   });
   const text = `props.put("key.serializer", ${key}Serializer.class);

@@ -154,9 +154,14 @@ function linesOf(text: string): string[] {
  */
 function splitAtKey(line: string, hasPrompt: PromptTest): string[] {
   const [, before = "", key = "", after = ""] = /^(.*?)((?:\^[CDZ])+)([^]*)$/.exec(line) ?? [];
+  if (key === "" || endsInput(line)) return [line];
+
+  // Within a command or a comment, or before further text, the characters are not an echoed key.
+  if (isCommand(before, hasPrompt) || COMMENT.test(before)) return [line];
   const isAtPrompt = after.trim() === "" || hasPrompt(after);
-  const isKey = key !== "" && !isCommand(before, hasPrompt) && !COMMENT.test(before) && isAtPrompt;
-  return isKey && !endsInput(line) ? [before, key, after].filter((part) => part !== "") : [line];
+  if (!isAtPrompt) return [line];
+
+  return [before, key, after].filter((part) => part !== "");
 }
 
 const isBlankOrComment = (line: string | undefined): boolean =>
@@ -179,7 +184,7 @@ function beginsCommand(lines: string[], index: number, hasPrompt: PromptTest): b
  * Tells records from output in the lines below a producer. If the first record has the prompt `>`, then lines without
  * that prompt are output. Comments before the first record and after the last are the author's, and are not sent.
  */
-function records(lines: string[]): Omit<PastedLine, "hasPrompts">[] {
+function classifyProducerLines(lines: string[]): Omit<PastedLine, "hasPrompts">[] {
   const isPrinted = (line: string): boolean => /^[\s>]*$/.test(line) || LOG_LINE.test(line) || STARTUP_LINE.test(line);
   const isRecord = (line: string): boolean => !isPrinted(line) && (!COMMENT.test(line) || HASHTAG.test(line));
   const first = lines.findIndex(isRecord);
@@ -197,7 +202,7 @@ function records(lines: string[]): Omit<PastedLine, "hasPrompts">[] {
 class TranscriptReader {
   readonly #lines: string[];
   /** The lines that have their kind. So the length of this list is the index of the next line. */
-  readonly #read: PastedLine[] = [];
+  readonly #classified: PastedLine[] = [];
   readonly #hasShellPrompt: PromptTest;
   /** Whether the shell's prompt is `>`, like the producer's. */
   readonly #sharesInputPrompt: boolean;
@@ -222,7 +227,7 @@ class TranscriptReader {
   /** Reads the lines for a producer, up to a key or the next command. */
   readRecords(): void {
     const lines = this.#lines;
-    const start = this.#read.length;
+    const start = this.#classified.length;
     let end = start;
     while (end < lines.length) {
       lines.splice(end, 1, ...splitAtKey(lines[end] ?? "", this.#hasShellPrompt));
@@ -230,7 +235,8 @@ class TranscriptReader {
       end++;
     }
 
-    for (const record of records(lines.slice(start, end))) this.#read.push({ ...record, hasPrompts: this.#hasPrompts });
+    for (const record of classifyProducerLines(lines.slice(start, end)))
+      this.#classified.push({ ...record, hasPrompts: this.#hasPrompts });
   }
 
   /** Whether the line at `index` ends the records that begin at `start`. */
@@ -246,15 +252,15 @@ class TranscriptReader {
 
   /** Reads the remaining lines, and returns all. */
   readToEnd(): PastedLine[] {
-    while (this.#read.length < this.#lines.length) {
+    while (this.#classified.length < this.#lines.length) {
       const { line, kind } = this.#readLine();
       if (kind !== "output" && PRODUCER.test(line)) this.readRecords();
     }
-    return this.#read;
+    return this.#classified;
   }
 
   #readLine(): PastedLine {
-    const index = this.#read.length;
+    const index = this.#classified.length;
     const line = this.#lines[index] ?? "";
     const hasPrompt = this.#hasShellPrompt(line) || (this.#sharesInputPrompt && INPUT_PROMPT.test(line));
     // A call needs an option or a properties file, because `ls bin` also prints the names of tools.
@@ -262,13 +268,13 @@ class TranscriptReader {
 
     const looksPrinted = this.#hasPrompts || line.trim() === "" || (this.#isBelowTool && PRINTED.test(line));
     const looksTyped = hasPrompt || isTool || endsInput(line);
-    const isPromptAfterRecords = hasPrompt && this.#read.at(-1)?.kind === "record" && !endsInput(line);
+    const isPromptAfterRecords = hasPrompt && this.#classified.at(-1)?.kind === "record" && !endsInput(line);
     let kind: PastedLine["kind"] = "input";
     if (looksPrinted && !looksTyped) kind = "output";
     else if (isPromptAfterRecords || beginsCommand(this.#lines, index, this.#hasShellPrompt)) kind = "command";
 
     const pasted = { line, kind, hasPrompts: this.#hasPrompts };
-    this.#read.push(pasted);
+    this.#classified.push(pasted);
     this.#hasPrompts ||= hasPrompt;
     this.#isBelowTool ||= isTool;
     return pasted;

@@ -103,9 +103,9 @@ export function transactionHalf({ calls }: JavaCheck): "begin" | "end" | undefin
  * A transaction that spans two listings cannot run, because each listing is a process of its own.
  * A half that no other listing completes is the author's mistake instead.
  */
-export function splitTransactionLimit(own: JavaCheck, listings: JavaCheck[]): Message | undefined {
+export function splitTransactionLimit(listing: JavaCheck, listings: JavaCheck[]): Message | undefined {
   const halves = listings.map(transactionHalf);
-  const index = listings.indexOf(own);
+  const index = listings.indexOf(listing);
   const endsLater = halves.includes("end", index);
   const beganEarlier = halves.slice(0, index).includes("begin");
   const isSplit = halves[index] === "begin" ? endsLater : beganEarlier;

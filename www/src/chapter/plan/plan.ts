@@ -153,20 +153,24 @@ class Plan {
   }
 
   async #derivePreparation(): Promise<Preparation> {
-    const all: Use[][] = [];
-    for (const block of this.#blocks) {
-      const uses = [];
-      for (const fence of [...block.shellSetup, block]) {
-        const commands = await this.#commandsOf(fence);
-        const sampled = this.isPrepared && waitingProducer(commands);
-        uses.push(...(commands?.calls.flatMap((call) => commandUses(call, call === sampled)) ?? []));
-      }
-      if (block.language === "java" && MAY_USE_CLUSTER.test(block.text))
-        uses.push(...listingUses(await this.#compile(block)));
-      all.push(uses);
+    const usesByBlock: Use[][] = [];
+    for (const block of this.#blocks) usesByBlock.push(await this.#usesOf(block));
+
+    return preparationOf(usesByBlock, (await this.#host.loadEngine()).isTypo);
+  }
+
+  /** What a block and its set-ups do with the cluster. */
+  async #usesOf(block: Block): Promise<Use[]> {
+    const uses: Use[] = [];
+    for (const fence of [...block.shellSetup, block]) {
+      const commands = await this.#commandsOf(fence);
+      const producerWithSamples = this.isPrepared ? waitingProducer(commands) : undefined;
+      for (const call of commands?.calls ?? []) uses.push(...commandUses(call, call === producerWithSamples));
     }
 
-    return preparationOf(all, (await this.#host.loadEngine()).isTypo);
+    if (block.language === "java" && MAY_USE_CLUSTER.test(block.text))
+      uses.push(...listingUses(await this.#compile(block)));
+    return uses;
   }
 }
 

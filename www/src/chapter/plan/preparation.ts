@@ -69,11 +69,13 @@ function brokersFor(uses: Use[]): number[] {
   }
 
   // A text that names broker 3 has brokers 1 and 2 as well. In one that names only 0, or only 101, ids start there.
-  // Further ids are then added until there are `countMin` brokers.
-  const last = Math.max(0, ...named.filter((id) => id < BROKERS_MAX));
-  const first = named.length > 0 && last === 0 ? Math.min(...named) : 1;
+  const highestSmallId = Math.max(0, ...named.filter((id) => id < BROKERS_MAX));
+  const firstId = named.length > 0 && highestSmallId === 0 ? Math.min(...named) : 1;
   const ids = new Set(named);
-  for (let id = first; id <= last || ids.size < countMin; id++) ids.add(id);
+  for (let id = firstId; id <= highestSmallId; id++) ids.add(id);
+
+  // The lowest free ids are added until there are enough brokers for the replication factor.
+  for (let id = firstId; ids.size < countMin; id++) ids.add(id);
 
   return [...ids].sort((a, b) => a - b).slice(0, BROKERS_MAX);
 }
@@ -137,18 +139,27 @@ class Builder {
     const isWritten = uses.some(({ kind, isRefused }) => kind === "write" && !isRefused);
     const readsWithoutRecords = isWritten ? [] : uses.filter(({ kind }) => kind === "consume");
 
-    const created = uses.find(({ kind }) => kind === "create");
-    if (!created) {
-      // A topic that is only written, and needs one partition, is created by the broker for its first producer.
-      const partitions = partitionsNeeded(uses);
-      if (partitions === 1 && uses.every(({ kind }) => kind === "write")) return;
+    const firstCreation = uses.find(({ kind }) => kind === "create");
+    if (!firstCreation) this.#provideUncreatedTopic(topic, uses, readsWithoutRecords);
+    else if (fits(firstCreation)) this.#completeCreatedTopic(firstCreation, uses, readsWithoutRecords);
+  }
 
-      const exists = this.#createAtStart(topic, partitions);
-      if (exists && readsWithoutRecords.length > 0) this.preparation.start.push(samples(topic, partitions));
-      return;
-    }
-    if (!fits(created)) return;
+  /** Prepares a topic that no block creates, at the cluster's start. */
+  #provideUncreatedTopic(topic: string, uses: TopicUse[], readsWithoutRecords: TopicUse[]): void {
+    // A topic that is only written, and needs one partition, is created by the broker for its first producer.
+    const partitions = partitionsNeeded(uses);
+    if (partitions === 1 && uses.every(({ kind }) => kind === "write")) return;
 
+    const exists = this.#createAtStart(topic, partitions);
+    if (exists && readsWithoutRecords.length > 0) this.preparation.start.push(samples(topic, partitions));
+  }
+
+  /** Adds the steps that a topic still needs after the block that creates it. */
+  #completeCreatedTopic(
+    created: Placed<TopicUse>,
+    uses: Placed<TopicUse>[],
+    readsWithoutRecords: Placed<TopicUse>[],
+  ): void {
     // If the text's command is refused, as one for an older Kafka is, the topic is created for the later blocks.
     const working = uses.find(({ kind, isRefused }) => kind === "create" && !isRefused);
     if (!working) {
@@ -159,7 +170,7 @@ class Builder {
     // The samples can only be written once the topic exists, so they precede each later consumer.
     const consumers = readsWithoutRecords.filter(({ block }) => block > (working ?? created).block);
     const partitions = partitionsNeeded(readsWithoutRecords) > 1 ? created.partitions : 1;
-    this.#addBefore(consumers, samples(topic, partitions));
+    this.#addBefore(consumers, samples(created.topic, partitions));
   }
 
   /** Creates each group that the text inspects before any consumer has joined it. */
@@ -173,20 +184,28 @@ class Builder {
       const uses = effective.filter(({ group }) => group === name);
       const [first] = uses;
       if (first?.kind !== "inspectGroup" || this.#isMisspelt(name, known)) continue;
+
       known.push(name);
-
-      // The group is created by giving it offsets on a topic. If consumers join it later, those offsets would change
-      // where they start, so the sample topic is used instead of one of the text's.
-      const isJoinedLater = uses.some(({ kind }) => kind === "joinGroup");
-      const existing = isJoinedLater ? [] : this.#topicsBefore(first.block);
-      if (existing.length === 0 && !this.#provideSampleTopic()) continue;
-
-      // Prefer the topics that the text names together with the group, and else the latest one.
-      const named = existing.filter((topic) => uses.some(({ onTopic }) => onTopic === topic));
-      const topics = named.length > 0 ? named : [existing.at(-1) ?? SAMPLE_TOPIC];
-      const dependent = isJoinedLater ? uses.filter(({ block }) => block === first.block) : uses;
-      for (const step of this.#groupCreation(name, topics)) this.#addBefore(dependent, step);
+      this.#provideGroup(name, uses, first.block);
     }
+  }
+
+  /** Creates a group by giving it offsets on a topic. `firstBlock` is the first block that inspects the group. */
+  #provideGroup(name: string, uses: Placed[], firstBlock: number): void {
+    // If consumers join the group later, offsets on one of the text's topics would change where they start.
+    // So the sample topic is used instead.
+    const isJoinedLater = uses.some(({ kind }) => kind === "joinGroup");
+    const existing = isJoinedLater ? [] : this.#topicsBefore(firstBlock);
+    if (existing.length === 0) {
+      const hasSampleTopic = this.#provideSampleTopic();
+      if (!hasSampleTopic) return;
+    }
+
+    // Prefer the topics that the text names together with the group, and else the latest one.
+    const named = existing.filter((topic) => uses.some((use) => "onTopic" in use && use.onTopic === topic));
+    const topics = named.length > 0 ? named : [existing.at(-1) ?? SAMPLE_TOPIC];
+    const dependent = isJoinedLater ? uses.filter(({ block }) => block === firstBlock) : uses;
+    for (const step of this.#groupCreation(name, topics)) this.#addBefore(dependent, step);
   }
 
   /** Returns false if the cluster has no room for the topic. */

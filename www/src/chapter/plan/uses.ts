@@ -46,10 +46,10 @@ const numbersIn = (text: unknown): number[] =>
     .split(/[,:]/)
     .filter((word) => /^ *\d+ *$/.test(word))
     .map(Number);
-const largest = (text: unknown, least: number): number => Math.max(least, ...numbersIn(text));
+const largestNumberIn = (text: unknown, minimum: number): number => Math.max(minimum, ...numbersIn(text));
 const brokers = (text: unknown): Use => ({ kind: "brokers", ids: numbersIn(text) });
 /** How many partitions a topic needs to have all of those in this list. */
-const partitionsFor = (list: unknown): number => largest(list, 0) + 1;
+const partitionsFor = (list: unknown): number => largestNumberIn(list, 0) + 1;
 
 function topicUses(kind: TopicUse["kind"], names: string[] = [], partitions = 1, replicas = 1): Use[] {
   return names.filter((name) => TOPIC_NAME.test(name)).map((topic) => ({ kind, topic, partitions, replicas }));
@@ -136,8 +136,8 @@ function topicToolUses(call: Call): Use[] {
 
   if (hasOption(call, "create")) {
     const assigned = assignment.split(",").map((partition) => partition.split(":"));
-    const partitions = largest(valuesOf(call, "partitions"), assigned.length);
-    const replicas = largest(valuesOf(call, "replication-factor"), assigned[0]?.length ?? 1);
+    const partitions = largestNumberIn(valuesOf(call, "partitions"), assigned.length);
+    const replicas = largestNumberIn(valuesOf(call, "replication-factor"), assigned[0]?.length ?? 1);
     return [brokers(assignment), ...topicUses("create", valuesOf(call, "topic"), partitions, replicas)];
   }
 
@@ -214,30 +214,33 @@ export function listingUses({ calls, canRun, sources }: JavaCheck): Use[] {
   const polls = calls.some(({ name }) => name === "poll");
   const needsRecords = polls || calls.some(({ name }) => name === "offsetsForTimes");
   const hasPartitioner = calls.some(({ arguments: [key] }) => key?.strings.includes("partitioner.class"));
-  const reading = needsRecords && !sources.some(({ text }) => OTHER_FORMAT.test(text)) ? "consume" : "inspect";
+  const readsText = needsRecords && !sources.some(({ text }) => OTHER_FORMAT.test(text));
+  const readKind = readsText ? "consume" : "inspect";
 
   return calls.flatMap(({ name, arguments: args }): Use[] => {
     // The string literals in the call's first two arguments.
     const [first, second] = args.map(({ strings }) => strings);
-    const largestAt = (index: number, least: number): number => Math.max(least, ...(args[index]?.numbers ?? []));
+    // The second argument is a count of partitions in `NewTopic`, and a partition's index in the other calls.
+    const [, secondNumbers = [], thirdNumbers = []] = args.map(({ numbers }) => numbers);
+    const partitionsForIndex = Math.max(0, ...secondNumbers) + 1;
 
     switch (name) {
       case "NewTopic":
         // new NewTopic(name, partitions, replicationFactor)
         return args.length > 2
-          ? topicUses("create", first, largestAt(1, 1), largestAt(2, 1))
+          ? topicUses("create", first, Math.max(1, ...secondNumbers), Math.max(1, ...thirdNumbers))
           : topicUses("create", first);
 
       case "ProducerRecord":
         // With four arguments or more, the second is the partition.
-        if (args.length > 3) return topicUses("write", first, largestAt(1, 0) + 1);
+        if (args.length > 3) return topicUses("write", first, partitionsForIndex);
         return topicUses("write", first, hasPartitioner ? PARTITIONER_CHOICES : 1);
 
       case "TopicPartition":
-        return topicUses(reading, first, largestAt(1, 0) + 1);
+        return topicUses(readKind, first, partitionsForIndex);
       case "subscribe":
       case "partitionsFor":
-        return topicUses(reading, first);
+        return topicUses(readKind, first);
 
       case "deleteTopics":
         return topicUses("delete", first);
