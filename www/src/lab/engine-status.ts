@@ -12,7 +12,7 @@ import type { Language } from "../messages/language.js";
 /** Selects the controls that work from a storyboard. Every other button, and every record, needs the engine. */
 const WITHOUT_ENGINE = ".transport, .knob, .question, .expand, [aria-selected=true]";
 /** If the reader does nothing for this long after an action, they are probably reading, and the engine is fetched. */
-const IDLE_MS = 1500;
+const READER_IDLE_MS = 1500;
 
 export class EngineStatus implements ReactiveController {
   /** Why the last attempt failed. */
@@ -46,7 +46,7 @@ export class EngineStatus implements ReactiveController {
   readerActed(): void {
     this.failure = undefined;
     clearTimeout(this.#idleTimer);
-    if (mayPrefetch(this.#host)) this.#idleTimer = setTimeout(prefetch, IDLE_MS);
+    if (mayPrefetch(this.#host)) this.#idleTimer = setTimeout(prefetch, READER_IDLE_MS);
   }
 
   /** Shows progress until the work is done. */

@@ -4,7 +4,7 @@
 // Each possible name in a scene is a regular expression, for English and Chinese. `nameFinder` joins them into one.
 
 import { escapeRegExp } from "../basics/escape-regexp.js";
-import type { CellText, ClientView, LessonInfo, Scene } from "../engine/index.js";
+import type { CellText, ClientView, LessonInfo, RecordView, Scene } from "../engine/index.js";
 import type { BoundaryKind } from "../views/cluster/boundaries.js";
 import { isMarker, partitionName, recordLabel, recordsOf } from "../views/cluster/labels.js";
 import { shape } from "../views/cluster/shapes.js";
@@ -146,6 +146,18 @@ function clientNames(scene: Scene, lesson: LessonInfo): Name[] {
   ];
 }
 
+/** Records with the same label share one name. This adds a record to that name, or creates the name. */
+function addToName(names: Map<string, Name>, label: string, record: RecordView): void {
+  const earlier = names.get(label);
+  const haveSameKey = !earlier || earlier.key === record.key;
+  names.set(label, {
+    pattern: literal(label),
+    shapes: [...(earlier?.shapes ?? []), shape.record(record)],
+    key: haveSameKey ? record.key : undefined,
+    tone: MARK_TONES[record.mark ?? ""] ?? earlier?.tone ?? "good",
+  });
+}
+
 function recordNames(scene: Scene, cells: CellText): Name[] {
   const names = new Map<string, Name>();
   for (const record of recordsOf(scene)) {
@@ -155,15 +167,7 @@ function recordNames(scene: Scene, cells: CellText): Name[] {
     for (const label of labels) {
       if (!label || AMBIGUOUS_LABEL.test(label)) continue;
 
-      // Records with the same label share one name, so this record is added to the earlier ones.
-      const { shapes = [], tone = "good", key } = names.get(label) ?? {};
-      const haveSameKey = shapes.length === 0 || key === record.key;
-      names.set(label, {
-        pattern: literal(label),
-        shapes: [...shapes, shape.record(record)],
-        key: haveSameKey ? record.key : undefined,
-        tone: MARK_TONES[record.mark ?? ""] ?? tone,
-      });
+      addToName(names, label, record);
     }
   }
   return [...names.values()];

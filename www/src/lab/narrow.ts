@@ -71,7 +71,7 @@ function narrowReplica(replica: Replica, columns: Group<Column>[]): Replica {
   const gapMark = (group: Group<Column>): RecordMark | undefined => {
     const isInLog = ({ from, to }: Column): boolean => from < replica.logEnd && to > replica.logStart;
     // A column that lies outside this replica's log and has no mark does not affect the gap's mark.
-    const relevant = group.filter((column) => markOf(column) ?? isInLog(column));
+    const relevant = group.filter((column) => markOf(column) !== undefined || isInLog(column));
     return sharedMark(relevant.map(markOf));
   };
 

@@ -33,7 +33,7 @@ export class Playback {
   readonly #player: PlayerAccess;
   readonly #changed: () => void;
   /** Set while something plays. Aborting it ends the playing loop. */
-  #playing: AbortController | undefined;
+  #controller: AbortController | undefined;
   /** The step at which the current replay stops. */
   #replayEnd: number | undefined;
   /** The timestamp of the latest animation frame, in milliseconds. */
@@ -48,7 +48,7 @@ export class Playback {
   }
 
   get playing(): boolean {
-    return this.#playing !== undefined;
+    return this.#controller !== undefined;
   }
 
   /** The part of the animation that is shown now, or undefined once the step's own scene is reached. */
@@ -62,8 +62,8 @@ export class Playback {
 
   /** Stops playing, and leaves the picture as it is. */
   pause(): void {
-    this.#playing?.abort();
-    this.#playing = undefined;
+    this.#controller?.abort();
+    this.#controller = undefined;
     this.#replayEnd = undefined;
   }
 
@@ -91,7 +91,7 @@ export class Playback {
     void this.#play(async (signal) => {
       this.#replayEnd = last;
       await this.#enter(first, signal);
-      await this.#continue(first, last, signal, readingMs);
+      await this.#playFrom(first, last, signal, readingMs);
     });
   }
 
@@ -104,7 +104,7 @@ export class Playback {
 
       if (hasEnded) await this.#enter(0, signal);
       else if (!this.shotInterval) this.#beginAnimation();
-      await this.#continue(hasEnded ? 0 : current, last, signal, (step) => this.#readingMs(step));
+      await this.#playFrom(hasEnded ? 0 : current, last, signal, (step) => this.#readingMs(step));
     });
   }
 
@@ -115,7 +115,7 @@ export class Playback {
   }
 
   /** Animates each step up to `last`, with a pause for reading between steps. The run must be at `first` already. */
-  async #continue(
+  async #playFrom(
     first: number,
     last: number,
     signal: AbortSignal,
@@ -197,14 +197,14 @@ export class Playback {
   /** Ends whatever is playing, and runs `loop` in its place. The loop must return once its signal is aborted. */
   async #play(loop: (signal: AbortSignal) => Promise<void>): Promise<void> {
     this.pause();
-    const playing = new AbortController();
-    this.#playing = playing;
+    const controller = new AbortController();
+    this.#controller = controller;
 
-    await loop(playing.signal);
+    await loop(controller.signal);
     // A pause, or a later playback, has taken over.
-    if (this.#playing !== playing) return;
+    if (this.#controller !== controller) return;
 
-    this.#playing = undefined;
+    this.#controller = undefined;
     this.#replayEnd = undefined;
     this.#changed();
   }

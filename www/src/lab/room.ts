@@ -58,6 +58,16 @@ function setTopOffset(cluster: HTMLElement, heights: LessonHeights, estimated: n
   cluster.style.setProperty("--top", `${Math.max(0, Math.min(centred, spare))}px`);
 }
 
+/**
+ * Whether the cards of a side exceed `height`. In a stacked layout, the sides share the height with the brokers. Both
+ * are then too tall if the whole picture does not fit even at its smallest size ("dense").
+ */
+function isTooTall(side: Side, { cluster, brokers }: PictureElements, height: number): boolean {
+  const partHeight = (selector: string): number => heightOf(cluster.querySelector(selector));
+  if (isStacked(brokers)) return partHeight(".drawing") > height && cluster.matches(".dense");
+  return partHeight(`.${side}`) + partHeight(".legend") > height;
+}
+
 export class Room implements ReactiveController {
   space: Space = DEFAULT_SPACE;
   readonly #host: ReactiveElement;
@@ -72,9 +82,9 @@ export class Room implements ReactiveController {
   /** Identifies the content for which `space` was last computed. It is cleared to force a fresh measurement. */
   #measuredKey: unknown;
   /** The picture, once its first layout is complete. */
-  #shown: Element | undefined;
+  #laidOutCluster: Element | undefined;
   /** While this is set, no sample is measured before the next frame. */
-  #isPaused = false;
+  #awaitsFrame = false;
 
   constructor(host: ReactiveElement) {
     this.#host = host;
@@ -118,7 +128,7 @@ export class Room implements ReactiveController {
 
     const { cluster, brokers } = picture;
 
-    this.#shown = cluster;
+    this.#laidOutCluster = cluster;
     // In a stacked layout, only the producers keep their heights. They are above the logs, which would move otherwise.
     // The other clients are below the logs, where shrinking moves nothing and saves space.
     this.#kept.keep(cluster, isStacked(brokers) ? ".producer" : ".client", heightKeys);
@@ -145,7 +155,7 @@ export class Room implements ReactiveController {
 
     // The first render is a long task already, so measuring is then spread over later frames. That is not possible
     // during playback, nor in a stacked layout, where a card that gets its height late would move the logs.
-    const isFirstLayout = cluster !== this.#shown;
+    const isFirstLayout = cluster !== this.#laidOutCluster;
     const canWait = isFirstLayout && !isPlaying && !isStacked(brokers);
 
     if (isSettled) {
@@ -155,29 +165,30 @@ export class Room implements ReactiveController {
         return;
       }
     } else if (canWait) {
-      this.#pause(cluster);
+      this.#waitForFrame(cluster);
     }
 
     const partHeight = (selector: string): number => heightOf(cluster.querySelector(selector));
-    const contentHeight = partHeight(".drawing");
     const legendHeight = partHeight(".legend");
-    setTopOffset(cluster, heights, partHeight(".space"), contentHeight);
+    setTopOffset(cluster, heights, partHeight(".space"), partHeight(".drawing"));
 
-    // A side is tight if its cards do not fit. It then stays tight, and the space is measured afresh with compact
-    // cards.
-    const isTight = (side: Side): boolean => {
-      if (isStacked(brokers)) return contentHeight > heights.least && cluster.matches(".dense");
-      return partHeight(`.${side}`) + legendHeight > heights.least;
-    };
-    const tight = SIDES.filter((side) => fit.tight.includes(side) || (isSettled && isTight(side)));
-    if (tight.length > fit.tight.length) {
-      fit.tight = tight;
-      this.#measuredKey = undefined;
+    if (isSettled) {
+      const overflowing = SIDES.filter((side) => isTooTall(side, picture, heights.least));
+      this.#addTightSides(fit, overflowing);
     }
 
     this.#fit(fit, picture, heights.least - legendHeight, fit.tight);
     if (!isSettled) this.#host.requestUpdate();
-    if (!this.#host.isUpdatePending) this.#shown = cluster;
+    if (!this.#host.isUpdatePending) this.#laidOutCluster = cluster;
+  }
+
+  /** Marks sides as tight. A tight side stays tight, and the space is measured afresh with its cards compact. */
+  #addTightSides(fit: { tight: Side[] }, sides: Side[]): void {
+    const tight = SIDES.filter((side) => fit.tight.includes(side) || sides.includes(side));
+    if (tight.length === fit.tight.length) return;
+
+    fit.tight = tight;
+    this.#measuredKey = undefined;
   }
 
   /**
@@ -209,24 +220,24 @@ export class Room implements ReactiveController {
   #reserve(cluster: Element, samples: Samples, canWait: boolean): boolean {
     if (!canWait) {
       this.#reserved.measure(cluster, samples);
-    } else if (!this.#isPaused) {
+    } else if (!this.#awaitsFrame) {
       const hasMeasured = this.#reserved.measure(cluster, samples, MEASURING_SLICE_MS);
-      if (hasMeasured) this.#pause(cluster);
+      if (hasMeasured) this.#waitForFrame(cluster);
     }
     return this.#reserved.apply(cluster, samples);
   }
 
   /** Marks the picture as busy until the browser has painted a frame, and then renders again. */
-  #pause(cluster: Element): void {
-    if (this.#isPaused) return;
+  #waitForFrame(cluster: Element): void {
+    if (this.#awaitsFrame) return;
 
-    this.#isPaused = true;
+    this.#awaitsFrame = true;
     cluster.ariaBusy = "true";
     // A busy picture is hidden by the stylesheet, unless it replaces a static picture that was visible already.
     cluster.toggleAttribute("data-replaces-picture", this.#host.querySelector(":scope > .picture") !== null);
 
     void new Promise(requestAnimationFrame).then(nextTask).then(() => {
-      this.#isPaused = false;
+      this.#awaitsFrame = false;
       cluster.ariaBusy = null;
       this.#host.requestUpdate();
     });

@@ -97,7 +97,7 @@ export class Run implements OpenRun {
   async #go(destination: Destination, arrived?: () => void): Promise<boolean> {
     if (this.#closed) return false;
     const { session } = this;
-    const signal = this.#restart();
+    const signal = this.#beginMove();
 
     // Replaying a link can change the knobs, and with them the steps, so the lesson is read after the replay.
     if (this.replaying) {
@@ -111,7 +111,7 @@ export class Run implements OpenRun {
     if (this.replaying) this.#storyboard = this.#storyboards?.find(knobsOf(lesson))?.steps;
     if (!this.#storyboard && isStep(target)) await this.#makeStoryboard(lesson, signal);
 
-    const progress = await workUntil(session, ({ computedUs }) => this.#covers(target, computedUs), signal);
+    const progress = await workUntil(session, ({ computedUs }) => this.#hasSimulated(target, computedUs), signal);
     if (!progress || signal.aborted) return false;
 
     this.#state = this.#seekState(lesson, target, isOpening(destination));
@@ -133,16 +133,29 @@ export class Run implements OpenRun {
     const branches = isUnchanged ? this.state.branches : this.#branches();
 
     const step = this.#seek(target, timeline);
-    const opening = step === undefined && isOpening;
-    const storyboard = step === undefined ? undefined : this.#storyboard;
-    const shots = storyboard?.[step ?? 0]?.shots;
-    return { lesson, timeline, branches, step, shots, storyboard, opening, position: this.session.position() };
+    if (step === undefined) {
+      const position = this.session.position();
+      return {
+        lesson,
+        timeline,
+        branches,
+        step,
+        shots: undefined,
+        storyboard: undefined,
+        opening: isOpening,
+        position,
+      };
+    }
+
+    const storyboard = this.#storyboard;
+    const shots = storyboard?.[step]?.shots;
+    return { lesson, timeline, branches, step, shots, storyboard, opening: false, position: this.session.position() };
   }
 
   /** Moves to the next or previous event of a kind. If there is none, it moves to the end or to the start. */
   async stepBy(kind: StepKind, direction: 1 | -1, fold: boolean): Promise<void> {
     if (this.replaying) return;
-    const signal = this.#restart();
+    const signal = this.#beginMove();
     const from = this.state.position.event;
 
     // Steps the session unless it has moved already, so that this can be called repeatedly. Returns whether it has
@@ -215,14 +228,14 @@ export class Run implements OpenRun {
   }
 
   /** Cancels the current move, and returns the signal of the next one. */
-  #restart(): AbortSignal {
+  #beginMove(): AbortSignal {
     this.#move.abort();
     this.#move = new AbortController();
     return this.#move.signal;
   }
 
   /** Whether the simulation has got as far as the target. */
-  #covers(target: Target, computedUs: number): boolean {
+  #hasSimulated(target: Target, computedUs: number): boolean {
     if (target === "here" || "event" in target) return true;
     return "us" in target ? computedUs > target.us : this.session.timeline().steps.length > target.step;
   }

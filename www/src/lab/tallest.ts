@@ -28,7 +28,7 @@ interface Kind {
 interface Row {
   kind: Kind;
   /** The index of the value in the template. It is absent in the row for the whole template. */
-  slot?: number;
+  valueIndex?: number;
   /** The length of the text in monospace columns, or the value of a `height` attribute. */
   size: number;
 }
@@ -56,23 +56,26 @@ function partsOf(picture: TemplateResult): Map<string, Row[]> {
   const parts = new Map<string, Row[]>();
 
   /**
-   * Adds the rows of a value to `outer`. Returns the value's size: the length of its text, plus 1 for each template.
+   * Appends the rows of a value to `outerRows`, or to a new list if the value is a part. Returns the value's size: the
+   * length of its text, plus 1 for each template.
    */
-  function add(value: unknown, path: string, outer: Row[]): number {
+  function flatten(value: unknown, path: string, outerRows: Row[]): number {
     if (typeof value === "number" || typeof value === "string") return columnsOf(String(value));
-    if (Array.isArray(value)) return sum(value.map((item, index) => add(item, `${path} ${index}`, outer)));
+    if (Array.isArray(value)) return sum(value.map((item, index) => flatten(item, `${path} ${index}`, outerRows)));
     if (!isTemplateResult(value)) return 0;
 
     const template = value as TemplateResult;
     const kind = kindOf(template);
-    const rows = kind.isPart ? [] : outer;
+    const rows = kind.isPart ? [] : outerRows;
     if (kind.isPart) parts.set(path, rows);
 
     let total = 1;
-    for (const [slot, item] of template.values.entries()) {
-      if (kind.slots[slot] === "attribute") continue;
-      const size = kind.slots[slot] === "height" ? Number(item) : add(item, `${path} ${slot}`, rows);
-      if (size > 0) rows.push({ kind, slot, size });
+    for (const [index, item] of template.values.entries()) {
+      const slot = kind.slots[index];
+      if (slot === "attribute") continue;
+
+      const size = slot === "height" ? Number(item) : flatten(item, `${path} ${index}`, rows);
+      if (size > 0) rows.push({ kind, valueIndex: index, size });
       total += size;
     }
 
@@ -80,16 +83,16 @@ function partsOf(picture: TemplateResult): Map<string, Row[]> {
     return total;
   }
 
-  add(picture, "", []);
+  flatten(picture, "", []);
   return parts;
 }
 
 /** Whether `otherRows` includes all of `rows` in their order, each at least as long, and so is at least as tall. */
 function fitsInto(rows: Row[], otherRows: Row[] = []): boolean {
   let found = 0;
-  for (const { kind, slot, size } of otherRows) {
+  for (const { kind, valueIndex, size } of otherRows) {
     const row = rows[found];
-    if (row?.kind === kind && row.slot === slot && row.size <= size) found++;
+    if (row?.kind === kind && row.valueIndex === valueIndex && row.size <= size) found++;
   }
   return found === rows.length;
 }

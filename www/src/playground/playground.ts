@@ -23,6 +23,7 @@ import type { Subject } from "../lab/shared-run.js";
 import { messageOf } from "../messages/error-message.js";
 import { javaMessages } from "../messages/java.js";
 import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
 import { caption } from "../messages/mark-captions.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { LiveRun } from "../run/live-run.js";
@@ -173,8 +174,9 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.#loading = new AbortController();
     const { signal } = this.#loading;
     const { opening, language } = this;
-    const isNew = base !== undefined;
+    const isReplacement = base !== undefined;
 
+    // Until the run is shown, a later load or a failure must close it.
     let run: LiveRun | undefined;
     const cancel = (): void => run?.close();
     signal.addEventListener("abort", cancel);
@@ -187,28 +189,47 @@ export class StepPlayground extends Viewer<LiveRun> {
         acted: () => this.#acted(),
         progressed: (fraction) => this.showProgress(fraction),
       });
-      if (!signal.aborted) await run.seek(startUs(run.session, isNew ? undefined : opening));
+      if (!signal.aborted) await run.seek(startUs(run.session, isReplacement ? undefined : opening));
       if (signal.aborted) return cancel();
 
-      // An exercise's check may need the codecs. It is not an action, so `beforeAction` would not load them for it.
-      const showsJava = this.#programToShow(run, isNew) !== undefined;
-      await Promise.all([showsJava && loadCodecs(), nextTask(), showsJava && PANEL_MODULES.java?.()]);
-      if (!signal.aborted && !this.open) renderTrial(run, language);
-      await nextTask();
+      await this.#prepareFirstRender(run, isReplacement, language, signal);
       if (signal.aborted) return cancel();
 
-      // The banner needs the catalog only to link to the next challenge or exercise, so a failure to load is ignored.
-      const { name } = run.state.lesson;
-      const hasBanner = name.startsWith(CHALLENGE_PREFIX) || exerciseNames.includes(name);
-      if (hasBanner) this.catalog = await loadCatalog().catch(() => undefined);
+      await this.#loadCatalogForBanner(run);
       if (signal.aborted) return;
 
       signal.removeEventListener("abort", cancel);
-      this.#show(run, scenario, isNew);
+      this.#show(run, scenario, isReplacement);
     } catch (error) {
       cancel();
       if (!signal.aborted) this.#showLoadFailure(messageOf(error, language));
     }
+  }
+
+  /** Loads what the run's first render needs. If no run is shown yet, it also renders a trial picture. */
+  async #prepareFirstRender(
+    run: LiveRun,
+    isReplacement: boolean,
+    language: Language,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const showsJava = this.#programToShow(run, isReplacement) !== undefined;
+    if (showsJava) {
+      // An exercise's check may need the codecs. It is not an action, so `beforeAction` would not load them for it.
+      await Promise.all([loadCodecs(), nextTask(), PANEL_MODULES.java?.()]);
+    } else {
+      await nextTask();
+    }
+
+    if (!signal.aborted && !this.open) renderTrial(run, language);
+    await nextTask();
+  }
+
+  /** The banner needs the catalog only to link to the next challenge or exercise, so a failure to load is ignored. */
+  async #loadCatalogForBanner(run: LiveRun): Promise<void> {
+    const { name } = run.state.lesson;
+    const hasBanner = name.startsWith(CHALLENGE_PREFIX) || exerciseNames.includes(name);
+    if (hasBanner) this.catalog = await loadCatalog().catch(() => undefined);
   }
 
   #showLoadFailure(message: string): void {
@@ -221,24 +242,24 @@ export class StepPlayground extends Viewer<LiveRun> {
    * The program that the Java panel opens with, if any. In order of preference: the exercise's, a declared program that
    * the reader has edited, the one that `opening` requests, or the first that the reader has added.
    */
-  #programToShow({ session, journal }: LiveRun, isNew: boolean): string | undefined {
+  #programToShow({ session, journal }: LiveRun, isReplacement: boolean): string | undefined {
     const [edited] = journal.flatMap(({ action }) => (action.kind === "program" ? action.client : []));
     const [added] = journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : []));
-    const requested = isNew ? undefined : (this.opening.program ?? added);
+    const requested = isReplacement ? undefined : (this.opening.program ?? added);
     return session.exercise()?.program ?? edited ?? requested;
   }
 
-  /** Replaces the current run. `isNew` says that the scenario is not that of `opening`, but one chosen since. */
-  #show(run: LiveRun, scenario: Scenario, isNew: boolean): void {
+  /** Replaces the current run. `isReplacement` says that the scenario is not that of `opening`, but one chosen since. */
+  #show(run: LiveRun, scenario: Scenario, isReplacement: boolean): void {
     const { saved } = this.opening;
-    const link = isNew ? undefined : this.opening.link;
+    const link = isReplacement ? undefined : this.opening.link;
     const isFirst = !this.open;
     this.dialog.close();
     this.open?.run.close();
 
-    this.open = this.#openPlayground(run, scenario, isNew);
+    this.open = this.#openPlayground(run, scenario, isReplacement);
     const { exercise } = this.open;
-    this.shownJava = this.#programToShow(run, isNew);
+    this.shownJava = this.#programToShow(run, isReplacement);
     this.#choosePanel(run);
     this.toggleAttribute("exercise", exercise !== undefined);
     this.#resetView(run);
@@ -250,7 +271,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     const opensPaused = showsLinkedInstant || exercise !== undefined || run.session.challenge()?.timed;
     if (!opensPaused && !prefersReducedMotion()) run.play();
 
-    if (isNew) {
+    if (isReplacement) {
       saved.files.discard(FILE_NAME);
       this.#acted();
     }
@@ -261,10 +282,10 @@ export class StepPlayground extends Viewer<LiveRun> {
     void this.#repeatEarlyClicks();
   }
 
-  #openPlayground(run: LiveRun, scenario: Scenario, isNew: boolean): OpenPlayground {
+  #openPlayground(run: LiveRun, scenario: Scenario, isReplacement: boolean): OpenPlayground {
     const changed = (): void => this.requestUpdate();
     const view = run.session.exercise();
-    const rerunsDeclared = view !== undefined || (this.opening.isLesson && !isNew);
+    const rerunsDeclared = view !== undefined || (this.opening.isLesson && !isReplacement);
     const java = new JavaPrograms(run, changed, rerunsDeclared);
     if (!view) return { run, scenario, java, exercise: undefined };
 
@@ -374,8 +395,9 @@ export class StepPlayground extends Viewer<LiveRun> {
         return;
       case "show-solution":
         return this.#playSolution(run, command.actions);
+      // The remaining cases only prepare for the command, which the base class then carries out.
       case "panel":
-        // The name may come from a saved draft. It is fixed here, so that the panel stays if the draft is emptied.
+        // The name may come from a saved draft. It is remembered, so that the panel stays if the draft is emptied.
         if (command.panel === "java") this.shownJava = this.#javaName;
         break;
       case "dismiss":
@@ -393,13 +415,22 @@ export class StepPlayground extends Viewer<LiveRun> {
   }
 
   protected override async moveInTime(command: Command | PlaygroundCommand, run: LiveRun): Promise<void> {
-    if (command.do !== "switch" && command.do !== "undo" && command.do !== "restore")
-      return super.moveInTime(command, run);
+    switch (command.do) {
+      case "switch":
+        run.pause();
+        return run.switchTo(command.branch);
+      case "restore":
+        run.pause();
+        return this.#undone?.restore(run);
+      case "undo":
+        run.pause();
+        return this.#undo(run);
+      default:
+        return super.moveInTime(command, run);
+    }
+  }
 
-    run.pause();
-    if (command.do === "switch") return run.switchTo(command.branch);
-    if (command.do === "restore") return this.#undone?.restore(run);
-
+  async #undo(run: LiveRun): Promise<void> {
     const undone = UndoneWork.of(run) ?? this.#undone;
     keepUndoneJava(run, this.opening.saved.java);
     await run.undo();

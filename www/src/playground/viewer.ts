@@ -316,7 +316,6 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     if (!event.ctrlKey && !event.metaKey) event.stopPropagation();
 
     const command = this.#shortcut(event);
-
     if (!command) return;
     event.preventDefault();
     this.#execute(command);
@@ -363,6 +362,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
       parts.picture ??
       liveCluster({ ...fitted, ...parts.excerpt }, run.state.lesson, controls, language, parts.clientBody);
     const reasons = this.#reasonsView(run, fitted, parts);
+    // Where the picture is at its smallest, the reasons share the counters' row, so that they take none of its height.
     const isCrowded = layout.followerTiles && layout.density === "dense";
     const activity = noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity;
     const panelState = { panel, size, fold, isBusy, scope: shown.scope };
@@ -431,8 +431,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
       this.panelSize.setFolded(true);
     }
 
-    const shown = JSON.stringify(this.#shown);
-    this.#room.measure(this.#layoutKey(run, shown), this.sceneFitter, shown);
+    const shownKey = JSON.stringify(this.#shown);
+    this.#room.measure(this.#layoutKey(run, shownKey), this.sceneFitter, shownKey);
     if (this.#addedCard !== undefined) this.revealCard(this.#addedCard);
 
     const animates = this.#continuous && run.speed <= 1 && !this.#rate.isHigh;
@@ -443,7 +443,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
    * A key that changes whenever the room must be measured again. The cards' content changes with every refresh, so the
    * key has only their number, the shown part of the cluster, and the panel's size.
    */
-  #layoutKey(run: Run, shown: string): string {
+  #layoutKey(run: Run, shownKey: string): string {
     const { nodes, clients, topics } = run.controls;
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);
     const drawn = this.renderRoot.querySelectorAll(".card, .reason");
@@ -451,7 +451,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const partitions = topics.map((topic) => topic.partitions);
 
     const { mode, share } = this.panelSize;
-    return [...counts, shown, mode, share, ...partitions].join();
+    return [...counts, shownKey, mode, share, ...partitions].join();
   }
 }
 

@@ -75,6 +75,19 @@ function candidateLefts(barX: number, width: number, stripWidth: number): number
   return inside.length > 0 ? inside : [Math.max(0, Math.min(after, stripWidth - width))];
 }
 
+/** The highest line on which a label covers none of those `placed`, and the first of `lefts` that is free there. */
+function firstFreePosition(lefts: number[], width: number, placed: PlacedBoundary[]): { line: number; left: number } {
+  const isClearOf = (other: PlacedBoundary, left: number): boolean =>
+    left + width + LABEL_GAP < other.left || left > other.left + other.width;
+
+  // The loop ends at the first empty line at the latest.
+  for (let line = 0; ; line++) {
+    const neighbours = placed.filter((other) => other.line === line);
+    const left = lefts.find((candidate) => neighbours.every((other) => isClearOf(other, candidate)));
+    if (left !== undefined) return { line, left };
+  }
+}
+
 /** Puts each label beside its bar, on the first line where it covers no other label. */
 export function placeBoundaries(
   boundaries: Boundary[],
@@ -92,20 +105,7 @@ export function placeBoundaries(
   const placed: PlacedBoundary[] = [];
   for (const bar of bars) {
     const width = Math.min(stripWidth, columnsOf(bar.label) * LABEL_CHARACTER);
-    const lefts = candidateLefts(bar.x, width, stripWidth);
-    const isFree = (line: number, left: number): boolean =>
-      placed.every((other) => {
-        const isBeforeOther = left + width + LABEL_GAP < other.left;
-        const isAfterOther = left > other.left + other.width;
-        return other.line !== line || isBeforeOther || isAfterOther;
-      });
-
-    for (let line = 0; ; line++) {
-      const left = lefts.find((candidate) => isFree(line, candidate));
-      if (left === undefined) continue;
-      placed.push({ ...bar, line, left, width });
-      break;
-    }
+    placed.push({ ...bar, width, ...firstFreePosition(candidateLefts(bar.x, width, stripWidth), width, placed) });
   }
 
   // A hidden boundary has a bar, but no label to place.

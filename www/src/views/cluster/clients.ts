@@ -31,26 +31,29 @@ const HOPS: Partial<Record<ListName | "thread", Hop>> = {
 /** With more producers, or more consumers, than this, a list without anomalies is shown only as a count. */
 const CLIENTS_WITH_RECORDS_MAX = 3;
 
-function mainList(client: ClientView): ListName {
+function mainList(client: ClientView): "acknowledged" | "processed" | "received" {
   if (!consumes(client.role)) return "acknowledged";
   return client.processed ? "processed" : "received";
 }
 
 /** The lists on a client's card. If all are empty, one is shown, so that the card says what it is for. */
 export function listsOf(client: ClientView): [ListName, RecordList][] {
-  const main = mainList(client);
-  const isEmpty = LIST_NAMES.every((name) => !client[name]?.total);
-
-  return LIST_NAMES.flatMap((name) => {
+  if (LIST_NAMES.every((name) => !client[name]?.total)) {
+    const name = mainList(client);
     const list = client[name];
-    if (!list) return [];
+    return list && client.role !== "raw" ? [[name, list]] : [];
+  }
 
-    if (isEmpty) return name === main && client.role !== "raw" ? [[name, list]] : [];
+  const lists: [ListName, RecordList][] = [];
+  for (const name of LIST_NAMES) {
+    const list = client[name];
+    if (!list?.total) continue;
 
     // If everything that was received has also been processed, the list of processed records is enough.
     const repeatsProcessed = name === "received" && lastOf(list) === lastOf(client.processed);
-    return list.total > 0 && !repeatsProcessed ? [[name, list]] : [];
-  });
+    if (!repeatsProcessed) lists.push([name, list]);
+  }
+  return lists;
 }
 
 function lastOf(list: RecordList | undefined): string | undefined {

@@ -39,7 +39,7 @@ export function application({ clients }: Scene): ClientView | undefined {
 }
 
 /** How many rows the excerpt has room for, or 0 if there is no excerpt. A long line takes several rows. */
-function rowsOf({ layout, details, program = [] }: Picture): number {
+function rowCapacity({ layout, details, program = [] }: Picture): number {
   const isAboutCommits = program.some((line) => /commit|crash/.test(line) || details.includes("auto-commit"));
   if (!details.includes("program") || !isAboutCommits) return 0;
 
@@ -48,7 +48,7 @@ function rowsOf({ layout, details, program = [] }: Picture): number {
 }
 
 export function excerptHeight(picture: Picture): number {
-  const rows = rowsOf(picture);
+  const rows = rowCapacity(picture);
   return rows > 0 ? FRAME_HEIGHT + rows * ROW_HEIGHT : 0;
 }
 
@@ -60,7 +60,7 @@ function relevantLines(program: string[]): Line[] {
 
   return untilRestart
     .map((code, number) => ({ code, number }))
-    .filter(({ code, number }) => !BOOKKEEPING.test(code) || fillsBlock(program, number));
+    .filter(({ code, number }) => !BOOKKEEPING.test(code) || startsOmittedBlock(program, number));
 }
 
 /** Wraps each line into rows. If the program is indented by four spaces, the indents are halved to save width. */
@@ -72,7 +72,7 @@ function wrapLines(lines: Line[], program: string[], { layout }: Picture): strin
 
 export function excerpt(picture: Picture): TemplateResult | typeof nothing {
   const { scene, program = [], text, labelOf } = picture;
-  const room = rowsOf(picture);
+  const room = rowCapacity(picture);
   const client = application(scene);
   if (!client || room === 0) return nothing;
 
@@ -113,20 +113,25 @@ const rowCount = (wrapped: string[][], lines: number[]): number => lines.flatMap
  */
 function linesInView(wrapped: string[][], current: number, deciding: number[], room: number): number[] {
   const shown = new Set([current]);
-  const tryToAdd = (line: number): boolean => {
-    const fits = line in wrapped && rowCount(wrapped, [...new Set([...shown, line])]) <= room;
-    if (fits) shown.add(line);
-    return fits;
-  };
+  const fits = (line: number): boolean => line in wrapped && rowCount(wrapped, [...new Set([...shown, line])]) <= room;
 
   const nearestFirst = deciding.toSorted((a, b) => Math.abs(a - current) - Math.abs(b - current));
-  for (const line of nearestFirst) tryToAdd(line);
+  for (const line of nearestFirst) {
+    if (fits(line)) shown.add(line);
+  }
 
-  let first = current;
-  let last = current;
+  // The range around the current line grows upwards and downwards in turn.
+  let above = current - 1;
+  let below = current + 1;
   for (let round = 0; round < room; round++) {
-    if (tryToAdd(first - 1)) first--;
-    if (tryToAdd(last + 1)) last++;
+    if (fits(above)) {
+      shown.add(above);
+      above--;
+    }
+    if (fits(below)) {
+      shown.add(below);
+      below++;
+    }
   }
   return [...shown].sort((a, b) => a - b);
 }
@@ -150,7 +155,7 @@ function wrap(line: string, columns: number): string[] {
  * Whether the line `number` begins a block whose lines would all be omitted as bookkeeping. Such a line is kept,
  * because the block would look empty otherwise.
  */
-function fillsBlock(program: string[], number: number): boolean {
+function startsOmittedBlock(program: string[], number: number): boolean {
   const indent = (line = ""): number => line.search(/\S/);
   const header = program[number - 1] ?? "";
   const opensBlock = /[:：]$/.test(header) && !BOOKKEEPING.test(header);

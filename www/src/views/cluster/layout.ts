@@ -219,37 +219,24 @@ export function layoutOf(
 ): Layout {
   const cards = cardsOf(scenes, isLive, groups);
   const contents = contentsOf(scenes, cards);
-  const { brokers, partitions, replicatedPartitions, replicas, shareRows } = contents;
-  const { details } = lesson;
+  const { brokers, replicatedPartitions, replicas, shareRows } = contents;
 
   const { names, nameWidth } = namePlacement(contents, space, labels);
   const stripWidth = Math.max(STRIP_WIDTH_MIN, space.width - CARD_PADDING_X - nameWidth);
   const compact = compactSides(contents, space, isLive);
 
-  // The height of the logs at each density.
-  const sizesHeight = details.includes("batch-sizes") ? SIZES_HEIGHT : 0;
-  const nameHeight = names === "above" ? NAME_HEIGHT : 0;
-  const labelLines = (density: Density): number => (density.labels && hasBoundaryLabels(contents, lesson) ? 1 : 0);
-  const rowHeight = (density: Density): number =>
-    density.cell + density.ruler + sizesHeight + nameHeight + labelLines(density) * LABEL_LINE + ROW_GAP;
-  const fullHeight = (density: Density): number => {
-    const summaries = details.includes("isr") ? replicatedPartitions : 0;
-    const saving = density === DENSEST ? brokers * DENSE_CARD_SAVING : 0;
-    return summaries * SUMMARY_HEIGHT + replicas * rowHeight(density) - saving;
-  };
-  const heightWithFollowerTiles = (density: Density): number =>
-    SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions * rowHeight(density);
+  const heights = new LogHeights(contents, lesson, names);
 
   // Which replicas are tiles.
   const room = roomForLogs(contents, lesson, space);
   const tiles = replicas > LOGS_MAX;
   const mayScroll = replicas <= SCROLLED_LOGS_MAX && shareRows === 0;
   const canTileFollowers = isLive && !tiles && replicatedPartitions > 0;
-  const followerTiles = canTileFollowers && !mayScroll && fullHeight(DENSEST) > room;
+  const followerTiles = canTileFollowers && !mayScroll && heights.allStrips(DENSEST) > room;
 
   // The largest density that fits.
   const spareAt = (density: Density): number =>
-    room - (followerTiles ? heightWithFollowerTiles(density) : fullHeight(density));
+    room - (followerTiles ? heights.withFollowerTiles(density) : heights.allStrips(density));
   const fits = (density: Density): boolean => spareAt(density) >= (density.name === "huge" ? HUGE_SPARE_MIN : 0);
   const candidates = allowsHuge(contents, compact, isLive) ? DENSITIES : DENSITIES.slice(1);
   const density = candidates.find(fits) ?? DENSEST;
@@ -263,8 +250,8 @@ export function layoutOf(
     density: density.name,
     cellHeight: density.cell,
     rulerHeight: density.ruler,
-    sizesHeight,
-    labelLines: labelLines(density),
+    sizesHeight: heights.batchSizes,
+    labelLines: heights.labelLines(density),
     nameWidth,
     names,
     stripWidth,
@@ -275,6 +262,45 @@ export function layoutOf(
     height: space.height - spare + LEGEND_HEIGHT,
     spare,
   };
+}
+
+/** Estimates the height of the logs at each density. */
+class LogHeights {
+  /** The height of the line with the batches' sizes below a log, or 0. */
+  readonly batchSizes: number;
+  readonly #nameHeight: number;
+  readonly #contents: Contents;
+  readonly #lesson: LessonInfo;
+
+  constructor(contents: Contents, lesson: LessonInfo, names: Layout["names"]) {
+    this.batchSizes = lesson.details.includes("batch-sizes") ? SIZES_HEIGHT : 0;
+    this.#nameHeight = names === "above" ? NAME_HEIGHT : 0;
+    this.#contents = contents;
+    this.#lesson = lesson;
+  }
+
+  labelLines(density: Density): number {
+    return density.labels && hasBoundaryLabels(this.#contents, this.#lesson) ? 1 : 0;
+  }
+
+  /** The total height if every replica is a strip. */
+  allStrips(density: Density): number {
+    const { brokers, replicas, replicatedPartitions } = this.#contents;
+    const summaries = this.#lesson.details.includes("isr") ? replicatedPartitions : 0;
+    const saving = density === DENSEST ? brokers * DENSE_CARD_SAVING : 0;
+    return summaries * SUMMARY_HEIGHT + replicas * this.#oneStrip(density) - saving;
+  }
+
+  /** The total height if only the leaders are strips. */
+  withFollowerTiles(density: Density): number {
+    const { brokers, partitions } = this.#contents;
+    return SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions * this.#oneStrip(density);
+  }
+
+  #oneStrip(density: Density): number {
+    const labelsHeight = this.labelLines(density) * LABEL_LINE;
+    return density.cell + density.ruler + this.batchSizes + this.#nameHeight + labelsHeight + ROW_GAP;
+  }
 }
 
 /** Partition names stand beside the logs, unless that leaves the cells too narrow for their labels. */

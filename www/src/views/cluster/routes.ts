@@ -101,10 +101,12 @@ export function travel(points: DOMPoint[], label: DOMRect): { point: DOMPoint; s
     return point;
   });
 
+  const stops: { point: DOMPoint; passed: number }[] = [];
   let length = 0;
-  const stops = way.map((point, index) => {
+  for (const [index, point] of way.entries()) {
     length += distance(point, way[index - 1] ?? point);
-    return { point, passed: length };
-  });
+    stops.push({ point, passed: length });
+  }
+
   return stops.map(({ point, passed }) => ({ point, share: passed / (length || 1) }));
 }
