@@ -9,11 +9,6 @@ use crate::script::expression::{Argument, Expr, Type};
 use crate::script::syntax::{ParseError, is_bare, is_identifier, is_name};
 use crate::wire::api;
 
-/// The position that a type error gives for a list of send ids, which every signature has first.
-const IDS_ARGUMENT_NUMBER: usize = 1;
-/// The position that a type error gives for an integer. Every signature but that of `delivery_count` has it second.
-const INTEGER_ARGUMENT_NUMBER: usize = 2;
-
 impl Parser<'_, '_> {
     /// Whether a call of `function`, with its arguments at the cursor, is an observation that is allowed here.
     pub(super) fn is_observation_call(&self, function: &str) -> bool {
@@ -61,12 +56,13 @@ impl Parser<'_, '_> {
             if !arguments.is_empty() {
                 self.require(",")?;
             }
-            arguments.push(self.argument(function, parameter)?);
+            arguments.push(self.argument(parameter, Subject::Argument { number: arguments.len() + 1, function })?);
         }
         Ok(())
     }
 
-    fn argument(&mut self, function: &str, parameter: Parameter) -> Result<Argument, ParseError> {
+    /// `subject` names the argument in an error about its type.
+    fn argument(&mut self, parameter: Parameter, subject: Subject<'_>) -> Result<Argument, ParseError> {
         self.cursor.skip_spaces();
         Ok(match parameter {
             Parameter::Partition => Argument::Partition(self.names.parse_partition(&mut self.cursor)?),
@@ -80,14 +76,8 @@ impl Parser<'_, '_> {
                 name => Argument::Name(name.to_string()),
             },
             Parameter::Table => Argument::Name(self.table()?),
-            Parameter::Ids => {
-                let subject = Subject::Argument { number: IDS_ARGUMENT_NUMBER, function };
-                Argument::Value(self.operand(LOOSEST, Type::List, subject)?)
-            }
-            Parameter::Integer => {
-                let subject = Subject::Argument { number: INTEGER_ARGUMENT_NUMBER, function };
-                Argument::Value(self.operand(LOOSEST, Type::Number, subject)?)
-            }
+            Parameter::Ids => Argument::Value(self.operand(LOOSEST, Type::List, subject)?),
+            Parameter::Integer => Argument::Value(self.operand(LOOSEST, Type::Number, subject)?),
             Parameter::MarkKind => {
                 Argument::MarkKind(self.one_of(MARK_KINDS, |name| message!("expression-unknown-event", name))?)
             }
@@ -145,6 +135,10 @@ mod tests {
             ("status(3)", "column 8: there is no node `3`"),
             ("committed(billing)", "column 18: expected `,`"),
             ("leader(t-0, 1)", "column 11: expected `)`: `leader` takes no further argument"),
+            (
+                "delivery_count(g, t-0, ok)",
+                "column 24: this is a list of numbers, but argument 3 of `delivery_count` must be a number",
+            ),
             ("values(1)", "column 8: this is a number, but argument 1 of `values` must be a list of numbers"),
         ] {
             assert_eq!(parse_narration(text, &names()).expect_err(text).to_string(), format!("line 1, {expected}"));
