@@ -5,7 +5,7 @@ import { languageOf } from "../../messages/language.js";
 import { prefetchPlayground } from "../prefetch-playground.js";
 import { trackProgress } from "../progress.js";
 import { addCopyButtons } from "./copy-buttons.js";
-import { manageLabs } from "./labs.js";
+import { addLabsWhenOpened, showNearbyPictures, widenPlaygrounds } from "./labs.js";
 import { printResults } from "./printed-labs.js";
 
 const language = languageOf(document.documentElement);
@@ -13,7 +13,9 @@ const text = bookMessages[language];
 const searchButton = document.querySelector<HTMLButtonElement>("button.search");
 const contents = document.querySelector<HTMLElement>("#contents");
 
-manageLabs();
+showNearbyPictures();
+addLabsWhenOpened();
+widenPlaygrounds();
 printResults();
 prefetchPlayground(async (link) => (await import("../prepare-playground.js")).preparePlayground(link));
 addCopyButtons(language);

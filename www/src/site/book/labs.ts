@@ -11,14 +11,8 @@ export function pictureIn(noscript: Element): DocumentFragment | undefined {
   return fallback.content.querySelector("template")?.content;
 }
 
-export function manageLabs(): void {
-  showNearbyPictures();
-  addLabsWhenOpened();
-  widenPlaygrounds();
-}
-
 /** Adds each lab's picture when it comes near. Only a page's first lab has its picture from the start. */
-function showNearbyPictures(): void {
+export function showNearbyPictures(): void {
   const nearby = new IntersectionObserver(
     (entries) => {
       for (const { target } of entries.filter(({ isIntersecting }) => isIntersecting)) {
@@ -35,7 +29,7 @@ function showNearbyPictures(): void {
 }
 
 /** A misconception's lab is created when the reader opens it, which may be before this script runs. */
-function addLabsWhenOpened(): void {
+export function addLabsWhenOpened(): void {
   for (const details of document.querySelectorAll<HTMLDetailsElement>("details[data-experiment]")) {
     const addLab = (): void => {
       if (!details.open || details.querySelector("step-lab")) return;
@@ -51,7 +45,7 @@ function addLabsWhenOpened(): void {
 }
 
 /** A lesson can continue in the playground, which needs more room. */
-function widenPlaygrounds(): void {
+export function widenPlaygrounds(): void {
   for (const type of ["step-ready", "step-change"] as const)
     document.addEventListener(type, ({ target, detail }) => {
       if (target instanceof Element) target.classList.toggle("playground", detail.mode === "playground");
