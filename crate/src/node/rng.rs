@@ -13,6 +13,8 @@ impl Rng {
     }
 
     /// Derives an independent generator for `name`, so that draws from one fork do not affect another.
+    ///
+    /// The fork depends on this generator's state, so a draw from the parent changes all later forks.
     pub fn fork(&self, name: &str) -> Rng {
         let mut state = self.0 ^ GOLDEN_GAMMA;
         for byte in name.bytes() {
@@ -51,12 +53,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_fork_does_not_depend_on_draws_of_its_parent() {
-        let mut parent = Rng::new(7);
-        let before = parent.fork("link 1").next_u64();
-        let same_parent = Rng::new(7);
-        parent.next_u64();
-        assert_eq!(before, same_parent.fork("link 1").next_u64());
-        assert_ne!(before, same_parent.fork("link 2").next_u64());
+    fn draws_from_one_fork_do_not_affect_another() {
+        let parent = Rng::new(7);
+        let expected = parent.fork("link 2").next_u64();
+
+        let other = parent.fork("link 1").next_u64();
+        assert_ne!(other, expected);
+        assert_eq!(parent.fork("link 2").next_u64(), expected);
     }
 }
