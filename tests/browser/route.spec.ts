@@ -26,15 +26,8 @@ test("no step of the route draws a term that the captions have not used yet", as
       await lab.expectStatus({ step: index + 1 });
       captions += await lab.narration.innerText();
       const picture = await lab.element.locator(".cluster").innerText();
-
-      // A term in the code is explained by a comment beside it, because a phone shows the caption without the code.
-      const code = await lab.element.locator(".cluster .listing").allInnerTexts();
-      const comments = code.join("\n").match(/\/\/.*/g) ?? [];
-      const drawing = code.reduce((rest, listing) => rest.replace(listing, ""), picture);
-      for (const term of TERMS) {
-        const isUnexplained = term.test(drawing) || (term.test(code.join()) && !term.test(comments.join()));
-        if (isUnexplained && !term.test(captions)) early.push(`${name}, step ${index + 1}: ${term.source}`);
-      }
+      for (const term of TERMS)
+        if (term.test(picture) && !term.test(captions)) early.push(`${name}, step ${index + 1}: ${term.source}`);
     }
   }
   expect(early).toEqual([]);

@@ -16,8 +16,11 @@ const ROW_HEIGHT = 16;
 const FRAME_HEIGHT = 44;
 const CHARACTER_WIDTH = 7.05;
 const ROWS = { min: 4, max: 11 };
-/** Matches comments, and lines that only coordinate the experiment. */
-const BOOKKEEPING = /^\s*(#|\/\/|$|reach |wait |use |subscribe|print )/;
+/**
+ * Matches comments, and lines that only coordinate the experiment. It also matches the line that builds an offset for a
+ * commit, because that names the leader epoch, which only later lessons explain.
+ */
+const BOOKKEEPING = /^\s*(#|\/\/|$|reach |wait |use |subscribe|print |var \w+ = new OffsetAndMetadata\()/;
 /**
  * Matches the lines that process a record or commit offsets. Their order decides whether a crash loses or repeats
  * records.
