@@ -56,7 +56,7 @@ export class RecordedRun extends LiveRun {
 
   /**
    * The marks for the caption. A caption shows no time, so old marks are left out, or they would seem current. At the
-   * end of the recording time stands still and no mark would ever expire, so only the marks of that instant count.
+   * end of the recording the clock stops and no mark would ever expire, so only the marks of that instant count.
    */
   get recentMarks(): MarkView[] {
     const fromUs = this.state.position.us - (this.isAtEnd ? 0 : CAPTION_US);
