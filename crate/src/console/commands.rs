@@ -3,6 +3,7 @@
 use super::job::Shell;
 use super::nodes::NodeCommands;
 use super::outcome::{Done, Outcome};
+use super::variables::UnsetVariable;
 use super::{Arguments, Check, EditedFile};
 use crate::message::message;
 use crate::node::{Duration, EventId};
@@ -37,6 +38,8 @@ pub(super) struct Call<'a> {
     /// All of standard input, unless that is the terminal.
     pub input: Option<&'a str>,
     pub container_input: ContainerInput,
+    /// A variable without a value that has reached the command's words or its input.
+    pub unset_variable: Option<&'a UnsetVariable>,
     pub prints_to_terminal: bool,
     /// Whether the command ends the command line.
     pub is_last: bool,

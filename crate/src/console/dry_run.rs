@@ -16,7 +16,7 @@ use super::no_cluster::NoCluster;
 use super::outcome::{Done, Outcome};
 use super::placeholders::{is_placeholder, is_placeholder_of};
 use super::spelling::update_flags;
-use super::variables::{Unset, Variables};
+use super::variables::{UnsetVariable, Variables};
 use super::{Arguments, Console};
 use crate::experiment::{Experiment, Signal};
 use crate::message::{Message, message};
@@ -64,7 +64,7 @@ struct ListedCall {
     input: String,
     /// The arguments that stand for a value of the reader's.
     placeholders: Vec<String>,
-    /// A variable that is left to the reader, and has reached its arguments or its input.
+    /// A variable that is left to the reader, and has reached its words or its input.
     #[serde(skip_serializing_if = "Option::is_none")]
     unset_variable: Option<String>,
     /// The broker's address as it is written, if it is a placeholder or an unset variable.
@@ -78,6 +78,22 @@ struct ListedCall {
     lacks_file: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     limit: Option<Message>,
+}
+
+impl ListedCall {
+    /// A listed call with the fields that every kind of command has.
+    fn new(call: &Call<'_>, arguments: &Arguments) -> ListedCall {
+        ListedCall {
+            program: call.name.to_owned(),
+            options: arguments
+                .flags()
+                .map(|flag| (flag.name.to_owned(), flag.value.unwrap_or("").to_owned()))
+                .collect(),
+            operands: call.operands().into_iter().map(str::to_owned).collect(),
+            unset_variable: call.unset_variable.and_then(UnsetVariable::name_for_reader),
+            ..ListedCall::default()
+        }
+    }
 }
 
 pub struct DryRun {
@@ -185,7 +201,9 @@ fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variab
     let address = flag.value?;
 
     let is_placeholder = if address.contains('$') {
-        variable_for_reader(variables, address).is_some()
+        variables
+            .unexpanded_in(address)
+            .is_some_and(|variable| variable.name_for_reader().is_some())
     } else {
         let has_named_port = address
             .rsplit_once(':')
@@ -195,18 +213,10 @@ fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variab
     is_placeholder.then(|| arguments.0[flag.index + 1].source.clone())
 }
 
-/// The first variable in `text` that stayed unexpanded, if it is left to the reader.
-fn variable_for_reader(variables: &Variables, text: &str) -> Option<String> {
-    match variables.unexpanded_in(text) {
-        Some((name, Unset::LeftToReader)) => Some(name.to_owned()),
-        _ => None,
-    }
-}
-
 impl Shell<'_> {
     /// Lists a command that is not a Kafka tool, such as `docker` or `sleep`.
     pub fn list_call(&mut self, call: &Call<'_>) -> Outcome {
-        self.list(self.listed(call, &Arguments::new(call.args)))
+        self.list(ListedCall::new(call, &Arguments::new(call.args)))
     }
 
     /// Lists a Kafka tool's command, with its files, its placeholders and the reason why it cannot run, if any.
@@ -246,23 +256,8 @@ impl Shell<'_> {
             files: environment.text_files.into_values().collect(),
             lacks_file,
             limit,
-            ..self.listed(call, if refusal.is_some() { &updated } else { &given })
+            ..ListedCall::new(call, if refusal.is_some() { &updated } else { &given })
         }))
-    }
-
-    /// The fields of a listed call that every kind of command has.
-    fn listed(&self, call: &Call<'_>, arguments: &Arguments) -> ListedCall {
-        let flags = || arguments.flags().map(|flag| (flag.name, flag.value.unwrap_or("")));
-        let mut values = flags().map(|(_, value)| value).chain(call.input);
-        ListedCall {
-            program: call.name.to_owned(),
-            options: flags()
-                .map(|(name, value)| (name.to_owned(), value.to_owned()))
-                .collect(),
-            operands: call.operands().into_iter().map(str::to_owned).collect(),
-            unset_variable: values.find_map(|text| variable_for_reader(&self.console.variables, text)),
-            ..ListedCall::default()
-        }
     }
 
     fn list(&mut self, call: ListedCall) -> Outcome {

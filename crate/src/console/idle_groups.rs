@@ -38,7 +38,7 @@ impl Scope for BeforeRun<'_> {
         UNKNOWN
     }
 
-    fn note_unset(&mut self, _: &str) {}
+    fn note_unset(&mut self, _: &str, _: &str) {}
 }
 
 impl<'a> BeforeRun<'a> {

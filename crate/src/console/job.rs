@@ -9,7 +9,7 @@ use super::limits::as_limit;
 use super::line_outcome::{CommandFailure, LineOutcome};
 use super::outcome::Outcome;
 use super::pipeline::Pipeline;
-use super::variables::Unset;
+use super::variables::{Unset, UnsetVariable};
 use super::{Check, ClusterAccess, Console, TerminalLineKind};
 use crate::message::{Message, message};
 use crate::node::{ConsoleInput, EventId};
@@ -278,13 +278,15 @@ impl Scope for Shell<'_> {
         self.job.outputs.get(&capture).map_or("", String::as_str)
     }
 
-    fn note_unset(&mut self, name: &str) {
+    fn note_unset(&mut self, name: &str, spelling: &str) {
         let reason = match self.job.hidden_variables.get(name) {
             Some(reason) => *reason,
             None if self.console.variables.has_similar(name) => Unset::Misspelt,
             None => Unset::LeftToReader,
         };
-        self.console.variables.note_unexpanded(name, reason);
+        let variable = UnsetVariable { name: name.to_owned(), reason };
+        self.console.variables.note_unexpanded(spelling, variable);
+
         if reason == Unset::LeftToReader
             && let Some(line) = &mut self.console.dry_line
         {

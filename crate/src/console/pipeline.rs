@@ -96,6 +96,11 @@ impl Shell<'_> {
     pub fn start_stage(&mut self, mut stage: Stage) -> Check {
         let piped = self.job.pipeline.piped.take();
         stage.input = stage.input.or(piped);
+        // The stage before this one is asked too, because a filter between them may have changed the variable's
+        // spelling, as in `echo $id | tr a-z A-Z | …`.
+        let piped_variable = self.job.pipeline.current.unset_variable.take();
+        stage.unset_variable = self.unset_variable_in(&stage).or(piped_variable);
+
         let launch = Launch::of(&stage.words);
         let call = self.call(&stage, &launch);
         let refusal = followed_file(&call);

@@ -8,7 +8,7 @@ use super::files::OpenMode;
 use super::job::Shell;
 use super::outcome::Outcome;
 use super::pipeline::reads_pipe;
-use super::variables::Unset;
+use super::variables::{Unset, UnsetVariable};
 use crate::message::message;
 use crate::ordered::BTreeMap;
 use crate::sh::{Command, Field, Filter, Redirection, Stream, Word};
@@ -46,6 +46,8 @@ pub(super) struct Stage {
     pub input: Option<String>,
     /// See [`Command::has_input_in_script`].
     pub has_input_in_script: bool,
+    /// A variable without a value that has reached the words or the input. It is known once the stage has started.
+    pub unset_variable: Option<UnsetVariable>,
     pub stdout: Sink,
     pub stderr: Sink,
     pub is_background: bool,
@@ -95,6 +97,7 @@ impl Shell<'_> {
             words,
             input: None,
             has_input_in_script,
+            unset_variable: None,
             stdout,
             stderr: Sink::Stderr,
             is_background,
@@ -157,8 +160,7 @@ impl Shell<'_> {
             }
         }
 
-        let written: Vec<String> = command.words.iter().map(|word| word.source.clone()).collect();
-        if Launch::of(&written).container.is_some() {
+        if !command.inherited_variables.is_empty() && runs_in_container(command) {
             for name in &command.inherited_variables {
                 if variables.is_assigned(name) {
                     hidden.insert(name.clone(), Unset::OutsideContainer);
@@ -166,6 +168,18 @@ impl Shell<'_> {
             }
         }
         hidden
+    }
+
+    /// The first unset variable in the stage's words or its input.
+    pub fn unset_variable_in(&self, stage: &Stage) -> Option<UnsetVariable> {
+        // Only the end of the program's path matters, so `$KAFKA_DIR/bin/kafka-topics.sh` needs no value.
+        let launch = Launch::of(&stage.words);
+        let wrapper = &stage.words[..launch.first];
+
+        let mut texts = wrapper.iter().chain(launch.args).chain(&stage.input);
+        texts
+            .find_map(|text| self.console.variables.unexpanded_in(text))
+            .cloned()
     }
 
     /// The file of a redirection.
@@ -226,6 +240,7 @@ impl Shell<'_> {
             args: launch.args,
             input: stage.input.as_deref(),
             container_input: if stage.has_input_in_script { ContainerInput::Passed } else { launch.container_input },
+            unset_variable: stage.unset_variable.as_ref(),
             prints_to_terminal: stage.stdout == Sink::Stdout && self.job.captures.is_empty(),
             is_last: !self.job.has_more(),
         }
@@ -245,4 +260,9 @@ impl Shell<'_> {
             None => program.to_owned(),
         }
     }
+}
+
+fn runs_in_container(command: &Command) -> bool {
+    let written: Vec<String> = command.words.iter().map(|word| word.source.clone()).collect();
+    Launch::of(&written).container.is_some()
 }

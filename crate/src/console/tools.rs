@@ -3,7 +3,6 @@
 use super::commands::Call;
 use super::job::Shell;
 use super::outcome::{Done, Outcome};
-use super::variables::Unset;
 use super::{Arguments, Check, ConsoleEventKind, Process};
 use crate::message::message;
 use crate::node::ConsoleInput;
@@ -48,16 +47,8 @@ impl Shell<'_> {
             self.line_outcome().add_repair(Repair::InlineJson);
         }
 
-        let mut texts = call
-            .args
-            .iter()
-            .map(String::as_str)
-            .chain(call.input)
-            .chain(call.container);
-        match texts.find_map(|text| self.console.variables.unexpanded_in(text)) {
-            Some((_, Unset::OutsideContainer)) => self.line_outcome().add_repair(Repair::VariableOutsideContainer),
-            Some(_) => self.line_outcome().add_repair(Repair::UnsetVariable),
-            None => {}
+        if call.unset_variable.is_some() {
+            self.line_outcome().add_repair(Repair::UnsetVariable);
         }
 
         match call.container_input {

@@ -1,12 +1,13 @@
 //! The shell's variables.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::Check;
 use super::files::KAFKA_HOME;
 use crate::message::message;
 use crate::ordered::BTreeMap;
-use crate::sh::{check_length, is_name, split_name};
+use crate::sh::{check_length, is_name};
 use crate::spelling::is_typo;
 
 const VARIABLES_MAX: usize = 64;
@@ -25,12 +26,26 @@ pub(super) enum Unset {
     OutsideContainer,
 }
 
+/// A variable that had no value where it was used, and so stayed in the text as it was written.
+#[derive(Debug, Clone)]
+pub(super) struct UnsetVariable {
+    pub name: String,
+    pub reason: Unset,
+}
+
+impl UnsetVariable {
+    /// The variable's name, if the chapter expects its reader to supply the value.
+    pub fn name_for_reader(&self) -> Option<String> {
+        (self.reason == Unset::LeftToReader).then(|| self.name.clone())
+    }
+}
+
 #[derive(Clone, Default)]
 pub(super) struct Variables {
     values: Arc<BTreeMap<String, Arc<str>>>,
-    /// The variables that had no value, and so were left in the text as `$NAME`. That text may since have been copied
-    /// into other variables and into files.
-    unexpanded: Arc<BTreeMap<String, Unset>>,
+    /// Each unset variable, by the spelling that its expansion has left in the text: `$ID`, `${order-id}` or `%ID%`.
+    /// The spelling shows where that text has since been copied, such as into other variables and into files.
+    unexpanded: Arc<BTreeMap<String, UnsetVariable>>,
 }
 
 impl Variables {
@@ -71,20 +86,21 @@ impl Variables {
         self.values.keys().any(|known| is_typo(name, known))
     }
 
-    pub fn note_unexpanded(&mut self, name: &str, reason: Unset) {
+    pub fn note_unexpanded(&mut self, spelling: &str, variable: UnsetVariable) {
         let unexpanded = Arc::make_mut(&mut self.unexpanded);
         if unexpanded.len() == UNEXPANDED_MAX {
             unexpanded.pop_first();
         }
-        unexpanded.insert(name.to_owned(), reason);
+        unexpanded.insert(spelling.to_owned(), variable);
     }
 
-    /// The first `$NAME` or `${NAME}` in `text` that was left unexpanded because it had no value.
-    pub fn unexpanded_in<'t>(&self, text: &'t str) -> Option<(&'t str, Unset)> {
-        text.split('$').skip(1).find_map(|after_dollar| {
-            let (name, _) = split_name(after_dollar.trim_start_matches('{'));
-            Some((name, *self.unexpanded.get(name)?))
-        })
+    /// The first unset variable whose spelling is in `text`. Of `$ID` and `$IDS` at one position, it is the longer.
+    pub fn unexpanded_in(&self, text: &str) -> Option<&UnsetVariable> {
+        self.unexpanded
+            .iter()
+            .filter_map(|(spelling, variable)| Some((text.find(spelling)?, spelling, variable)))
+            .min_by_key(|(position, spelling, _)| (*position, Reverse(spelling.len())))
+            .map(|(_, _, variable)| variable)
     }
 
     pub fn unset(&mut self, name: &str) {

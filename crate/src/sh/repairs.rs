@@ -30,7 +30,6 @@ pub enum Repair {
     Parenthesis,
     Placeholder,
     UnsetVariable,
-    VariableOutsideContainer,
     InlineJson,
     /// Braces around JSON or a template, which bash would expand.
     Braces,

@@ -56,8 +56,8 @@ impl Field {
 pub trait Scope {
     fn variable(&self, name: &str) -> Option<String>;
     fn output(&self, capture: usize) -> &str;
-    /// Notes that a variable has no value, and so stays in the argument as it was written.
-    fn note_unset(&mut self, name: &str);
+    /// Notes that a variable has no value, and so stays in the argument with its `spelling`, such as `${NAME}`.
+    fn note_unset(&mut self, name: &str, spelling: &str);
 }
 
 impl Word {
@@ -204,7 +204,7 @@ impl Expansion {
                         continue;
                     }
                     (None, None) => {
-                        scope.note_unset(name);
+                        scope.note_unset(name, written);
                         (written.clone(), true)
                     }
                 },
