@@ -4,6 +4,7 @@
 //! layer. An fsync is an effect that completes asynchronously. [`MemoryDisk`] tracks written and flushed data
 //! separately.
 
+mod content;
 mod memory;
 #[cfg(target_arch = "wasm32")]
 pub(crate) mod wasm_memory;

@@ -1,7 +1,8 @@
 //! An incremental read of a log, for a caller that decides how far to read from the batches that it finds. It reads
 //! only batch headers, and returns the chosen batches as a slice of the segment file.
 
-use super::partition_log::{Log, LogError};
+use super::error::LogError;
+use super::partition_log::Log;
 use super::scan::{Found, Scan};
 use crate::disk::{Disk, FileId, Slice};
 
@@ -21,7 +22,8 @@ pub(crate) struct BatchReader<'a> {
 }
 
 impl Log {
-    /// The batches that [`Log::read`] returns with `min_one_message`. `None` if there are none.
+    /// Starts a reader at the batch that contains `offset`. The limits are those of [`Log::read`], and the first batch
+    /// is read even if it exceeds `bytes_max`. Returns `None` if no batch ends below `upper_bound`.
     pub(crate) fn batch_reader<'a>(
         &'a self,
         disk: &'a dyn Disk,
@@ -33,7 +35,7 @@ impl Log {
         let Some(segment) = self.segments.get(&start.segment_base_offset) else { return Ok(None) };
 
         let mut scan = segment.scan(start.position);
-        let Some(first) = scan.next_whole(disk)? else { return Ok(None) };
+        let Some(first) = scan.next_or_error(disk)? else { return Ok(None) };
         if first.header().last_offset() >= upper_bound {
             return Ok(None);
         }
@@ -72,7 +74,10 @@ impl BatchReader<'_> {
     pub fn read_through(&mut self, offset: i64) -> i64 {
         while self.last_offset() < offset {
             // A read error only ends this read early. The next read starts at the bad batch, and reports the error.
-            let next = self.scan.as_mut().and_then(|scan| scan.next_whole(self.disk).ok()?);
+            let next = self
+                .scan
+                .as_mut()
+                .and_then(|scan| scan.next_or_error(self.disk).ok()?);
             let is_in_bounds = |next: &Found| {
                 next.position + next.size <= self.end_position && next.header().last_offset() < self.upper_bound
             };

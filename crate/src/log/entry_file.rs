@@ -1,4 +1,8 @@
-//! The storage that all indexes share. Entries stay in the file and are found by binary search.
+//! The storage that all indexes share: a file of sorted entries of one size.
+//!
+//! A *slot* is the number of an entry, counted from 0. A new entry is *pending* in memory until it is written. Written
+//! entries are not cached, and are found by binary search in the file. While its segment is active, the file may be
+//! preallocated, and is then longer than its entries.
 
 use bytes::Bytes;
 
@@ -18,7 +22,9 @@ pub(super) struct EntryFile<const ENTRY_BYTES: usize> {
     path: String,
     /// Opened on first use, as Kafka's are.
     pub file: Option<FileId>,
+    /// The number of entries, including the pending ones.
     entries: u64,
+    /// The number of entries for which [`EntryFile::preallocate`] makes room.
     pub entries_max: u64,
     /// The last entries, which are not in the file yet.
     pending: Vec<u8>,
@@ -56,6 +62,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         Ok(file)
     }
 
+    /// Whether the file is open and does not end in a partial entry.
     pub fn has_whole_entries(&self, disk: &dyn Disk) -> Result<bool, DiskError> {
         match self.file {
             Some(file) => Ok(disk.len(file)? % Self::SIZE == 0),
@@ -105,18 +112,20 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     /// The entry with index `slot`, from memory if it is still pending.
     pub fn entry(&self, disk: &dyn Disk, slot: u64) -> Result<[u8; ENTRY_BYTES], DiskError> {
         let entry = match slot.checked_sub(self.written_entries()) {
-            Some(at) => self.pending.as_chunks().0.get(at as usize).copied(),
+            Some(pending_index) => self.pending.as_chunks().0.get(pending_index as usize).copied(),
             None => self.read(disk, slot, 1)?.first_chunk().copied(),
         };
         entry.ok_or_else(|| self.truncated(slot))
     }
 
     fn read(&self, disk: &dyn Disk, slot: u64, count: u64) -> Result<Bytes, DiskError> {
-        let bytes = disk.read(self.file.ok_or_else(|| self.truncated(slot))?, slot * Self::SIZE, count * Self::SIZE)?;
+        let file = self.file.ok_or_else(|| self.truncated(slot))?;
+        let bytes = disk.read(file, slot * Self::SIZE, count * Self::SIZE)?;
         let whole = bytes.len() as u64 / Self::SIZE;
         if whole < count { Err(self.truncated(slot + whole)) } else { Ok(bytes) }
     }
 
+    /// The error for an entry that the file should have, but lacks.
     fn truncated(&self, slot: u64) -> DiskError {
         DiskError::Io { path: self.path.clone(), message: format!("entry {slot} is cut") }
     }
@@ -132,9 +141,9 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         let mut high = self.written_entries();
 
         // The pending entries come last, so if one of them satisfies `holds`, all written entries do.
-        let pending = count_holding(&self.pending);
-        if pending > 0 {
-            return Ok(high + pending);
+        let pending_holding = count_holding(&self.pending);
+        if pending_holding > 0 {
+            return Ok(self.written_entries() + pending_holding);
         }
 
         while (high - low) * Self::SIZE > SEARCH_BLOCK_BYTES {

@@ -9,6 +9,8 @@ pub(super) const SNAPSHOT_SUFFIX: &str = ".snapshot";
 /// The suffixes of a segment's files, in the order of renaming and removal. The log comes first, because recovery drops
 /// indexes without a log.
 pub(super) const SEGMENT_SUFFIXES: [&str; 4] = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
+/// A *stage* of compaction or deletion is a second suffix after the file's own. The files of a live segment have none.
+pub(super) const NO_STAGE: &str = "";
 /// A compacted segment that is being written.
 pub(super) const CLEANED_SUFFIX: &str = ".cleaned";
 /// A file that is removed after `file.delete.delay.ms`.

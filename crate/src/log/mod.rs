@@ -6,6 +6,7 @@
 //! the current time are arguments of each call.
 
 mod append;
+mod append_error;
 mod batch_reader;
 mod checkpoint;
 mod cleaner;
@@ -13,6 +14,7 @@ mod config;
 mod directory;
 mod entry_file;
 mod epochs;
+mod error;
 mod file_names;
 mod index;
 mod partition_log;
@@ -25,10 +27,12 @@ mod retention;
 mod scan;
 mod segment;
 mod snapshot;
+mod truncation;
 mod txn_index;
 mod validate;
 
-pub use append::{AppendError, Appended, InvalidRecord};
+pub use append::Appended;
+pub use append_error::{AppendError, InvalidRecord};
 pub(crate) use batch_reader::BatchReader;
 pub(crate) use checkpoint::encode_offset_checkpoint;
 pub use checkpoint::{CheckpointError, read_offset_checkpoint, write_offset_checkpoint};
@@ -39,12 +43,13 @@ pub use directory::{
 };
 pub(crate) use directory::{PathContents, flush_new_files};
 pub use epochs::{EpochEnd, EpochEntry, LeaderEpochs};
+pub use error::LogError;
 pub use file_names::{
     DELETE_SUFFIX, FUTURE_SUFFIX, LOG_SUFFIX, STRAY_SUFFIX, log_directory_name, log_directory_put_aside, log_name,
     parse_log_directory_name, segment_file,
 };
 pub(crate) use file_names::{has_unique_suffix, offset_of};
-pub use partition_log::{Log, LogError, OffsetMetadata};
+pub use partition_log::{Log, OffsetMetadata};
 pub(crate) use producers::Origin;
 pub use producers::{BatchMetadata, ProducerState, ProducerStates};
 pub use read::{Read, ReadError, TimestampAndOffset};

@@ -1,86 +1,23 @@
-//! The [`Log`] type: its segments and offsets, and rolling, flushing, truncation and closing.
+//! The [`Log`] type: its state, and how it is created, appended to, rolled, flushed and closed. Other files of this
+//! module add its further methods, such as those for truncation.
+//!
+//! A log is a sequence of segments. Only the last one, the *active* segment, is appended to, and *rolling* starts a new
+//! one. The log's *owner* is the component that holds it, such as the broker's log manager. A *producer snapshot* is a
+//! file with the state of all producers at one offset. A disk method whose name ends in `_deferred` does not wait for
+//! stable storage; [`Disk::finish_deferred`] does.
 
-use super::checkpoint::CheckpointError;
 use super::cleaner::Cleaning;
 use super::config::{CleanupConfig, LogConfig};
 use super::epochs::LeaderEpochs;
+use super::error::LogError;
 use super::file_names::log_name;
 use super::producers::ProducerStates;
 use super::recovery::{OpenOptions, Recovery};
 use super::segment::{AppendedBytes, BatchSummary, Segment};
-use super::snapshot::{self, Durability};
+use super::snapshot::Durability;
 use crate::disk::{Disk, DiskError, FileId};
 use crate::node::Rng;
 use crate::ordered::BTreeMap;
-use crate::record::BatchError;
-
-/// Why a log could not be opened, read or changed.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum LogError {
-    Disk(DiskError),
-    /// There is no valid batch header at a position where a batch should start.
-    Corrupt {
-        base_offset: i64,
-        position: u64,
-        error: BatchError,
-    },
-    /// A batch has an invalid CRC or offset.
-    Damaged {
-        base_offset: i64,
-        position: u64,
-    },
-    /// A `.swap` file of an interrupted compaction is damaged, so it cannot replace the old segments.
-    UnfinishedSwap {
-        path: String,
-    },
-    /// A checkpoint file or a segment's file name is malformed.
-    Checkpoint(CheckpointError),
-}
-
-impl std::fmt::Display for LogError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            LogError::Disk(error) => error.fmt(f),
-            LogError::Corrupt { base_offset, position, error: BatchError::Magic { magic: magic @ (0 | 1) } } => write!(
-                f,
-                "{base_offset:020}.log, at position {position}: message format v{magic} (magic {magic}) of Kafka before \
-                 0.11 is not supported. The file was not truncated. Copy the records to a new topic with Apache Kafka."
-            ),
-            LogError::Corrupt { base_offset, position, error } => {
-                write!(f, "{base_offset:020}.log, at position {position}: {error}")
-            }
-            LogError::Damaged { base_offset, position } => write!(
-                f,
-                "{base_offset:020}.log, at position {position}: the batch is not as it was written, its CRC or its \
-                 offset is wrong"
-            ),
-            LogError::UnfinishedSwap { path } => {
-                write!(
-                    f,
-                    "{path}: an interrupted compaction left this file, and it is damaged. Restore the partition from another replica or a backup."
-                )
-            }
-            LogError::Checkpoint(error) => error.fmt(f),
-        }
-    }
-}
-
-impl std::error::Error for LogError {}
-
-impl From<DiskError> for LogError {
-    fn from(error: DiskError) -> LogError {
-        LogError::Disk(error)
-    }
-}
-
-impl From<CheckpointError> for LogError {
-    fn from(error: CheckpointError) -> LogError {
-        match error {
-            CheckpointError::Disk(error) => LogError::Disk(error),
-            other => LogError::Checkpoint(other),
-        }
-    }
-}
 
 /// An offset with the segment and file position of its batch (`LogOffsetMetadata`). A delayed fetch compares these to
 /// count the available bytes.
@@ -263,7 +200,8 @@ impl Log {
         self.leader_epochs.assign(disk, epoch, self.log_end_offset)
     }
 
-    /// Rolls a new segment if the active one cannot take the batch. Returns whether it rolled.
+    /// Prepares the active segment for an append: rolls a new one if the batch does not fit, and sets its modification
+    /// time. Returns whether it rolled.
     pub(super) fn maybe_roll(
         &mut self,
         disk: &mut dyn Disk,
@@ -271,21 +209,20 @@ impl Log {
         batch: BatchSummary,
         now_ms: i64,
     ) -> Result<bool, DiskError> {
-        let active = self.segments.last_key_value().map(|(_, segment)| segment);
-        let roll = active.is_none_or(|active| {
+        let must_roll = match self.segments.last_key_value() {
             // Rolling an empty segment that already starts at this offset would only replace it with an equal one.
-            let is_empty_at_offset = active.size == 0 && active.base_offset == first_offset;
-            !is_empty_at_offset && active.should_roll(&self.config, self.segment_ms(active), batch, now_ms)
-        });
-
-        if roll {
+            Some((_, active)) if active.size == 0 && active.base_offset == first_offset => false,
+            Some((_, active)) => active.should_roll(&self.config, self.segment_ms(active), batch, now_ms),
+            None => true,
+        };
+        if must_roll {
             self.roll(disk, first_offset, now_ms)?;
         }
 
         if let Some(mut active) = self.segments.last_entry() {
             active.get_mut().modified_ms = now_ms;
         }
-        Ok(roll)
+        Ok(must_roll)
     }
 
     /// The age at which a segment is rolled, less a random jitter of up to `segment.jitter.ms`. The jitter is seeded
@@ -334,14 +271,16 @@ impl Log {
         self.files_to_flush(i64::MAX)
     }
 
-    /// Stops `flush.messages` and truncations from waiting for the disk. The owner must flush
-    /// [`Log::unflushed_files`] before it acknowledges an append that made [`Log::is_flush_due`] true, and between a
-    /// truncation and the next append.
+    /// Makes the owner responsible for two flushes, for which the log would otherwise block. The owner must flush
+    /// [`Log::unflushed_files`]:
+    ///
+    /// - before it acknowledges an append that made [`Log::is_flush_due`] true, and
+    /// - between a truncation and the next append.
     pub(crate) fn leave_flushes_to_owner(&mut self) {
         self.is_flushed_by_owner = true;
     }
 
-    /// Whether `flush.messages` records are unflushed.
+    /// Whether at least as many records are unflushed as the setting `flush.messages` allows.
     pub(crate) fn is_flush_due(&self) -> bool {
         self.log_end_offset - self.recovery_point >= self.config.flush_messages
     }
@@ -349,153 +288,6 @@ impl Log {
     /// Advances the recovery point, once the files that [`Log::files_to_flush`] returned for `up_to` are flushed.
     pub fn mark_flushed(&mut self, up_to: i64) {
         self.recovery_point = self.recovery_point.max(up_to.min(self.log_end_offset));
-    }
-
-    /// Advances the log start offset, for DeleteRecords or to follow the leader's. Returns false and does nothing if
-    /// `offset` is not above it, or is above the log end offset. [`Log::delete_segments_before_start`] removes the
-    /// segments.
-    pub fn increment_log_start_offset(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<bool, DiskError> {
-        if offset <= self.log_start_offset || offset > self.log_end_offset {
-            return Ok(false);
-        }
-        self.log_start_offset = offset;
-        self.leader_epochs.truncate_from_start(disk, offset)?;
-        Ok(true)
-    }
-
-    /// Removes the inactive segments that are entirely below the log start offset, as Kafka's next retention check
-    /// would. Does nothing during a cleaning pass.
-    pub fn delete_segments_before_start(&mut self, disk: &mut dyn Disk) -> Result<u32, DiskError> {
-        if self.cleaning.is_some() {
-            return Ok(0);
-        }
-
-        let bases: Vec<i64> = self.segments.keys().copied().collect();
-        let mut deleted = 0;
-        let start = self.log_start_offset;
-        // A segment ends where the next one starts.
-        for pair in bases.windows(2).take_while(|pair| pair[1] <= start) {
-            if deleted == 0 {
-                // If the next segment's name were lost in a power cut, the log would restart at offset 0.
-                disk.flush_directory_deferred(&self.directory)?;
-            }
-            self.remove_segment(disk, pair[0])?;
-            snapshot::remove(disk, &self.directory, pair[0])?;
-            deleted += 1;
-        }
-        Ok(deleted)
-    }
-
-    pub(super) fn remove_segment(&mut self, disk: &mut dyn Disk, base_offset: i64) -> Result<(), DiskError> {
-        let Some(segment) = self.segments.remove(&base_offset) else { return Ok(()) };
-        segment.discard(disk, &self.directory)
-    }
-
-    /// Removes all batches whose last offset is at or above `offset`. Returns false if there are none.
-    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<bool, LogError> {
-        if offset >= self.log_end_offset {
-            // A former leader may have an epoch without records at the log end offset. It is removed even though no
-            // batch is, because the new leader may have written these offsets in another epoch.
-            self.leader_epochs.truncate_from_end(disk, self.log_end_offset)?;
-            return Ok(false);
-        }
-        if self.segments.first_key_value().is_none_or(|(base, _)| *base > offset) {
-            self.truncate_fully_and_start_at(disk, offset, now_ms)?;
-            return Ok(true);
-        }
-
-        let later: Vec<i64> = self.segments.range(offset + 1..).map(|(base, _)| *base).collect();
-        self.cancel_cleaning(disk)?;
-        self.first_dirty_offset = self.first_dirty_offset.map(|dirty| dirty.min(offset));
-        // Newest first, so that a crash leaves no hole.
-        for base in later.into_iter().rev() {
-            self.remove_segment(disk, base)?;
-            snapshot::remove(disk, &self.directory, base)?;
-        }
-
-        if let Some(mut active) = self.segments.last_entry() {
-            active.get_mut().truncate_to(disk, offset, now_ms)?;
-            // The leader epochs are truncated below. A power cut must not then bring back the removed batches.
-            for file in active.get().files() {
-                disk.flush_deferred(file)?;
-            }
-        }
-
-        self.log_end_offset = offset;
-        self.recovery_point = self.recovery_point.min(offset);
-        self.log_start_offset = self.log_start_offset.min(offset);
-        self.leader_epochs.truncate_from_end(disk, offset)?;
-        debug_assert!(self.log_start_offset.max(self.recovery_point) <= self.log_end_offset);
-
-        self.rebuild_producers(disk, now_ms)?;
-        self.finish_truncation(disk)?;
-        Ok(true)
-    }
-
-    /// Waits until a truncation is durable, unless the owner flushes. If a power cut undid a truncation but kept a
-    /// later append, removed batches could follow the new ones.
-    fn finish_truncation(&self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        if self.is_flushed_by_owner { Ok(()) } else { disk.finish_deferred(&self.directory) }
-    }
-
-    /// Removes all data and restarts the log at `offset`.
-    pub fn truncate_fully_and_start_at(
-        &mut self,
-        disk: &mut dyn Disk,
-        offset: i64,
-        now_ms: i64,
-    ) -> Result<(), LogError> {
-        let bases: Vec<i64> = self.segments.keys().copied().collect();
-        self.cancel_cleaning(disk)?;
-        self.first_dirty_offset = self.first_dirty_offset.map(|dirty| dirty.min(offset));
-
-        for base in bases.into_iter().rev() {
-            self.remove_segment(disk, base)?;
-        }
-        for snapshot in snapshot::list(disk, &self.directory)? {
-            snapshot::remove(disk, &self.directory, snapshot)?;
-        }
-
-        let mut segment = Segment::create(disk, &self.directory, offset, &self.config, now_ms)?;
-        segment.become_active(disk)?;
-        disk.flush_directory_deferred(&self.directory)?;
-        self.segments.insert(offset, segment);
-
-        self.log_start_offset = offset;
-        self.log_end_offset = offset;
-        self.recovery_point = self.recovery_point.min(offset);
-        self.leader_epochs.clear(disk)?;
-
-        self.producers = ProducerStates::default();
-        self.producers.end_offset = offset;
-        self.producers.snapshot_offset = offset;
-        self.finish_truncation(disk).map_err(LogError::Disk)
-    }
-
-    /// Rebuilds the producer state at the log end offset from the newest snapshot and the batches after it.
-    fn rebuild_producers(&mut self, disk: &mut dyn Disk, now_ms: i64) -> Result<(), LogError> {
-        let start = self.log_start_offset;
-        let end = self.log_end_offset;
-        let expiration_ms = self.config.producer_id_expiration_ms;
-        self.producers
-            .truncate_and_reload(disk, &self.directory, start, end, now_ms, expiration_ms)?;
-
-        let from = self.floor_base_offset(self.producers.end_offset).unwrap_or(0);
-        for (_, segment) in self.segments.range(from..) {
-            let indexed = segment.offset_index.lookup(disk, self.producers.end_offset)?;
-            let mut scan = segment.scan_all(indexed.position);
-            while let Some(found) = scan.next_whole(disk)? {
-                if found.header().base_offset() >= self.producers.end_offset {
-                    let batch = scan.whole(disk, &found)?;
-                    self.producers.replay(&batch);
-                }
-            }
-        }
-
-        self.producers.end_offset = end;
-        self.producers
-            .take_snapshot(disk, &self.directory, Durability::Unflushed)?;
-        Ok(())
     }
 
     /// Copies from `original`, of which this log is a complete copy, the state that the batches do not contain: leader
@@ -508,7 +300,8 @@ impl Log {
         self.first_dirty_offset = original.first_dirty_offset.map(|_| self.log_start_offset);
 
         self.producers = original.producers.clone();
-        // This directory has no snapshot of that state yet. Without the reset, `take_snapshot` could skip the write.
+        // `take_snapshot` skips the write if `snapshot_offset` says that a snapshot exists. The copied value refers to
+        // the original's directory, so it is reset.
         self.producers.snapshot_offset = 0;
         self.producers
             .take_snapshot(disk, &self.directory, Durability::Flushed)?;
@@ -553,6 +346,7 @@ impl Log {
         }
     }
 
+    /// Writes batches to the active segment, and advances the log end offset.
     pub(super) fn append_bytes(
         &mut self,
         disk: &mut dyn Disk,

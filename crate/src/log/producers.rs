@@ -1,10 +1,13 @@
 //! The producer state of a partition: each producer's epoch and latest batches, used to detect duplicates
 //! (`ProducerStateManager`, `ProducerStateEntry`, `ProducerAppendInfo`).
+//!
+//! It also tracks transactions. A transaction is *open* from its first batch until its *marker*, the control batch that
+//! commits or aborts it. It is then *unreplicated* until the high watermark passes the marker.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::append::AppendError;
+use super::append_error::AppendError;
 use super::txn_index::AbortedTxn;
 use crate::node::earliest;
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -87,7 +90,7 @@ pub(crate) enum Origin {
 pub struct ProducerStates {
     producers: Arc<BTreeMap<i64, ProducerState>>,
     /// The first offsets of the open transactions.
-    ongoing: BTreeSet<i64>,
+    open_transactions: BTreeSet<i64>,
     /// First offset and marker offset of the transactions whose marker the high watermark has not passed.
     unreplicated: BTreeMap<i64, i64>,
     /// The state reflects the log up to this offset (`lastMapOffset`).
@@ -107,12 +110,12 @@ impl ProducerStates {
 
     /// The first offset of the oldest open transaction.
     pub fn first_undecided_offset(&self) -> Option<i64> {
-        self.ongoing.first().copied()
+        self.open_transactions.first().copied()
     }
 
     /// The first offset of the oldest transaction that is open, or whose marker is not replicated yet.
     pub(crate) fn first_unstable_offset(&self) -> Option<i64> {
-        earliest(&[self.ongoing.first(), self.unreplicated.keys().next()]).copied()
+        earliest(&[self.open_transactions.first(), self.unreplicated.keys().next()]).copied()
     }
 
     pub(crate) fn on_high_watermark(&mut self, high_watermark: i64) {
@@ -126,7 +129,7 @@ impl ProducerStates {
     }
 
     pub(super) fn insert(&mut self, producer_id: i64, state: ProducerState) {
-        self.ongoing.extend(state.current_txn_first_offset);
+        self.open_transactions.extend(state.current_txn_first_offset);
         Arc::make_mut(&mut self.producers).insert(producer_id, state);
     }
 
@@ -200,7 +203,7 @@ impl ProducerStates {
         if let Some(marker) = marker {
             state.coordinator_epoch = marker.coordinator_epoch;
             let txn_first_offset = state.current_txn_first_offset.take()?;
-            self.ongoing.remove(&txn_first_offset);
+            self.open_transactions.remove(&txn_first_offset);
             // The marker can still be truncated, so the transaction holds back the last stable offset until the high
             // watermark passes it (KIP-98).
             self.unreplicated.insert(txn_first_offset, last_offset);
@@ -226,7 +229,7 @@ impl ProducerStates {
 
         if batch.is_transactional() && state.current_txn_first_offset.is_none() {
             state.current_txn_first_offset = Some(first_offset);
-            self.ongoing.insert(first_offset);
+            self.open_transactions.insert(first_offset);
         }
         None
     }

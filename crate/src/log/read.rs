@@ -1,6 +1,7 @@
 //! Reading: slices of the files for fetches, and lookups by timestamp.
 
-use super::partition_log::{Log, LogError, OffsetMetadata};
+use super::error::LogError;
+use super::partition_log::{Log, OffsetMetadata};
 use super::segment::Segment;
 use crate::disk::{Disk, Slice};
 use crate::record::{NO_TIMESTAMP, RecordError};
@@ -156,9 +157,12 @@ impl Log {
 
 /// The first record with the largest timestamp in one segment.
 fn max_timestamp_record(disk: &dyn Disk, segment: &Segment) -> Result<Option<TimestampAndOffset>, ReadError> {
-    let find = |position, timestamp| first_record(disk, segment, position, timestamp, |found, _| found == timestamp);
+    let find = |position, timestamp| {
+        first_record(disk, segment, position, timestamp, |record_timestamp, _| record_timestamp == timestamp)
+    };
     let max = segment.max_timestamp_so_far;
-    if let Some(found) = find(segment.offset_index.lookup(disk, max.offset)?.position, max.timestamp)? {
+    let indexed = segment.offset_index.lookup(disk, max.offset)?;
+    if let Some(found) = find(indexed.position, max.timestamp)? {
         return Ok(Some(found));
     }
 
@@ -167,7 +171,7 @@ fn max_timestamp_record(disk: &dyn Disk, segment: &Segment) -> Result<Option<Tim
     let mut scan = segment.scan(0);
     let mut position = 0;
     let mut timestamp = NO_TIMESTAMP;
-    while let Some(found) = scan.next_whole(disk)? {
+    while let Some(found) = scan.next_or_error(disk)? {
         if found.header().has_records() && found.header().max_timestamp() > timestamp {
             position = found.position;
             timestamp = found.header().max_timestamp();
@@ -177,17 +181,17 @@ fn max_timestamp_record(disk: &dyn Disk, segment: &Segment) -> Result<Option<Tim
 }
 
 /// The first record at or after `position` for which `wanted(timestamp, offset)` is true. Skips batches whose largest
-/// timestamp is below `timestamp`.
+/// timestamp is below `timestamp_min`.
 fn first_record(
     disk: &dyn Disk,
     segment: &Segment,
     position: u64,
-    timestamp: i64,
+    timestamp_min: i64,
     wanted: impl Fn(i64, i64) -> bool,
 ) -> Result<Option<TimestampAndOffset>, ReadError> {
     let mut scan = segment.scan(position);
-    while let Some(found) = scan.next_whole(disk)? {
-        if found.header().max_timestamp() < timestamp {
+    while let Some(found) = scan.next_or_error(disk)? {
+        if found.header().max_timestamp() < timestamp_min {
             continue;
         }
 

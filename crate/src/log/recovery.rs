@@ -1,25 +1,29 @@
 //! Opens a log (`LogLoader`, `LogSegment.recover`). After a clean shutdown, it only looks up the start and end offsets.
-//! After a crash, it rereads the segments from the recovery point, rebuilds the indexes, leader epochs and producer
-//! state, and truncates a torn tail.
+//! After a crash, it rereads the segments from the *recovery point*, below which everything was flushed. It rebuilds
+//! their indexes, the leader epochs and the producer state, and truncates a *torn tail*: the bytes after a segment's
+//! last valid batch.
 //!
-//! Each step reads a bounded number of batches, so that the node can handle requests in between.
+//! After a crash the work is done in this order:
 //!
-//! After a crash the phases are:
+//! 1. [`Phase::ReplayProducers`] rebuilds the producer state up to the first segment that needs recovery, from a
+//!    snapshot and the batches after it.
+//! 2. [`Phase::RecoverSegment`] validates and reindexes that segment, and then each later one.
+//! 3. [`Recovery::finish_segments`] finds the log end offset, and prepares the last segment for appends.
+//! 4. [`Phase::ReplayProducers`] rebuilds the producer state up to the log end offset.
 //!
-//! 1. [`Phase::Producers`] rebuilds the producer state up to the first segment that needs recovery.
-//! 2. [`Phase::Segment`] validates and reindexes that segment, and then each later one.
-//! 3. [`Phase::Producers`] rebuilds the producer state up to the log end offset.
+//! After a clean shutdown, only 3 and 4 are needed, unless an index is damaged.
 //!
-//! After a clean shutdown, only the last phase runs, unless an index is damaged.
+//! Each call of [`Recovery::step`] reads a bounded number of batches, so that the node can handle requests in between.
 
 use super::checkpoint::CheckpointError;
 use super::cleaner::complete_swaps;
 use super::config::LogConfig;
 use super::epochs::LeaderEpochs;
+use super::error::LogError;
 use super::file_names::{
     INDEX_SUFFIX, LOG_SUFFIX, OFFSET_MAX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, offset_of, segment_file,
 };
-use super::partition_log::{Log, LogError};
+use super::partition_log::Log;
 use super::scan::{Next, Scan};
 use super::segment::{BatchSummary, Segment};
 use super::snapshot::{self, Durability};
@@ -67,24 +71,28 @@ pub struct Recovery {
 
 #[derive(Debug, Clone)]
 enum Phase {
-    /// Replaying batches up to `until` to rebuild only the producer state. `then` is the next phase.
-    Producers {
+    /// Replaying batches to rebuild only the producer state.
+    ReplayProducers {
+        /// The offset at which the replay stops.
         until: i64,
-        /// The base offset of the segment that is being read, and the scan of its batches.
-        scan: Option<(i64, Scan)>,
-        then: AfterProducers,
+        /// The scan of the segment that is being read, or `None` before the first one.
+        scan: Option<Scan>,
+        then: AfterReplay,
     },
     /// Validating and reindexing a segment.
-    Segment {
+    RecoverSegment {
         base_offset: i64,
         scan: Scan,
+        /// The offset after the last valid batch so far.
         next_offset: i64,
     },
     Done,
 }
 
+/// What follows [`Phase::ReplayProducers`].
 #[derive(Debug, Clone, Copy)]
-enum AfterProducers {
+enum AfterReplay {
+    /// Recovers the segment whose base offset the replay has reached.
     RecoverSegment,
     Finish,
 }
@@ -110,14 +118,14 @@ impl Recovery {
         let mut recovery = Recovery { log, options, loaded: Loaded::default(), has_gaps: false, phase: Phase::Done };
         match recovery.first_to_recover(disk)? {
             Some(base_offset) => {
-                // Recovering an earlier segment can remove the later ones. So each segment's first batch is read now,
-                // which fails if it has an old message format, and such a segment is never removed.
+                // Recovering a segment can remove the later ones, but a segment with an old message format must never
+                // be removed. Reading such a segment's first batch fails, which stops the recovery before it begins.
                 for (_, segment) in recovery.log.segments.range(base_offset..) {
                     segment.scan(0).next(disk)?;
                 }
-                recovery.reload_producers(disk, base_offset, AfterProducers::RecoverSegment)?;
+                recovery.start_replay(disk, base_offset, AfterReplay::RecoverSegment)?;
             }
-            None => recovery.load_end_offset(disk)?,
+            None => recovery.finish_segments(disk)?,
         }
         Ok(recovery)
     }
@@ -134,8 +142,8 @@ impl Recovery {
         let mut batches_left = batches_max.max(1);
         while batches_left > 0 {
             match &self.phase {
-                Phase::Producers { .. } => self.step_producers(disk, &mut batches_left)?,
-                Phase::Segment { .. } => self.step_segment(disk, &mut batches_left)?,
+                Phase::ReplayProducers { .. } => self.step_replay(disk, &mut batches_left)?,
+                Phase::RecoverSegment { .. } => self.step_segment(disk, &mut batches_left)?,
                 Phase::Done => {
                     let mut log = Box::new(self.log.clone());
                     // A cleaner checkpoint above the log end offset is stale.
@@ -182,43 +190,45 @@ impl Recovery {
     }
 
     /// Loads the newest producer snapshot up to `until`, and starts the phase that replays the batches after it.
-    fn reload_producers(&mut self, disk: &mut dyn Disk, until: i64, then: AfterProducers) -> Result<(), LogError> {
+    fn start_replay(&mut self, disk: &mut dyn Disk, until: i64, then: AfterReplay) -> Result<(), LogError> {
         let log = &mut self.log;
         let options = &self.options;
         let start = log.log_start_offset;
         let expiration_ms = log.config.producer_id_expiration_ms;
         log.producers
             .truncate_and_reload(disk, &log.directory, start, until, options.now_ms, expiration_ms)?;
-        self.phase = Phase::Producers { until, scan: None, then };
+        self.phase = Phase::ReplayProducers { until, scan: None, then };
         Ok(())
     }
 
     /// Replays up to `batches_left` batches into the producer state, and starts the next phase once none remain.
-    fn step_producers(&mut self, disk: &mut dyn Disk, batches_left: &mut u32) -> Result<(), LogError> {
-        let Phase::Producers { until, scan, then } = &mut self.phase else { return Ok(()) };
+    fn step_replay(&mut self, disk: &mut dyn Disk, batches_left: &mut u32) -> Result<(), LogError> {
+        let Phase::ReplayProducers { until, scan: current_scan, then } = &mut self.phase else { return Ok(()) };
         let until = *until;
         let then = *then;
 
+        // Each `break` means that no batch below `until` remains.
         while *batches_left > 0 {
-            let end_offset = self.log.producers.end_offset;
-            if scan.is_none() && end_offset < until {
-                *scan = self.log.scan_from(disk, end_offset)?;
+            let replayed_until = self.log.producers.end_offset;
+            if current_scan.is_none() && replayed_until < until {
+                *current_scan = self.log.scan_from(disk, replayed_until)?;
             }
-            let Some((base, batches)) = scan else { break };
+            let Some(scan) = current_scan else { break };
 
-            match batches.next(disk)? {
+            match scan.next(disk)? {
                 Next::Batch(found) if found.header().base_offset() >= until => break,
                 Next::Batch(found) => {
                     *batches_left -= 1;
-                    if found.header().last_offset() >= end_offset {
-                        let batch = batches.whole(disk, &found)?;
+                    // The scan starts at an index entry, so its first batches may already be in the snapshot.
+                    if found.header().last_offset() >= replayed_until {
+                        let batch = scan.whole(disk, &found)?;
                         self.log.producers.replay(&batch);
                     }
                 }
                 Next::End | Next::Bad(_) => {
-                    let next = self.log.segments.range(*base + 1..).next();
-                    *scan = next.map(|(base, segment)| (*base, segment.scan_all(0)));
-                    if scan.is_none() {
+                    let next_segment = self.log.segment_after(scan.segment_base_offset());
+                    *current_scan = next_segment.map(|segment| segment.scan_all(0));
+                    if current_scan.is_none() {
                         break;
                     }
                 }
@@ -232,8 +242,8 @@ impl Recovery {
 
         self.log.producers.end_offset = until;
         match then {
-            AfterProducers::RecoverSegment => self.start_segment(disk, until),
-            AfterProducers::Finish => {
+            AfterReplay::RecoverSegment => self.start_segment(disk, until),
+            AfterReplay::Finish => {
                 self.log
                     .producers
                     .take_snapshot(disk, &self.log.directory, Durability::Unflushed)?;
@@ -246,21 +256,19 @@ impl Recovery {
     fn start_segment(&mut self, disk: &mut dyn Disk, base_offset: i64) -> Result<(), LogError> {
         if let Some(segment) = self.log.segments.get_mut(&base_offset) {
             segment.start_recovery(disk)?;
-            self.phase = Phase::Segment { base_offset, scan: segment.scan_all(0), next_offset: base_offset };
+            self.phase = Phase::RecoverSegment { base_offset, scan: segment.scan_all(0), next_offset: base_offset };
         }
         Ok(())
     }
 
     /// Validates and indexes up to `batches_left` batches of the segment that is being recovered.
     fn step_segment(&mut self, disk: &mut dyn Disk, batches_left: &mut u32) -> Result<(), LogError> {
-        let Phase::Segment { base_offset, scan, next_offset } = &mut self.phase else { return Ok(()) };
+        let Phase::RecoverSegment { base_offset, scan, next_offset } = &mut self.phase else { return Ok(()) };
         let base_offset = *base_offset;
-        let next_segment = self
+        let next_segment_base = self
             .log
-            .segments
-            .range(base_offset + 1..)
-            .next()
-            .map_or(i64::MAX, |(base, _)| *base);
+            .segment_after(base_offset)
+            .map_or(i64::MAX, |next| next.base_offset);
 
         while *batches_left > 0 {
             let position = scan.position();
@@ -283,10 +291,10 @@ impl Recovery {
             }
             // The batch overlaps the next segment. A crash cannot cause that, and either segment may be the wrong one,
             // so this is an error and nothing is truncated.
-            if batch.last_offset() >= next_segment {
+            if batch.last_offset() >= next_segment_base {
                 let expected = "a base offset after the last batch of the previous segment. Move one of the two \
                                 segments away, or restore the partition from another replica or a backup";
-                return Err(misnamed(&self.log.directory, next_segment, expected));
+                return Err(misnamed(&self.log.directory, next_segment_base, expected));
             }
 
             self.has_gaps |= batch.base_offset() > *next_offset;
@@ -308,54 +316,69 @@ impl Recovery {
         Ok(())
     }
 
-    /// Finishes a segment that is valid up to `valid_bytes`. Any bytes after that are truncated, and all later segments
-    /// are then removed.
+    /// Finishes a segment that is valid up to `valid_bytes`, and truncates any bytes after that. Recovery continues
+    /// with the next segment if the log is intact up to it. Otherwise the log ends here, and all later segments are
+    /// removed.
     fn end_segment(&mut self, disk: &mut dyn Disk, base_offset: i64, valid_bytes: u64) -> Result<(), LogError> {
-        let log = &mut self.log;
-        let Some(segment) = log.segments.get(&base_offset) else { return Ok(()) };
+        let Some(segment) = self.log.segments.get(&base_offset) else { return Ok(()) };
         let is_torn = valid_bytes < segment.size;
-        let later: Vec<i64> = log.segments.range(base_offset + 1..).map(|(base, _)| *base).collect();
-
-        // A power cut may drop whole batches from the end of an unflushed segment while the next segment survives. The
-        // next segment is therefore kept only if it starts at or before `contiguous_until`. That check is off where a
-        // gap is legitimate: in a compacted log, and after a clean shutdown.
-        let is_compacted = log.config.compact || log.first_dirty_offset.is_some() || self.has_gaps;
-        let may_have_gaps = self.options.clean_shutdown || is_compacted;
-        let contiguous_until = match self.phase {
-            Phase::Segment { next_offset, .. } if !may_have_gaps => {
-                next_offset.max(self.options.recovery_point).max(log.log_start_offset)
-            }
-            _ => i64::MAX,
-        };
-        // The segment to recover next, if the log continues intact after this one.
-        let next = match later.first() {
-            Some(&next) if !is_torn && next <= contiguous_until => Some(next),
+        let next_to_recover = match self.log.segment_after(base_offset) {
+            Some(next) if !is_torn && !self.has_lost_batches_before(next.base_offset) => Some(next.base_offset),
             _ => None,
         };
-        if next.is_none() {
-            // The later segments are removed before the torn tail is truncated. If the process crashes in between, the
-            // tail is what tells the next recovery to remove them.
-            for base in later.into_iter().rev() {
-                self.loaded.truncated_bytes += log.segments.get(&base).map_or(0, |segment| segment.size);
-                log.remove_segment(disk, base)?;
-                disk.finish_deferred(&log.directory)?;
-            }
-        }
 
+        // The later segments are removed before the torn tail is truncated. If the process crashes in between, the tail
+        // is what tells the next recovery to remove them.
+        if next_to_recover.is_none() {
+            self.remove_segments_after(disk, base_offset)?;
+        }
+        let log = &mut self.log;
         if let Some(segment) = log.segments.get_mut(&base_offset) {
             self.loaded.truncated_bytes += segment.finish_recovery(disk, valid_bytes)?;
         }
 
-        // With this snapshot the next segment's recovery, and the next start, need not read this one again.
+        // With this snapshot, a later start need not replay this segment for the producer state.
         log.producers
             .take_snapshot(disk, &log.directory, Durability::Unflushed)?;
-        let Some(next) = next else { return self.load_end_offset(disk) };
-        log.producers.end_offset = next;
-        self.start_segment(disk, next)
+
+        let Some(next_base) = next_to_recover else { return self.finish_segments(disk) };
+        log.producers.end_offset = next_base;
+        self.start_segment(disk, next_base)
     }
 
-    /// Called once all segments are valid: finds the log end offset and starts the final rebuild of the producer state.
-    fn load_end_offset(&mut self, disk: &mut dyn Disk) -> Result<(), LogError> {
+    /// Whether batches are missing between the segment that was just read and the one that starts at `next_base`. A
+    /// power cut may drop whole batches from the end of an unflushed segment, while the next segment survives.
+    fn has_lost_batches_before(&self, next_base: i64) -> bool {
+        let Phase::RecoverSegment { next_offset, .. } = self.phase else { return false };
+
+        // A gap is no sign of a loss in a compacted log, or after a clean shutdown.
+        let is_compacted = self.log.config.compact || self.log.first_dirty_offset.is_some() || self.has_gaps;
+        if is_compacted || self.options.clean_shutdown {
+            return false;
+        }
+
+        // Offsets below the recovery point were flushed, and those below the log start offset are deleted anyway.
+        let accounted_until = next_offset
+            .max(self.options.recovery_point)
+            .max(self.log.log_start_offset);
+        next_base > accounted_until
+    }
+
+    /// Removes the segments after the one at `base_offset`, the newest first, and waits for each removal.
+    fn remove_segments_after(&mut self, disk: &mut dyn Disk, base_offset: i64) -> Result<(), LogError> {
+        let log = &mut self.log;
+        let later: Vec<i64> = log.segments.range(base_offset + 1..).map(|(base, _)| *base).collect();
+        for base in later.into_iter().rev() {
+            self.loaded.truncated_bytes += log.segments.get(&base).map_or(0, |segment| segment.size);
+            log.remove_segment(disk, base)?;
+            disk.finish_deferred(&log.directory)?;
+        }
+        Ok(())
+    }
+
+    /// Called once all segments are valid. Finds the log end offset, makes the log's other state agree with it, and
+    /// starts the final replay of the producer state.
+    fn finish_segments(&mut self, disk: &mut dyn Disk) -> Result<(), LogError> {
         let log = &mut self.log;
         let options = &self.options;
         if let Some(mut last) = log.segments.last_entry() {
@@ -365,25 +388,7 @@ impl Recovery {
         for segment in log.segments.values_mut() {
             segment.load_timestamps(disk)?;
         }
-
-        if log.log_end_offset < log.log_start_offset {
-            // All remaining records are below the checkpointed log start offset, so the log restarts there.
-            let bases: Vec<i64> = log.segments.keys().copied().collect();
-            for base in bases {
-                log.remove_segment(disk, base)?;
-            }
-            log.leader_epochs.clear(disk)?;
-        }
-        if log.segments.is_empty() {
-            let start = log.log_start_offset;
-            let segment = Segment::create(disk, &log.directory, start, &log.config, options.now_ms)?;
-            log.segments.insert(start, segment);
-            log.log_end_offset = start;
-        }
-
-        if let Some(mut active) = log.segments.last_entry() {
-            active.get_mut().become_active(disk)?;
-        }
+        log.prepare_active_segment(disk, options.now_ms)?;
 
         let end = log.log_end_offset;
         // Only a flush moves the recovery point, except that a clean stop has flushed everything.
@@ -396,27 +401,58 @@ impl Recovery {
         let bases: Vec<i64> = log.segments.keys().copied().collect();
         debug_assert!(log.log_start_offset <= end && log.recovery_point <= end);
         snapshot::remove_stray(disk, &log.directory, &bases)?;
-        self.reload_producers(disk, end, AfterProducers::Finish)
+        self.start_replay(disk, end, AfterReplay::Finish)
     }
 }
 
 impl Log {
+    /// Prepares the last segment for appends. A log that has no segment, or that ends below its log start offset,
+    /// restarts at the log start offset with an empty segment.
+    fn prepare_active_segment(&mut self, disk: &mut dyn Disk, now_ms: i64) -> Result<(), LogError> {
+        if self.log_end_offset < self.log_start_offset {
+            let bases: Vec<i64> = self.segments.keys().copied().collect();
+            for base in bases {
+                self.remove_segment(disk, base)?;
+            }
+            self.leader_epochs.clear(disk)?;
+        }
+        if self.segments.is_empty() {
+            let start = self.log_start_offset;
+            let segment = Segment::create(disk, &self.directory, start, &self.config, now_ms)?;
+            self.segments.insert(start, segment);
+            self.log_end_offset = start;
+        }
+
+        if let Some(mut active) = self.segments.last_entry() {
+            active.get_mut().become_active(disk)?;
+        }
+        Ok(())
+    }
+
+    fn segment_after(&self, base_offset: i64) -> Option<&Segment> {
+        self.segments
+            .range(base_offset + 1..)
+            .next()
+            .map(|(_, segment)| segment)
+    }
+
     /// A scan from the index entry for `offset`, or from the first segment if `offset` is below it.
-    fn scan_from(&self, disk: &dyn Disk, offset: i64) -> Result<Option<(i64, Scan)>, LogError> {
+    fn scan_from(&self, disk: &dyn Disk, offset: i64) -> Result<Option<Scan>, LogError> {
         let containing = self
             .segments
             .range(..=offset)
             .next_back()
             .or_else(|| self.segments.first_key_value());
-        let Some((base, segment)) = containing else { return Ok(None) };
+        let Some((_, segment)) = containing else { return Ok(None) };
         let indexed = segment.offset_index.lookup(disk, offset)?;
-        Ok(Some((*base, segment.scan_all(indexed.position))))
+        Ok(Some(segment.scan_all(indexed.position)))
     }
 }
 
 /// The error for a segment whose base offset cannot be right.
 fn misnamed(directory: &str, base_offset: i64, expected: &'static str) -> LogError {
     let path = segment_file(directory, base_offset, LOG_SUFFIX);
+    // Line 0 stands for the file's name.
     LogError::Checkpoint(CheckpointError::Malformed { path, line: 0, expected })
 }
 

@@ -2,8 +2,9 @@
 
 use bytes::Bytes;
 
+use super::error::LogError;
 use super::file_names::OFFSET_MAX;
-use super::partition_log::{Log, LogError};
+use super::partition_log::Log;
 use super::segment::{AppendedBytes, BatchSummary};
 use crate::disk::{Disk, DiskError};
 use crate::record::{Batch, Batches, NO_TIMESTAMP};
@@ -113,6 +114,8 @@ impl Log {
     }
 }
 
+/// The complete batches at the start of `records`, up to the first one of an epoch after `leader_epoch`. Fails if one
+/// of them is corrupt or out of order.
 fn checked_batches(records: &Bytes, leader_epoch: i32) -> Result<Vec<Batch<Bytes>>, ReplicationError> {
     let mut batches: Vec<Batch<Bytes>> = Vec::new();
     for batch in Batches::new(records.clone()) {

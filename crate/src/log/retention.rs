@@ -70,6 +70,7 @@ impl Log {
         std::mem::take(&mut self.deleted_files)
     }
 
+    /// Selects the segments that [`Log::apply_retention`] deletes, or returns `None` if there are none.
     fn expired_segments(&self, high_watermark: i64, now_ms: i64, segments_max: usize) -> Option<DeletedSegments> {
         // `is_expired` receives a segment, and the bytes that would be deleted up to and including it.
         let select = |reason, is_expired: &dyn Fn(&Segment, u64) -> bool| {
@@ -102,15 +103,17 @@ impl Log {
             .is_some_and(|(next, _)| *next <= self.log_start_offset)
     }
 
-    /// The oldest segments, as far as they end at or below the high watermark. An empty active segment is not among
-    /// them.
+    /// The segments that retention may delete, oldest first: those that end at or below the high watermark, except an
+    /// empty active segment. There are none during a pass of compaction, which reads the segments that it will replace.
     fn deletable_segments(&self, high_watermark: i64) -> impl Iterator<Item = &Segment> {
-        // Nothing may be deleted during a cleaning pass, which reads the segments that it will replace.
         let is_cleaning = self.cleaning.is_some();
         let ends = self.segment_base_offsets().skip(1).chain([self.log_end_offset]);
         let segments = self.segments.values().zip(ends);
         segments
-            .take_while(move |(segment, end)| !is_cleaning && segment.base_offset < *end && *end <= high_watermark)
+            .take_while(move |(segment, end)| {
+                let has_offsets = segment.base_offset < *end;
+                !is_cleaning && has_offsets && *end <= high_watermark
+            })
             .map(|(segment, _)| segment)
     }
 
@@ -143,7 +146,8 @@ impl Log {
     }
 
     pub(super) fn retire_file(&mut self, disk: &mut dyn Disk, base_offset: i64, suffix: &str) -> Result<(), DiskError> {
-        // If a power cut brings back the other files without the log, the next start removes them.
+        // The renaming is not durable at once. If a power cut brings back an index without its `.log` file, the next
+        // start removes the index.
         if let Some(deleted) = mark_deleted(disk, &segment_file(&self.directory, base_offset, suffix))? {
             self.deleted_files.push(deleted);
         }

@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 
+use super::error::LogError;
 use super::file_names::OFFSET_MAX;
-use super::partition_log::LogError;
 use crate::disk::{Disk, FileId};
 use crate::record::{Batch, BatchError, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD, is_legacy_message};
 
@@ -29,7 +29,7 @@ const CONTROL_FLAG: u8 = 0x20;
 #[derive(Debug, Clone)]
 pub(super) struct Scan {
     file: FileId,
-    /// The segment's base offset, for errors.
+    /// The base offset of the segment that is scanned.
     base_offset: i64,
     position: u64,
     end: u64,
@@ -61,6 +61,10 @@ pub(super) enum Next {
 impl Scan {
     pub fn new(file: FileId, base_offset: i64, position: u64, end: u64, window_bytes: u64) -> Scan {
         Scan { file, base_offset, position, end, window_bytes, window: Bytes::new(), window_start: position }
+    }
+
+    pub fn segment_base_offset(&self) -> i64 {
+        self.base_offset
     }
 
     pub fn position(&self) -> u64 {
@@ -116,7 +120,7 @@ impl Scan {
     }
 
     /// Like [`Scan::next`], but an invalid header is an error.
-    pub fn next_whole(&mut self, disk: &dyn Disk) -> Result<Option<Found>, LogError> {
+    pub fn next_or_error(&mut self, disk: &dyn Disk) -> Result<Option<Found>, LogError> {
         match self.next(disk)? {
             Next::Batch(found) => Ok(Some(found)),
             Next::End => Ok(None),

@@ -1,14 +1,21 @@
-//! One segment: a log file and its indexes (LogSegment).
+//! One segment: a `.log` file of batches, and its indexes by offset, by time and of aborted transactions (LogSegment).
+//!
+//! The log's last segment is *active*: it is appended to, and its offset and time indexes are preallocated. When the
+//! log *rolls* a new segment, the previous one becomes inactive, and those indexes are trimmed.
+//!
+//! A *position* is a number of bytes from the start of the `.log` file. A *stage* is the extra suffix that the files
+//! have during compaction, `.cleaned` or `.swap`.
 
 use bytes::Bytes;
 
 use super::config::LogConfig;
 use super::directory::discard_file;
+use super::error::LogError;
 use super::file_names::{
-    CLEANED_SUFFIX, INDEX_SUFFIX, LOG_SUFFIX, SEGMENT_SUFFIXES, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, segment_file,
+    CLEANED_SUFFIX, INDEX_SUFFIX, LOG_SUFFIX, NO_STAGE, SEGMENT_SUFFIXES, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX,
+    segment_file,
 };
 use super::index::{OffsetIndex, TimeIndex, TimestampOffset};
-use super::partition_log::LogError;
 use super::recent_batches::{BatchLocation, RecentBatches};
 use super::scan::{Found, HEADERS_WINDOW_BYTES, Next, RECOVERY_WINDOW_BYTES, Scan};
 use super::txn_index::TxnIndex;
@@ -18,6 +25,7 @@ use crate::record::{Batch, NO_TIMESTAMP, RECORD_BATCH_OVERHEAD};
 #[derive(Debug, Clone)]
 pub(super) struct Segment {
     pub base_offset: i64,
+    /// The `.log` file.
     pub log: FileId,
     /// The size of all complete batches, in bytes.
     pub size: u64,
@@ -27,6 +35,7 @@ pub(super) struct Segment {
     pub offset_index: OffsetIndex,
     pub time_index: TimeIndex,
     pub txn_index: TxnIndex,
+    /// The locations of the latest batches, which spare [`Segment::find`] a scan.
     recent: RecentBatches,
     /// The largest timestamp, and the last offset of the batch that contains it.
     pub max_timestamp_so_far: TimestampOffset,
@@ -72,7 +81,7 @@ impl Segment {
         config: &LogConfig,
         now_ms: i64,
     ) -> Result<Segment, DiskError> {
-        Segment::remove_files(disk, directory, base_offset, "")?;
+        Segment::remove_files(disk, directory, base_offset, NO_STAGE)?;
         Segment::create_new(disk, directory, base_offset, config, now_ms)
     }
 
@@ -85,7 +94,7 @@ impl Segment {
         now_ms: i64,
     ) -> Result<Segment, DiskError> {
         let log = disk.open(&segment_file(directory, base_offset, LOG_SUFFIX), true)?;
-        Ok(Segment::new(directory, base_offset, "", config, log, now_ms))
+        Ok(Segment::new(directory, base_offset, NO_STAGE, config, log, now_ms))
     }
 
     /// An empty segment whose files end in `.cleaned`.
@@ -97,7 +106,9 @@ impl Segment {
     ) -> Result<Segment, DiskError> {
         Segment::remove_files(disk, directory, base_offset, CLEANED_SUFFIX)?;
         let log = disk.open(&(segment_file(directory, base_offset, LOG_SUFFIX) + CLEANED_SUFFIX), true)?;
-        Ok(Segment::new(directory, base_offset, CLEANED_SUFFIX, config, log, 0))
+        // The times do not matter: when the copy replaces the original segments, it is loaded anew.
+        let now_ms = 0;
+        Ok(Segment::new(directory, base_offset, CLEANED_SUFFIX, config, log, now_ms))
     }
 
     /// Opens an existing segment without validating its indexes. [`Segment::start_recovery`] rebuilds them.
@@ -109,7 +120,7 @@ impl Segment {
         now_ms: i64,
     ) -> Result<Segment, LogError> {
         let log = disk.open(&segment_file(directory, base_offset, LOG_SUFFIX), false)?;
-        let mut segment = Segment::new(directory, base_offset, "", config, log, now_ms);
+        let mut segment = Segment::new(directory, base_offset, NO_STAGE, config, log, now_ms);
         segment.size = disk.len(log)?;
         segment.offset_index.load(disk)?;
         segment.time_index.load(disk)?;
@@ -162,13 +173,14 @@ impl Segment {
     pub fn load_timestamps(&mut self, disk: &dyn Disk) -> Result<(), LogError> {
         self.first_batch_timestamp = self
             .scan(0)
-            .next_whole(disk)?
+            .next_or_error(disk)?
             .map(|found| found.header().max_timestamp());
 
+        // The time index has the largest timestamp up to its last entry. A later batch may have a larger one.
         self.max_timestamp_so_far = self.time_index.last();
         let indexed = self.offset_index.lookup(disk, self.max_timestamp_so_far.offset)?;
         let mut scan = self.scan(indexed.position);
-        while let Some(found) = scan.next_whole(disk)? {
+        while let Some(found) = scan.next_or_error(disk)? {
             self.update_max_timestamp(found.header().max_timestamp(), found.header().last_offset());
         }
         Ok(())
@@ -176,7 +188,8 @@ impl Segment {
 
     /// Sets the size to the end of the last complete batch, and returns the next offset.
     pub fn load_end(&mut self, disk: &dyn Disk) -> Result<i64, LogError> {
-        let mut scan = self.scan(self.offset_index.lookup(disk, i64::MAX)?.position);
+        let last_indexed = self.offset_index.lookup(disk, i64::MAX)?;
+        let mut scan = self.scan(last_indexed.position);
         let mut next_offset = self.base_offset;
         loop {
             match scan.next(disk)? {
@@ -338,14 +351,14 @@ impl Segment {
             // A wrong index entry must not hide batches, so the whole segment is scanned.
             _ => {
                 scan = self.scan(0);
-                scan.next_whole(disk)?
+                scan.next_or_error(disk)?
             }
         };
 
         while let Some(found) = &next
             && found.header().last_offset() < offset
         {
-            next = scan.next_whole(disk)?;
+            next = scan.next_or_error(disk)?;
         }
         Ok(next.map(|Found { position, size, .. }| BatchLocation { position, size }))
     }
@@ -390,7 +403,7 @@ impl Segment {
             .try_for_each(|suffix| discard_file(disk, &segment_file(directory, self.base_offset, suffix)))
     }
 
-    /// Removes the files of the segment with this base offset. `stage` is empty, `.cleaned` or `.swap`.
+    /// Removes the files of the segment with this base offset that are at `stage`.
     pub fn remove_files(disk: &mut dyn Disk, directory: &str, base_offset: i64, stage: &str) -> Result<(), DiskError> {
         for suffix in SEGMENT_SUFFIXES {
             disk.remove(&(segment_file(directory, base_offset, suffix) + stage))?;
@@ -399,4 +412,5 @@ impl Segment {
     }
 }
 
+// A scan's read-ahead must hold at least one batch header.
 const _: () = assert!(HEADERS_WINDOW_BYTES >= RECORD_BATCH_OVERHEAD as u64);

@@ -38,17 +38,17 @@ pub(super) fn remove(disk: &mut dyn Disk, directory: &str, offset: i64) -> Resul
     discard_file(disk, &segment_file(directory, offset, SNAPSHOT_SUFFIX))
 }
 
-/// Removes snapshots that are not at a segment's base offset, except the newest of them if it is above the last
-/// segment's base offset (`removeStraySnapshots`).
+/// Removes the stray snapshots, which are those that are not at a segment's base offset (`removeStraySnapshots`). The
+/// newest one is kept if it lies in the last segment, because a clean shutdown writes its snapshot there.
 pub(super) fn remove_stray(disk: &mut dyn Disk, directory: &str, segment_bases: &[i64]) -> Result<(), DiskError> {
-    let strays = list(disk, directory)?;
-    let strays: Vec<i64> = strays
-        .into_iter()
-        .filter(|offset| !segment_bases.contains(offset))
-        .collect();
+    let mut strays = list(disk, directory)?;
+    strays.retain(|offset| !segment_bases.contains(offset));
+
     for (i, &offset) in strays.iter().enumerate() {
-        let newest = i + 1 == strays.len();
-        if !newest || segment_bases.last().is_some_and(|last| offset < *last) {
+        let is_newest = i + 1 == strays.len();
+        let is_in_last_segment = segment_bases.last().is_none_or(|last_base| offset >= *last_base);
+        let is_kept = is_newest && is_in_last_segment;
+        if !is_kept {
             remove(disk, directory, offset)?;
         }
     }

@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 
-use super::append::{AppendError, InvalidRecord};
+use super::append_error::{AppendError, InvalidRecord};
 use super::partition_log::Log;
 use crate::record::{
     Batch, BatchBuilder, Codec, Compression, CompressionRatio, CompressionType, NO_TIMESTAMP, ProducerIdentity, Record,
@@ -17,7 +17,13 @@ const INVALID_RECORDS_MAX: usize = 100_000;
 pub(super) struct Validated {
     pub max_timestamp: i64,
     /// The recompressed batch, to append instead of the original.
-    pub rebuilt: Option<Batch<Bytes>>,
+    pub recompressed: Option<Batch<Bytes>>,
+}
+
+/// Why one record is invalid.
+struct RecordProblem {
+    message: String,
+    is_timestamp_error: bool,
 }
 
 impl Log {
@@ -46,7 +52,7 @@ impl Log {
 
         for (batch_index, record) in (0..).zip(batch.records_in(&decompressed)) {
             let record = record.map_err(|error| self.malformed(error))?;
-            if let Some((message, is_timestamp_error)) = self.check_record(batch, &record, now_ms) {
+            if let Some(RecordProblem { message, is_timestamp_error }) = self.check_record(batch, &record, now_ms) {
                 has_timestamp_error |= is_timestamp_error;
                 invalid.push(InvalidRecord { batch_index, message });
                 if invalid.len() == INVALID_RECORDS_MAX {
@@ -66,16 +72,18 @@ impl Log {
             return Err(AppendError::InvalidRecords { records: invalid, timestamp: has_timestamp_error });
         }
 
-        // Wrong record offsets are an error only in a compressed batch that keeps its codec: Kafka skips the keys and
-        // values of such a batch, and so cannot rebuild it. A recompressed batch gets new offsets, and Kafka does not
-        // check the offsets of uncompressed records.
+        // Record offsets that do not count up from 0 are handled as in Kafka:
+        // - In an uncompressed batch, they are not checked.
+        // - In a batch that changes its codec, they are replaced.
+        // - In a compressed batch that keeps its codec, they are an error. Kafka skips the keys and values when it
+        //   reads such a batch, and so cannot rebuild it.
         if keeps_codec && source_codec.is_some() && has_wrong_offsets {
             return Err(AppendError::InnerOffsets { topic_partition: self.name().to_owned() });
         }
-        let rebuilt = builder
+        let recompressed = builder
             .map(|builder| self.build_recompressed(batch, builder))
             .transpose()?;
-        Ok(Validated { max_timestamp, rebuilt })
+        Ok(Validated { max_timestamp, recompressed })
     }
 
     fn build_recompressed(&self, batch: &Batch<Bytes>, builder: BatchBuilder) -> Result<Batch<Bytes>, AppendError> {
@@ -94,6 +102,7 @@ impl Log {
         Batch::new(bytes).map_err(|_| AppendError::RebuiltTooLarge { topic_partition: topic_partition(), size, max })
     }
 
+    /// The error for records that cannot be decompressed or parsed. `RecordError::Packed` is a failure to decompress.
     fn malformed(&self, error: RecordError) -> AppendError {
         let topic_partition = self.name().to_owned();
         match error {
@@ -112,14 +121,14 @@ impl Log {
         }
     }
 
-    /// The error message for an invalid record, and whether the error is about its timestamp.
-    fn check_record(&self, batch: &Batch<Bytes>, record: &Record<'_>, now_ms: i64) -> Option<(String, bool)> {
+    /// Returns what is wrong with the record, or `None` if it is valid.
+    fn check_record(&self, batch: &Batch<Bytes>, record: &Record<'_>, now_ms: i64) -> Option<RecordProblem> {
         if self.config.compact && record.key.is_none() {
             let text = "Compacted topic cannot accept message without key in topic partition";
-            return Some((format!("{text} {}", self.name()), false));
+            return Some(RecordProblem { message: format!("{text} {}", self.name()), is_timestamp_error: false });
         }
-        self.check_timestamp(batch, record, now_ms)
-            .map(|message| (message, true))
+        let message = self.check_timestamp(batch, record, now_ms)?;
+        Some(RecordProblem { message, is_timestamp_error: true })
     }
 
     /// The error message for a record whose timestamp is invalid. Like Kafka, a CreateTime topic accepts a batch that

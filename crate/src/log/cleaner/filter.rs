@@ -11,7 +11,8 @@ use crate::log::{AbortedTxn, ProducerStates};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{Batch, Record};
 
-/// The transactions at a reader's position (`CleanedTransactionMetadata`).
+/// The state of transactions at the position that the cleaner has read to (`CleanedTransactionMetadata`). A marker is
+/// the control batch that commits or aborts a transaction.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Transactions {
     /// The aborted transactions that overlap the current segment, by producer id and marker offset.
@@ -50,22 +51,28 @@ impl Transactions {
 
     /// Advances over a batch. Returns true if it is obsolete: aborted data, or the marker of a transaction whose
     /// batches an earlier pass has all removed.
-    pub fn read(&mut self, batch: &Batch<Bytes>) -> bool {
+    pub fn advance_over(&mut self, batch: &Batch<Bytes>) -> bool {
         if !batch.is_transactional() {
             return false;
         }
 
         if batch.is_control_batch() {
+            // An earlier pass has already removed the marker's record, and kept only its batch.
+            if batch.record_count() == 0 {
+                return true;
+            }
             // A marker ends its producer's transaction, so the producer leaves `with_batches`.
-            let is_emptied = batch.record_count() == 0;
-            return is_emptied || !self.with_batches.remove(&batch.producer_id());
+            let had_batches = self.with_batches.remove(&batch.producer_id());
+            return !had_batches;
         }
         self.with_batches.insert(batch.producer_id());
         self.is_aborted(batch)
     }
 }
 
+/// What a pass needs to know to filter a batch.
 pub(super) struct BatchFilter<'a> {
+    /// The latest offset of each key in the dirty range, which is the part of the log that is not compacted yet.
     pub map: &'a OffsetMap,
     /// Records from this offset on are not in the map, and are retained.
     pub map_end_offset: i64,
@@ -77,7 +84,7 @@ pub(super) struct BatchFilter<'a> {
 }
 
 impl BatchFilter<'_> {
-    /// Appends what remains of a batch to `out`. `is_obsolete` is from [`Transactions::read`].
+    /// Appends what remains of a batch to `out`. `is_obsolete` is from [`Transactions::advance_over`].
     pub fn apply(&self, batch: &Batch<Bytes>, is_obsolete: bool, mut records: Vec<Record<'_>>, out: &mut Vec<u8>) {
         let count = records.len();
         let horizon = batch.delete_horizon_ms();
@@ -127,6 +134,7 @@ impl BatchFilter<'_> {
             .get(batch.producer_id())
             .is_some_and(|producer| match producer.batches.back() {
                 Some(last) => batch.last_offset() == last.last_offset,
+                // The producer has written no data in its current epoch, so only a marker records that epoch.
                 None => batch.is_control_batch() && batch.producer_epoch() == producer.producer_epoch,
             })
     }

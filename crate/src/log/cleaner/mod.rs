@@ -1,8 +1,17 @@
-//! Compaction (`Cleaner`). A pass first maps each key of the dirty range to its latest offset. It then copies the log
-//! from its start without the superseded records, one group of segments at a time, and swaps each copy in.
+//! Compaction (`Cleaner`), which removes each record whose key has a later record.
 //!
-//! A pass runs in slices, between which the log is appended to and read. It holds the offset map, one slice of output
-//! and the aborted transactions of one segment in memory.
+//! One run of compaction is a *pass*. It covers a *dirty range*: whole segments that are not compacted yet. A pass
+//! first maps each key of the dirty range to its latest offset. It then copies the log from its start without the
+//! superseded records, one *group* at a time. A group is a run of segments that fit into one, and its copy replaces it.
+//!
+//! ```text
+//! FlushDirtyRange -> BuildMap -> StartGroup -> Copy -> Swap
+//!                                    ^------------------'      until no group is left
+//! ```
+//!
+//! A pass runs in *slices*, between which the log is appended to and read. The *budget* of a slice is about the number
+//! of records that it may read. A pass holds the offset map, one slice of output and the aborted transactions of one
+//! segment in memory.
 
 mod filter;
 mod offset_map;
@@ -13,8 +22,9 @@ use bytes::Bytes;
 
 use self::filter::{BatchFilter, Transactions};
 use self::offset_map::OffsetMap;
+use super::error::LogError;
 use super::file_names::CLEANED_SUFFIX;
-use super::partition_log::{Log, LogError};
+use super::partition_log::Log;
 use super::scan::{Next, Scan};
 use super::segment::{AppendedBytes, BatchSummary, Segment};
 use crate::disk::{Disk, DiskError, FileId};
@@ -23,7 +33,7 @@ use crate::record::{Batch, Batches, Record};
 pub use selection::DirtyRange;
 pub(super) use swap::complete_swaps;
 
-/// Reading this many bytes counts as one record against the size of a slice.
+/// Reading this many bytes counts as one record against the budget of a slice.
 const BYTES_PER_RECORD: u64 = 128;
 
 /// What to do after a slice of a cleaning pass.
@@ -43,7 +53,8 @@ pub enum CleaningStep {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CleaningStats {
-    /// Below this offset the log has at most one record per key.
+    /// Below this offset the log has at most one record per key. It is the first offset that the offset map does not
+    /// cover.
     pub end_offset: i64,
     pub records_before: u64,
     pub records_after: u64,
@@ -81,12 +92,20 @@ enum Phase {
 /// Reads the batches of the segments whose base offsets are in `next_base..end`.
 #[derive(Debug, Clone, Default)]
 struct Reader {
+    /// The base offset of the segment after the one that is being read.
     next_base: i64,
     /// The base offset at which reading stops.
     end: i64,
-    /// The base offset of the current segment, and the scan of its batches.
-    scan: Option<(i64, Scan)>,
+    /// The scan of the segment that is being read. It is `None` between two segments.
+    scan: Option<Scan>,
     transactions: Transactions,
+}
+
+/// Whether a phase has finished its work within one slice.
+#[derive(PartialEq)]
+enum PhaseProgress {
+    Complete,
+    BudgetUsedUp,
 }
 
 impl Reader {
@@ -94,8 +113,8 @@ impl Reader {
     /// one for each record, and one for every [`BYTES_PER_RECORD`] bytes.
     fn next(&mut self, disk: &dyn Disk, log: &Log, budget: &mut u64) -> Result<Option<Batch<Bytes>>, LogError> {
         loop {
-            if let Some((base_offset, scan)) = &mut self.scan {
-                let damaged = LogError::Damaged { base_offset: *base_offset, position: scan.position() };
+            if let Some(scan) = &mut self.scan {
+                let damaged = LogError::Damaged { base_offset: scan.segment_base_offset(), position: scan.position() };
                 match scan.next(disk)? {
                     Next::Batch(found) => {
                         let batch = scan.whole(disk, &found)?;
@@ -113,18 +132,17 @@ impl Reader {
             self.next_base = segments.next().map_or(self.end, |(base, _)| *base);
             self.transactions
                 .set_aborted(log.aborted_transactions(disk, *base, self.next_base)?);
-            self.scan = Some((*base, segment.scan_all(0)));
+            self.scan = Some(segment.scan_all(0));
         }
     }
 
     /// Calls `visit` with the records of the batch that was read last.
     fn with_records<T>(&self, batch: &Batch<Bytes>, visit: impl FnOnce(Vec<Record<'_>>) -> T) -> Result<T, LogError> {
         let damaged = |_| {
-            let (base_offset, end) = self
-                .scan
-                .as_ref()
-                .map_or((0, 0), |(base, scan)| (*base, scan.position()));
-            LogError::Damaged { base_offset, position: end.saturating_sub(batch.size_in_bytes()) }
+            let base_offset = self.scan.as_ref().map_or(0, Scan::segment_base_offset);
+            // The scan has already advanced past the batch.
+            let batch_end = self.scan.as_ref().map_or(0, Scan::position);
+            LogError::Damaged { base_offset, position: batch_end.saturating_sub(batch.size_in_bytes()) }
         };
         // A leader has already limited the decompressed size.
         let bytes = batch.decompressed_records(i32::MAX as usize).map_err(damaged)?;
@@ -138,7 +156,7 @@ fn record_count<T: AsRef<[u8]>>(batch: &Batch<T>) -> u64 {
 
 impl Log {
     /// Starts a pass over a range from [`Log::dirty_range`]. If its keys need more than `map_bytes_max`, the pass ends
-    /// early and the rest of the range stays dirty.
+    /// early and the rest of the range stays dirty. A pass that is already in progress is not replaced.
     pub fn start_cleaning(&mut self, range: DirtyRange, map_bytes_max: u64, now_ms: i64) {
         let first_dirty_segment = self.floor_base_offset(range.first_dirty_offset).unwrap_or(0);
         let reader = Reader { next_base: first_dirty_segment, end: range.end_offset, ..Reader::default() };
@@ -187,22 +205,25 @@ impl Cleaning {
             Phase::BuildMap => {
                 // The caller has flushed the files that the previous phase returned.
                 log.mark_flushed(self.range.end_offset);
-                if self.build_map(disk, log, budget)? {
+                if self.build_map(disk, log, budget)? == PhaseProgress::Complete {
+                    // The new reader ends at offset 0, so the first group starts at the start of the log.
                     self.reader = Reader::default();
                     self.phase = Phase::StartGroup;
                 }
             }
             Phase::StartGroup => {
-                let Some((base, end)) = log.next_group(self.reader.end, self.stats.end_offset) else {
+                let previous_group_end = self.reader.end;
+                let Some(group) = log.next_group(previous_group_end, self.stats.end_offset) else {
                     return Ok(CleaningStep::Done(self.stats));
                 };
-                self.reader.next_base = base;
-                self.reader.end = end;
-                self.output = Some(Segment::create_cleaned(disk, &log.directory, base, &log.config)?);
+                self.reader.next_base = group.start;
+                self.reader.end = group.end;
+                self.output = Some(Segment::create_cleaned(disk, &log.directory, group.start, &log.config)?);
                 self.phase = Phase::Copy;
             }
             Phase::Copy => {
-                if self.copy(disk, log, budget)?
+                let progress = self.copy(disk, log, budget)?;
+                if progress == PhaseProgress::Complete
                     && let Some(output) = &mut self.output
                 {
                     output.become_inactive(disk)?;
@@ -220,13 +241,13 @@ impl Cleaning {
         Ok(CleaningStep::More)
     }
 
-    /// Adds keys to the map until `budget` is used up. Returns true once the map covers the dirty range or is full, and
-    /// then sets `stats.end_offset` to the first offset that the map does not cover.
-    fn build_map(&mut self, disk: &dyn Disk, log: &Log, mut budget: u64) -> Result<bool, LogError> {
+    /// Adds keys to the map until `budget` is used up. The phase is complete once the map covers the dirty range or is
+    /// full. `stats.end_offset` is then the first offset that the map does not cover.
+    fn build_map(&mut self, disk: &dyn Disk, log: &Log, mut budget: u64) -> Result<PhaseProgress, LogError> {
         while budget > 0 {
             let Some(batch) = self.reader.next(disk, log, &mut budget)? else {
                 self.stats.end_offset = self.range.end_offset;
-                return Ok(true);
+                return Ok(PhaseProgress::Complete);
             };
             let start = self.range.first_dirty_offset;
             if batch.last_offset() < start || batch.is_control_batch() || self.reader.transactions.is_aborted(&batch) {
@@ -245,15 +266,15 @@ impl Cleaning {
             })?;
             if let Some(offset) = first_unmapped {
                 self.stats.end_offset = offset;
-                return Ok(true);
+                return Ok(PhaseProgress::Complete);
             }
         }
-        Ok(false)
+        Ok(PhaseProgress::BudgetUsedUp)
     }
 
-    /// Copies retained records until `budget` is used up. Returns true once the whole group is copied.
-    fn copy(&mut self, disk: &mut dyn Disk, log: &Log, mut budget: u64) -> Result<bool, LogError> {
-        let Some(output) = &mut self.output else { return Ok(true) };
+    /// Copies retained records until `budget` is used up. The phase is complete once the whole group is copied.
+    fn copy(&mut self, disk: &mut dyn Disk, log: &Log, mut budget: u64) -> Result<PhaseProgress, LogError> {
+        let Some(output) = &mut self.output else { return Ok(PhaseProgress::Complete) };
         let filter = BatchFilter {
             map: &self.map,
             map_end_offset: self.stats.end_offset,
@@ -269,7 +290,8 @@ impl Cleaning {
         {
             self.stats.records_before += record_count(&batch);
             self.stats.bytes_before += batch.size_in_bytes();
-            let is_obsolete = self.reader.transactions.read(&batch);
+            // A batch is obsolete if it is aborted data, or the marker of a transaction that has no batches left.
+            let is_obsolete = self.reader.transactions.advance_over(&batch);
             // An abort marker whose transaction still had batches keeps its entry in the transaction index.
             if !is_obsolete && let Some(aborted) = self.reader.transactions.aborted_by(&batch) {
                 output.txn_index.append(disk, aborted)?;
@@ -288,9 +310,10 @@ impl Cleaning {
         output.append(disk, &log.config, AppendedBytes::Parts(&[&retained]), &summaries)?;
 
         // If some budget is left, the loop ended because the group has no more batches.
-        Ok(budget > 0)
+        Ok(if budget > 0 { PhaseProgress::Complete } else { PhaseProgress::BudgetUsedUp })
     }
 
+    /// Closes the output and removes its files.
     fn discard(&mut self, disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
         let Some(mut output) = self.output.take() else { return Ok(()) };
         output.close(disk);

@@ -1,4 +1,9 @@
 //! Decides whether a log is due for compaction, and which segments a pass covers (`LogCleanerManager`, `LogToClean`).
+//!
+//! A pass is one run of compaction. The log below its *first dirty offset* is clean, which means already compacted.
+//! The rest is *dirty*.
+
+use std::ops::Range;
 
 use crate::log::partition_log::Log;
 use crate::log::segment::Segment;
@@ -116,28 +121,34 @@ impl Log {
 
     /// Chooses the next group of segments to merge into one (`Cleaner.groupSegmentsBySize`). The group takes segments
     /// with base offsets in `from..to`, as many as fit into one segment even if nothing is removed, and at least one.
-    /// Returns the group's base offset and that of the segment after it.
-    pub(super) fn next_group(&self, from: i64, to: i64) -> Option<(i64, i64)> {
+    /// Returns the range from the group's base offset to that of the segment after the group.
+    pub(super) fn next_group(&self, from: i64, to: i64) -> Option<Range<i64>> {
         let segments = self.segments.range(from..).map(|(_, segment)| segment);
-        let mut group: Option<(i64, i64)> = None;
+        let mut group: Option<Range<i64>> = None;
         let mut bytes = 0;
         let mut index_bytes = 0;
+
+        // The active segment has no successor, so it is never in a group.
         for (segment, next) in segments.clone().zip(segments.skip(1)) {
+            if segment.base_offset >= to {
+                break;
+            }
             bytes += segment.size;
             index_bytes += segment
                 .offset_index
                 .size_in_bytes()
                 .max(segment.time_index.size_in_bytes());
 
-            let base = group.map_or(segment.base_offset, |(base, _)| base);
+            let group_base = group.as_ref().map_or(segment.base_offset, |group| group.start);
             // An index stores an offset in 32 bits, relative to the base offset.
-            let offsets_fit = segment.size == 0 || next.base_offset - 1 - base <= i32::MAX.into();
+            let last_offset = next.base_offset - 1;
+            let offsets_fit = segment.size == 0 || last_offset - group_base <= i32::MAX.into();
             let fits =
                 bytes <= self.config.segment_bytes && index_bytes <= self.config.segment_index_bytes && offsets_fit;
-            if segment.base_offset >= to || (group.is_some() && !fits) {
+            if group.is_some() && !fits {
                 break;
             }
-            group = Some((base, next.base_offset));
+            group = Some(group_base..next.base_offset);
         }
         group
     }

@@ -5,18 +5,21 @@
 //! 2. The copy's files are renamed to `.swap`. Once all of them are, recovery completes the swap instead.
 //! 3. The old segments are renamed to `.deleted`.
 //! 4. The `.swap` suffix is removed from the copy's files.
+//!
+//! Such a suffix is called a *stage*. It follows the file's own suffix, as in `00000000000000000042.log.swap`.
 
 use crate::disk::{Disk, DiskError};
+use crate::log::error::LogError;
 use crate::log::file_names::{
-    CLEANED_SUFFIX, DELETED_SUFFIX, LOG_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, SWAP_SUFFIX, is_log_file, offset_of,
-    segment_file,
+    CLEANED_SUFFIX, DELETED_SUFFIX, LOG_SUFFIX, NO_STAGE, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, SWAP_SUFFIX, is_log_file,
+    offset_of, segment_file,
 };
-use crate::log::partition_log::{Log, LogError};
+use crate::log::partition_log::Log;
 use crate::log::scan::{HEADERS_WINDOW_BYTES, Scan};
 use crate::log::segment::Segment;
 
 impl Log {
-    /// Replaces the segments from the copy's base offset up to `end`.
+    /// Runs steps 2 to 4: the copy `cleaned` replaces the segments from its base offset up to `end`.
     pub(super) fn swap_in(&mut self, disk: &mut dyn Disk, mut cleaned: Segment, end: i64) -> Result<(), LogError> {
         let base_offset = cleaned.base_offset;
         cleaned.close(disk);
@@ -31,13 +34,15 @@ impl Log {
             // The copy takes the modification time of the last segment that it replaces.
             cleaned.modified_ms = modified_ms;
             self.retire_segment(disk, base)?;
+            // The producer snapshot at the copy's base offset still belongs to a segment. The others no longer do.
             if base != base_offset {
                 self.retire_file(disk, base, SNAPSHOT_SUFFIX)?;
             }
         }
 
+        // Step 3 must be durable before step 4 gives the names of the first old segment to the copy.
         disk.finish_deferred(&self.directory)?;
-        change_suffix(disk, &self.directory, base_offset, SWAP_SUFFIX, "")?;
+        change_suffix(disk, &self.directory, base_offset, SWAP_SUFFIX, NO_STAGE)?;
 
         let mut segment = Segment::load(disk, &self.directory, base_offset, &self.config, cleaned.modified_ms)?;
         segment.max_timestamp_so_far = cleaned.max_timestamp_so_far;
@@ -47,10 +52,10 @@ impl Log {
     }
 }
 
-/// Renames the files of a segment from the suffix `from` to `to`.
+/// Renames the files of a segment from the stage `from` to the stage `to`.
 ///
-/// The `.log` file is renamed first. So as long as `.log.swap` exists, recovery knows that each file with the same base
-/// offset and no such suffix belongs to the old segment.
+/// The `.log` file is renamed first. So as long as `.log.swap` exists, step 4 has renamed nothing, and recovery knows
+/// that each file without a stage at that base offset belongs to the old segment.
 fn change_suffix(disk: &mut dyn Disk, directory: &str, base: i64, from: &str, to: &str) -> Result<(), DiskError> {
     for suffix in SEGMENT_SUFFIXES {
         let path = segment_file(directory, base, suffix);
@@ -75,31 +80,16 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
         return Ok(names);
     }
 
-    // The base offsets of the segment files whose names end with `stage`.
-    let bases = |stage: &'static str| {
-        names.iter().filter_map(move |name| {
-            let name = name.strip_suffix(stage)?;
-            SEGMENT_SUFFIXES.iter().find_map(|suffix| offset_of(name, suffix))
-        })
-    };
     // A remaining `.cleaned` file means that step 2 did not finish, so the swaps from its offset on are rolled back.
-    let first_incomplete = bases(CLEANED_SUFFIX).min().unwrap_or(i64::MAX);
-    for base in bases(SWAP_SUFFIX) {
+    let first_incomplete = base_offsets_at_stage(&names, CLEANED_SUFFIX)
+        .min()
+        .unwrap_or(i64::MAX);
+    for base in base_offsets_at_stage(&names, SWAP_SUFFIX) {
         if base >= first_incomplete {
             Segment::remove_files(disk, directory, base, SWAP_SUFFIX)?;
-            continue;
+        } else {
+            complete_swap(disk, directory, &names, base)?;
         }
-
-        let log = format!("{}{SWAP_SUFFIX}", segment_file(directory, base, LOG_SUFFIX));
-        if disk.exists(&log) {
-            // Remove the old segments that the copy covers. One that starts after the copy's last batch stays, which is
-            // harmless: the next pass removes its records again.
-            let end = next_offset(disk, log, base)?;
-            for old in bases("").filter(|old| *old == base || (base..end).contains(old)) {
-                Segment::remove_files(disk, directory, old, "")?;
-            }
-        }
-        change_suffix(disk, directory, base, SWAP_SUFFIX, "")?;
     }
 
     let is_obsolete = |name: &&String| name.ends_with(CLEANED_SUFFIX) || name.ends_with(DELETED_SUFFIX);
@@ -109,6 +99,30 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
     Ok(disk.list(directory)?)
 }
 
+/// The base offset of each segment file at this stage. A segment has several files, so its offset appears repeatedly.
+fn base_offsets_at_stage(names: &[String], stage: &'static str) -> impl Iterator<Item = i64> {
+    names.iter().filter_map(move |name| {
+        let name = name.strip_suffix(stage)?;
+        SEGMENT_SUFFIXES.iter().find_map(|suffix| offset_of(name, suffix))
+    })
+}
+
+/// Removes the old segments that the copy at `base` covers, and runs step 4. A second call changes nothing.
+fn complete_swap(disk: &mut dyn Disk, directory: &str, names: &[String], base: i64) -> Result<(), LogError> {
+    // Without this file, step 4 has begun, and so the old segments are already gone.
+    let swap_log = format!("{}{SWAP_SUFFIX}", segment_file(directory, base, LOG_SUFFIX));
+    if disk.exists(&swap_log) {
+        // The old segment at `base` is covered even if the copy is empty. An old segment that starts after the copy's
+        // last batch stays, which is harmless: the next compaction removes its records again.
+        let end = next_offset(disk, swap_log, base)?;
+        let is_covered = |old: &i64| *old == base || (base..end).contains(old);
+        for old in base_offsets_at_stage(names, NO_STAGE).filter(is_covered) {
+            Segment::remove_files(disk, directory, old, NO_STAGE)?;
+        }
+    }
+    Ok(change_suffix(disk, directory, base, SWAP_SUFFIX, NO_STAGE)?)
+}
+
 /// The offset after the last batch of a `.log.swap` file.
 fn next_offset(disk: &mut dyn Disk, path: String, base_offset: i64) -> Result<i64, LogError> {
     let file = disk.open(&path, false)?;
@@ -116,7 +130,7 @@ fn next_offset(disk: &mut dyn Disk, path: String, base_offset: i64) -> Result<i6
     let mut next = base_offset;
 
     let end = loop {
-        match scan.next_whole(disk) {
+        match scan.next_or_error(disk) {
             Ok(Some(found)) if found.header().follows(next, base_offset) => next = found.header().last_offset() + 1,
             Ok(None) if scan.is_at_end() => break Ok(next),
             Err(error @ LogError::Disk(_)) => break Err(error),
