@@ -1,4 +1,16 @@
 //! Validates a single config value, with the error messages of `org.apache.kafka.common.config.ConfigDef`.
+//!
+//! A value is first parsed by its key's type, which gives its *canonical* text: ` +3 ` becomes `3`. It is then checked
+//! by the key's validator, `Key::valid`, which is a rule and may have choices after a colon:
+//!
+//! | Validator | Accepts |
+//! |---|---|
+//! | `-` | anything |
+//! | `>=1`, `1..9` | a number in this range |
+//! | `in:a,b`, `IN:a,b` | one of these choices; `IN` ignores case |
+//! | `list` | a list without empty elements |
+//! | `in!:a,b`, `list!` | what `in` and `list` accept, except for an empty list |
+//! | `nonempty`, `throttled`, `reset` | a non-empty string, a list of replicas, an offset reset strategy |
 
 use std::cmp::Ordering;
 use std::fmt;

@@ -6,6 +6,13 @@
 //!
 //! A connection is closed without a response if a frame has an invalid size, an unknown or unsupported API key or
 //! version, or a malformed body.
+//!
+//! A *slice* is the work that the node does before it lets the shell deliver other inputs. A connection is also muted
+//! once it has had [`REQUESTS_PER_SLICE`] requests served in one slice. (The type `Slice` is unrelated: it is a chunk
+//! of the bytes to send.)
+//!
+//! An experiment can inject an error into a request. The handler then gets a *substitute*: the request without the
+//! parts that must fail. [`ErrorInjector`] adds the error to the response.
 
 use std::collections::VecDeque;
 
@@ -185,6 +192,7 @@ impl Connections {
         }
     }
 
+    /// Forgets a connection. Returns whether it was open.
     pub fn remove(&mut self, conn: ConnId) -> bool {
         let Some(connection) = self.open.remove(&conn) else { return false };
         if connection.is_watched {
@@ -208,7 +216,8 @@ impl Connections {
         self.idle_check
     }
 
-    /// The connections that have been idle for too long (`connections.max.idle.ms`).
+    /// Returns the connections that have been idle for too long (`connections.max.idle.ms`), and schedules the next
+    /// check.
     fn take_idle(&mut self, now: Instant) -> Vec<ConnId> {
         if self.idle_check.is_none_or(|due| due > now) {
             return Vec::new();

@@ -3,6 +3,12 @@
 //!
 //! The caller chooses the version of each request, and gets a [`PeerResponse`] with its response or failure. Requests
 //! are never retried here: the retry policy belongs to the caller.
+//!
+//! A request is *unsent* until its connection is ready, and then *in flight* until its response arrives. A connection
+//! is ready once it is open and its initial ApiVersions request has a response. If a connection fails, or one of its
+//! requests times out, all of its requests fail.
+//!
+//! A request has two ids. Its *number* identifies it to the caller, and its correlation id identifies it on the wire.
 
 use std::collections::VecDeque;
 
@@ -153,6 +159,7 @@ impl Peers {
         number
     }
 
+    /// Assigns the next request number, and returns it with the request's bookkeeping.
     fn request(
         &mut self,
         out: &Outbox<'_>,
@@ -213,6 +220,7 @@ impl Peers {
         self.flush(out, to);
     }
 
+    /// Sends the channel's unsent requests, if its connection is ready.
     fn flush(&mut self, out: &mut Outbox<'_>, channel: Channel) {
         let Some(peer) = self.peers.get_mut(&channel) else { return };
         let State::Open(conn) = peer.state else { return };
@@ -351,6 +359,7 @@ impl Peers {
         }
     }
 
+    /// Queues the result of a request for the caller. `response` is `None` if the request failed.
     fn finish(&mut self, channel: Channel, request: Request, response: Option<Bytes>) {
         if let Some(number) = request.number {
             let Request { version, cause, .. } = request;

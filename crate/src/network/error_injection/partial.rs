@@ -1,4 +1,15 @@
 //! Injects an error into some topics or partitions of a request. The others are handled as usual.
+//!
+//! A [`Failure`] holds the client's request, the error and the failing partitions. The broker gets a *substitute* for
+//! the request, and a [`Plan`] pairs that with the function that makes the client's response from the broker's. There
+//! are three kinds of substitute:
+//!
+//! - The request without its failing part, as for Produce. The errors are added to the broker's response.
+//! - The whole request, if it only reads, as for Fetch. The errors replace the results of the failing part.
+//! - A *placeholder*, which is a request without effect, if nothing must be handled. Its response is ignored.
+//!
+//! `None` means that a message is malformed or its API is not supported, and closes the connection. `new!` builds a
+//! struct with defaults for the fields that are not listed.
 
 use bytes::Bytes;
 

@@ -1,4 +1,6 @@
 //! The response that fails a whole request with one error code (`AbstractRequest.getErrorResponse`, 4.3.0).
+//!
+//! `new!` builds a struct with defaults for the fields that are not listed.
 
 use bytes::Bytes;
 
