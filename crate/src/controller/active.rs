@@ -4,6 +4,9 @@
 //! A request goes through three steps. [`Controller::handle`] computes its response and its metadata records. The
 //! records are appended to the Raft log and applied to the image at once, so that the next request sees them. The
 //! response is held until the quorum has committed them.
+//!
+//! The image is the cluster's metadata, as built by replaying records. A token is the caller's id for a request, which
+//! comes back with the response. A sole voter is a controller that forms the quorum by itself.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -191,7 +194,7 @@ impl Controller {
         self.next_offset = quorum.end_offset();
 
         let mut records = Vec::new();
-        let frame = self.decide(request, at.now, &mut records);
+        let frame = self.dispatch(request, at.now, &mut records);
         self.append(disk, quorum, records, at.now.wall_ms)?;
 
         let answer = Answer { token, frame, cause: at.event };

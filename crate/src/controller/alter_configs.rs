@@ -63,9 +63,8 @@ impl ConfigControl<'_> {
         let mut records = Vec::new();
         let mut responses = Vec::new();
         for (resource, changes) in resources {
-            let is_new = false;
-            let checked = changes.and_then(|changes| self.checked(resource, changes, is_new));
-            let (error, error_message) = match checked {
+            let validated = changes.and_then(|changes| self.records_for_existing(resource, changes));
+            let (error, error_message) = match validated {
                 Ok(more) => {
                     records.extend(more);
                     (ErrorCode::NONE, None)

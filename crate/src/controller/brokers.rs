@@ -6,6 +6,9 @@
 //! A broker registers as fenced, which means that it can neither lead a partition nor join an ISR. It is unfenced once
 //! it has replayed the metadata log up to its registration, and fenced again if its heartbeats stop. A broker that
 //! wants to stop goes through controlled shutdown, in which its leaderships move to other brokers first.
+//!
+//! An incarnation is one run of a broker's process. Each incarnation that registers gets a new broker epoch. A session
+//! belongs to one such registration, and expires after `broker.session.timeout.ms` without a heartbeat.
 
 use crate::metadata::{BrokerRegistration, METADATA_VERSION, MetadataImage, MetadataRecord, directory};
 use crate::node::{Duration, Instant};
@@ -23,7 +26,7 @@ pub type BrokerSession = (i32, i64);
 
 /// A broker's state according to its heartbeats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Heartbeat {
+struct BrokerProgress {
     /// The offset up to which the broker has replayed the metadata log, or [`UNKNOWN_OFFSET`].
     metadata_offset: i64,
     /// Set during controlled shutdown: the offset that all active brokers must reach before this one may stop.
@@ -31,15 +34,15 @@ struct Heartbeat {
 }
 
 const UNKNOWN_OFFSET: i64 = -1;
-const NO_HEARTBEAT: Heartbeat = Heartbeat { metadata_offset: UNKNOWN_OFFSET, shutdown_offset: None };
+const NO_PROGRESS: BrokerProgress = BrokerProgress { metadata_offset: UNKNOWN_OFFSET, shutdown_offset: None };
 
 #[derive(Debug, Clone)]
 pub struct BrokerSessions {
     timeout: Duration,
     /// The time of each session's last heartbeat.
     contacts: BTreeMap<BrokerSession, Instant>,
-    /// What each broker last reported, by broker id.
-    heartbeats: BTreeMap<i32, Heartbeat>,
+    /// How far each broker has got with the metadata log and with its shutdown, by broker id.
+    progress: BTreeMap<i32, BrokerProgress>,
 }
 
 /// The time of a request, and the offset of the next record.
@@ -51,7 +54,7 @@ pub struct RequestContext {
 
 impl BrokerSessions {
     pub fn new(timeout: Duration) -> BrokerSessions {
-        BrokerSessions { timeout, contacts: BTreeMap::new(), heartbeats: BTreeMap::new() }
+        BrokerSessions { timeout, contacts: BTreeMap::new(), progress: BTreeMap::new() }
     }
 
     /// Starts a full session for every unfenced broker, because a newly active controller has seen no heartbeats.
@@ -62,7 +65,7 @@ impl BrokerSessions {
             .values()
             .filter(|broker| !broker.fenced && Some(broker.broker_id) != local_broker);
         self.contacts = unfenced.map(|broker| (broker.life(), now)).collect();
-        self.heartbeats.clear();
+        self.progress.clear();
     }
 
     fn has_valid_session(&self, session: BrokerSession, now: Instant) -> bool {
@@ -92,17 +95,19 @@ impl BrokerSessions {
         self.contacts.values().min().map(|contact| *contact + self.timeout)
     }
 
-    fn heartbeat(&self, broker_id: i32) -> Heartbeat {
-        self.heartbeats.get(&broker_id).copied().unwrap_or(NO_HEARTBEAT)
+    fn progress_of(&self, broker_id: i32) -> BrokerProgress {
+        self.progress.get(&broker_id).copied().unwrap_or(NO_PROGRESS)
     }
 
     /// The lowest metadata offset of the brokers that are neither fenced nor shutting down.
     fn lowest_active_offset(&self, image: &MetadataImage) -> i64 {
-        let unfenced = image.brokers.values().filter(|broker| !broker.fenced);
-        let heartbeats = unfenced.map(|broker| self.heartbeat(broker.broker_id));
-        let active = heartbeats.filter(|heartbeat| heartbeat.shutdown_offset.is_none());
-        active
-            .map(|heartbeat| heartbeat.metadata_offset)
+        image
+            .brokers
+            .values()
+            .filter(|broker| !broker.fenced)
+            .map(|broker| self.progress_of(broker.broker_id))
+            .filter(|progress| progress.shutdown_offset.is_none())
+            .map(|progress| progress.metadata_offset)
             .min()
             .unwrap_or(i64::MAX)
     }
@@ -126,8 +131,7 @@ impl ReplicationControl<'_> {
         records: &mut Vec<MetadataRecord>,
     ) -> BrokerRegistrationResponse {
         let existing = self.image.brokers.get(&request.broker_id);
-        // An incarnation is one run of the broker's process. A new one may register only after the session of the
-        // previous one has ended.
+        // A new incarnation may register only after the session of the previous one has ended.
         let other_incarnation = existing.filter(|broker| broker.incarnation_id != request.incarnation_id);
         let checked = if request.cluster_id != cluster_id {
             Err(ErrorCode::INCONSISTENT_CLUSTER_ID)
@@ -156,12 +160,13 @@ impl ReplicationControl<'_> {
             }
         }
 
-        sessions.heartbeats.insert(request.broker_id, NO_HEARTBEAT);
+        sessions.progress.insert(request.broker_id, NO_PROGRESS);
         let broker_epoch = record.broker_epoch;
         records.push(record.into());
         BrokerRegistrationResponse { broker_epoch, ..Default::default() }
     }
 
+    /// Renews the broker's session, and moves the broker to the state that [`Self::next_state`] chooses.
     pub fn heartbeat(
         &self,
         request: &BrokerHeartbeatRequest,
@@ -177,7 +182,7 @@ impl ReplicationControl<'_> {
         };
 
         let is_caught_up = request.current_metadata_offset >= broker.registered_at;
-        let mut shutdown_offset = sessions.heartbeat(broker.broker_id).shutdown_offset;
+        let mut shutdown_offset = sessions.progress_of(broker.broker_id).shutdown_offset;
         let current = match shutdown_offset {
             Some(_) => BrokerControlState::ControlledShutdown,
             None if broker.fenced => BrokerControlState::Fenced,
@@ -194,7 +199,6 @@ impl ReplicationControl<'_> {
         }
         self.update_directories(broker, request, records);
 
-        let is_fenced = matches!(next, BrokerControlState::Fenced | BrokerControlState::ShutdownNow);
         if next == BrokerControlState::ControlledShutdown {
             // The other brokers must replay the records that have just moved this broker's leaderships.
             let last_record_offset = context.next_offset + records.len() as i64 - 1;
@@ -204,17 +208,17 @@ impl ReplicationControl<'_> {
         }
 
         // Kafka resets the offset on every registration change, until the next heartbeat.
-        let changed = records
+        let has_registration_changed = records
             .iter()
             .any(|record| matches!(record, MetadataRecord::BrokerRegistrationChange(_)));
-        let metadata_offset = if changed { UNKNOWN_OFFSET } else { request.current_metadata_offset };
+        let metadata_offset = if has_registration_changed { UNKNOWN_OFFSET } else { request.current_metadata_offset };
         sessions
-            .heartbeats
-            .insert(broker.broker_id, Heartbeat { metadata_offset, shutdown_offset });
+            .progress
+            .insert(broker.broker_id, BrokerProgress { metadata_offset, shutdown_offset });
 
         BrokerHeartbeatResponse {
             is_caught_up,
-            is_fenced,
+            is_fenced: matches!(next, BrokerControlState::Fenced | BrokerControlState::ShutdownNow),
             should_shut_down: next == BrokerControlState::ShutdownNow,
             ..Default::default()
         }
@@ -233,7 +237,7 @@ impl ReplicationControl<'_> {
 
         // The broker is already in controlled shutdown. It may stop once it leads nothing and every active broker knows
         // the new leaders, so that no broker directs clients to it.
-        if let Some(shutdown_offset) = sessions.heartbeat(broker.broker_id).shutdown_offset {
+        if let Some(shutdown_offset) = sessions.progress_of(broker.broker_id).shutdown_offset {
             let may_stop = !has_leaderships() && shutdown_offset <= sessions.lowest_active_offset(self.image);
             return if may_stop { ShutdownNow } else { ControlledShutdown };
         }
@@ -261,7 +265,7 @@ impl ReplicationControl<'_> {
         if let Some(broker) = self.image.brokers.get(&broker_id)
             && broker.life() == session
         {
-            sessions.heartbeats.remove(&broker.broker_id);
+            sessions.progress.remove(&broker.broker_id);
             self.fence(broker, records);
         }
     }
@@ -278,7 +282,12 @@ fn check_registration(request: &BrokerRegistrationRequest, image: &MetadataImage
     if request.is_migrating_zk_broker {
         return Err(ErrorCode::BROKER_ID_NOT_REGISTERED);
     }
+    check_log_dirs(request, image)?;
+    check_features(request, image)
+}
 
+/// A broker needs at least one log directory, and each directory needs an id of its own.
+fn check_log_dirs(request: &BrokerRegistrationRequest, image: &MetadataImage) -> Result<(), ErrorCode> {
     let log_dirs: BTreeSet<Uuid> = request.log_dirs.iter().copied().collect();
     let belongs_to_other_broker = |log_dir: &Uuid| {
         let mut others = image
@@ -292,7 +301,11 @@ fn check_registration(request: &BrokerRegistrationRequest, image: &MetadataImage
     if log_dirs.is_empty() || has_duplicates || log_dirs.iter().any(is_taken) {
         return Err(ErrorCode::INVALID_REGISTRATION);
     }
+    Ok(())
+}
 
+/// A broker must support the current level of each feature that it lists, and must list every finalized feature.
+fn check_features(request: &BrokerRegistrationRequest, image: &MetadataImage) -> Result<(), ErrorCode> {
     for feature in &request.features {
         let level = image.feature_level(&feature.name);
         if !(feature.min_supported_version..=feature.max_supported_version).contains(&level) {

@@ -36,12 +36,22 @@ impl ConfigControl<'_> {
         self.image.configs_of(resource.kind, resource.name)
     }
 
-    /// Validates the changes and returns their records. `is_new` means that the request also creates the resource.
-    pub(super) fn checked(
+    /// Validates changes to a resource that must exist, and returns their records.
+    pub(super) fn records_for_existing(
         &self,
         resource: Resource<'_>,
         changes: Changes,
-        is_new: bool,
+    ) -> Result<Vec<MetadataRecord>, ApiError> {
+        let records = self.records_for(resource, changes)?;
+        self.check_existence(resource)?;
+        Ok(records)
+    }
+
+    /// Validates the changes and returns their records. The resource need not exist, as when a request creates a topic.
+    pub(super) fn records_for(
+        &self,
+        resource: Resource<'_>,
+        changes: Changes,
     ) -> Result<Vec<MetadataRecord>, ApiError> {
         let invalid_config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
         let current = self.current(resource);
@@ -86,9 +96,6 @@ impl ConfigControl<'_> {
         }
 
         self.check_rules(resource, &all)?;
-        if !is_new {
-            self.check_existence(resource)?;
-        }
         Ok(records)
     }
 

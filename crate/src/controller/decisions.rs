@@ -2,6 +2,16 @@
 //! responses and records (`tests/oracle/programs/ControllerDecisions.java`).
 //!
 //! In this file, `ours` is what steplog's controller produces, and `theirs` is what Kafka's controller recorded.
+//!
+//! Each line of the recording is a JSON object with the time in milliseconds (`at`) and the `records` that Kafka wrote.
+//! There are three kinds of line:
+//!
+//! - `"task": "start"` begins a new cluster.
+//! - Any other `task` is one run of a periodic task. `again` says whether the task had more work.
+//! - A line without a task is a `request` for the API `key`, with Kafka's `response`. If Kafka has placed replicas,
+//!   `draws` lists the random numbers that it used.
+//!
+//! After each line the test replays Kafka's records rather than ours, so that one difference does not cause others.
 
 use std::fmt::Debug;
 use std::io::Read;
@@ -115,7 +125,8 @@ fn created_topic(records: &[MetadataRecord]) -> Option<Uuid> {
     })
 }
 
-fn replace(bytes: &Bytes, from: Uuid, to: Uuid) -> Bytes {
+/// Replaces every occurrence of the id `from` with `to`.
+fn replace_id(bytes: &Bytes, from: Uuid, to: Uuid) -> Bytes {
     let mut bytes = bytes.to_vec();
     while let Some(at) = bytes.windows(16).position(|window| window == from.0) {
         bytes[at..at + 16].copy_from_slice(&to.0);
@@ -142,7 +153,7 @@ fn check_placement(image: &MetadataImage, line: &Value, theirs: &[MetadataRecord
 }
 
 /// Handles a recorded request. Returns both controllers' responses and the records that this one would write.
-fn decide(
+fn handle_request(
     controller: &mut Controller,
     line: &Value,
     now: Instant,
@@ -154,14 +165,14 @@ fn decide(
 
     let mut ours = Vec::new();
     let mut answer = controller
-        .decide(&request, Now { mono: now, wall_ms: 0 }, &mut ours)
+        .dispatch(&request, Now { mono: now, wall_ms: 0 }, &mut ours)
         .expect("an answer");
 
     // Topic ids are random, so ours is replaced with Kafka's before the comparison.
     if let (Some(our_id), Some(their_id)) = (created_topic(&ours), created_topic(theirs)) {
-        answer = replace(&answer, our_id, their_id);
+        answer = replace_id(&answer, our_id, their_id);
         for record in &mut ours {
-            let bytes = replace(&record.encode().expect("valid"), our_id, their_id);
+            let bytes = replace_id(&record.encode().expect("valid"), our_id, their_id);
             *record = MetadataRecord::decode(&bytes).expect("a record");
         }
     }
@@ -216,7 +227,8 @@ fn run_task(
 fn responses_and_records_match_kafkas_controller() {
     let mut controller = controller();
     let mut differences = Vec::new();
-    let mut answers = BTreeSet::new();
+    // The pairs of API key and error code that the recording covers.
+    let mut covered_errors = BTreeSet::new();
 
     for (number, line) in (1..).zip(recorded()) {
         let theirs = records(&line);
@@ -235,20 +247,18 @@ fn responses_and_records_match_kafkas_controller() {
             Some(task) => {
                 let (again, ours) = run_task(&mut controller, task, now, &theirs);
                 if line["again"] != again {
-                    differs("going on", &again, &line["again"]);
+                    differs("more work", &again, &line["again"]);
                 }
                 ours
             }
             None => {
-                let (answer, ours) = decide(&mut controller, &line, now, &theirs);
+                let (answer, ours) = handle_request(&mut controller, &line, now, &theirs);
                 if answer.ours != answer.theirs {
                     differs("answer", &answer.ours.to_string(), &answer.theirs.to_string());
                 }
-                answers.extend(
-                    codes(&answer.theirs)
-                        .into_iter()
-                        .map(|code| (line["key"].to_string(), code)),
-                );
+                for code in codes(&answer.theirs) {
+                    covered_errors.insert((line["key"].to_string(), code));
+                }
                 ours
             }
         };
@@ -263,7 +273,7 @@ fn responses_and_records_match_kafkas_controller() {
 
     let first: Vec<&str> = differences.iter().take(5).map(String::as_str).collect();
     assert!(first.is_empty(), "{} differences, among them:\n{}", differences.len(), first.join("\n\n"));
-    assert!(answers.len() >= 40, "{answers:?}");
+    assert!(covered_errors.len() >= 40, "{covered_errors:?}");
 }
 
 /// Every error code in a response.

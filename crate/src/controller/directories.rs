@@ -32,22 +32,21 @@ impl ReplicationControl<'_> {
         for requested in &body.directories {
             let mut topics = Vec::with_capacity(requested.topics.len());
             for topic in &requested.topics {
-                let assigned = topic.partitions.iter().map(|partition| {
+                let mut partitions = Vec::with_capacity(topic.partitions.len());
+                for partition in &topic.partitions {
                     let partition_index = partition.partition_index;
-                    let assigned = self.assign_to_directory(broker, requested.id, topic.topic_id, partition_index);
-                    if assigned.is_ok() && !broker.has_online_dir(requested.id) {
-                        lost.insert((topic.topic_id, partition_index));
-                    }
-                    let error_code = match assigned {
+                    let error = match self.assign_to_directory(broker, requested.id, topic.topic_id, partition_index) {
                         Ok(record) => {
                             records.extend(record);
-                            ErrorCode::NONE.0
+                            if !broker.has_online_dir(requested.id) {
+                                lost.insert((topic.topic_id, partition_index));
+                            }
+                            ErrorCode::NONE
                         }
-                        Err(error) => error.0,
+                        Err(error) => error,
                     };
-                    AssignedPartition { partition_index, error_code, ..Default::default() }
-                });
-                let partitions = assigned.collect();
+                    partitions.push(AssignedPartition { partition_index, error_code: error.0, ..Default::default() });
+                }
                 topics.push(AssignedTopic { topic_id: topic.topic_id, partitions, ..Default::default() });
             }
             directories.push(AssignedDirectory { id: requested.id, topics, ..Default::default() });

@@ -10,11 +10,15 @@ use super::elections::Election;
 use super::replication::ReplicationControl;
 use super::requests::{ApiError, refused};
 
+/// The election types of the request (`ElectionType`).
+const PREFERRED: i8 = 0;
+const UNCLEAN: i8 = 1;
+
 impl ReplicationControl<'_> {
     pub fn elect_leaders(&self, body: &ElectLeadersRequest, records: &mut Vec<MetadataRecord>) -> ElectLeadersResponse {
         let election = match body.election_type {
-            0 => Election::Preferred,
-            1 => Election::Unclean,
+            PREFERRED => Election::Preferred,
+            UNCLEAN => Election::Unclean,
             other => return unknown_type_response(body, other),
         };
 

@@ -4,6 +4,12 @@
 //! The ELR holds replicas that have left the ISR but are known to have every committed record, so that electing one
 //! loses nothing. A caller fills in a [`PartitionChange`] with the state that it wants. [`PartitionChange::build`] then
 //! completes a finished reassignment, computes the ELR, elects a leader, and returns a record of what differs.
+//!
+//! For example, take the ISR `[1, 2]` with `min.insync.replicas=2`. When broker 2 is fenced, the ISR becomes `[1]` and
+//! the ELR `[2]`. When broker 1 is fenced too, the ISR is empty, the ELR is `[1, 2]`, and the partition has no leader.
+//! Broker 1 is then its last known leader, which Kafka stores in the field `last_known_elr`.
+//!
+//! A field of the record that is `None` means "unchanged". So does the leader `LEADER_UNCHANGED`.
 
 use crate::metadata::{
     BrokerRegistration, LEADER_UNCHANGED, MetadataImage, NO_LEADER, PartitionRegistration, RecoveryState,
@@ -42,6 +48,7 @@ pub struct PartitionChange<'a> {
     pub partition_id: i32,
     pub partition: &'a PartitionRegistration,
     pub target_isr: Vec<i32>,
+    /// The target replicas, with those that a reassignment is still adding or removing.
     pub assignment: Reassignment,
     pub recovery: RecoveryState,
     /// `min.insync.replicas`, at most the number of replicas.
@@ -55,8 +62,10 @@ pub struct PartitionChange<'a> {
     pub only_in_sync: bool,
 }
 
+/// The outcome of an election.
 struct Elected {
     leader: i32,
+    /// Whether the leader may lack committed records.
     unclean: bool,
 }
 
@@ -73,22 +82,27 @@ impl PartitionChange<'_> {
         }
 
         let mut target_elr = self.target_elr();
-        self.elect(&mut record, &mut target_elr);
+        let elected = self.choose_leader(&target_elr);
+        if elected.leader != partition.leader {
+            self.install_leader(&elected, &mut record, &mut target_elr);
+        }
 
-        // Removing a replica bumps the leader epoch, which fences fetches based on the old assignment.
+        // Removing a replica must bump the leader epoch, which fences fetches based on the old assignment. A record that
+        // names a leader bumps the epoch, even if the leader stays the same.
         if record.leader == LEADER_UNCHANGED && !contains_all(&self.assignment.replicas, &partition.replicas) {
             record.leader = partition.leader;
         }
 
-        // Only an unclean election has set the ISR at this point. It invalidates the ELR.
-        if record.isr.is_some() || !self.elr_enabled {
+        // Only an unclean election has set the ISR at this point. Such an election invalidates the ELR.
+        let was_election_unclean = record.isr.is_some();
+        if was_election_unclean || !self.elr_enabled {
             target_elr.clear();
         }
         record.eligible_leader_replicas = changed(target_elr, &partition.elr);
 
         // Without ELR, the last member stays in the ISR: nothing else records which replica is safe to elect.
-        let may_be_empty = self.elr_enabled;
-        if record.isr.is_none() && (may_be_empty || !self.target_isr.is_empty()) {
+        let is_target_isr_allowed = self.elr_enabled || !self.target_isr.is_empty();
+        if !was_election_unclean && is_target_isr_allowed {
             record.isr = changed(std::mem::take(&mut self.target_isr), &partition.isr);
         }
 
@@ -125,13 +139,8 @@ impl PartitionChange<'_> {
         candidates
     }
 
-    /// Chooses the leader. If it differs from the current one, updates the record, the target ISR and the target ELR.
-    fn elect(&mut self, record: &mut PartitionChangeRecord, target_elr: &mut Vec<i32>) {
-        let elected = self.elected(target_elr);
-        if elected.leader == self.partition.leader {
-            return;
-        }
-
+    /// Writes a change of leader to the record, and adapts the target ISR and the target ELR to it.
+    fn install_leader(&mut self, elected: &Elected, record: &mut PartitionChangeRecord, target_elr: &mut Vec<i32>) {
         // A leader from the ELR moves into the ISR, which is empty.
         if target_elr.contains(&elected.leader) {
             self.target_isr = vec![elected.leader];
@@ -149,19 +158,18 @@ impl PartitionChange<'_> {
     /// Chooses the leader, in this order: the preferred replica (in a preferred election), the current leader, the
     /// first eligible replica of the assignment, the last known leader, and any active replica (in an unclean
     /// election).
-    fn elected(&self, target_elr: &[i32]) -> Elected {
+    fn choose_leader(&self, target_elr: &[i32]) -> Elected {
         // A replica in the ELR is eligible only while the ISR is empty.
         let is_eligible = |replica: i32| {
             self.target_isr.contains(&replica) || (self.target_isr.is_empty() && target_elr.contains(&replica))
         };
         let replicas = &self.assignment.replicas;
         let preferred = if self.election == Election::Preferred { replicas.first() } else { None };
-        let candidates = preferred.into_iter().chain([&self.partition.leader]).chain(replicas);
-        let mut candidates = candidates
-            .copied()
-            .filter(|replica| is_eligible(*replica) || !self.only_in_sync);
-        if let Some(leader) = candidates.find(|replica| self.may_lead(*replica)) {
-            return Elected { leader, unclean: !is_eligible(leader) };
+        for &candidate in preferred.into_iter().chain([&self.partition.leader]).chain(replicas) {
+            let is_allowed = is_eligible(candidate) || !self.only_in_sync;
+            if is_allowed && self.may_lead(candidate) {
+                return Elected { leader: candidate, unclean: !is_eligible(candidate) };
+            }
         }
 
         // No replica is known to have every committed record, so the last known leader is the best choice left.
@@ -200,7 +208,7 @@ impl PartitionChange<'_> {
     }
 
     /// Stores the last leader in `last_known_elr` when the partition loses its leader, and clears that field when a new
-    /// leader is elected. [`Self::elected`] falls back to it.
+    /// leader is elected. [`Self::choose_leader`] falls back to the stored leader.
     fn update_last_known_leader(&self, record: &mut PartitionChangeRecord) {
         if !self.elr_enabled {
             return;

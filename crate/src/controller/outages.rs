@@ -83,7 +83,8 @@ impl OnePartition {
     }
 
     /// Applies one step, such as `fence 3` or `isr 1 2`, and returns the controller's records. `return` registers a
-    /// restarted broker, `prefer` runs a preferred election, and `force` runs an unclean election.
+    /// restarted broker, after a clean shutdown if the step ends with "in order". `prefer` runs a preferred election,
+    /// and `force` runs an unclean election.
     fn step(&mut self, step: &str) -> Vec<MetadataRecord> {
         let control = ReplicationControl { image: &self.image, config: &self.config };
         let words: Vec<&str> = step.split(' ').collect();

@@ -32,7 +32,9 @@ struct ScheduledTask {
 
 /// The enabled tasks and their schedules.
 #[derive(Debug, Clone)]
-pub struct PeriodicTasks(Vec<ScheduledTask>);
+pub struct PeriodicTasks {
+    scheduled: Vec<ScheduledTask>,
+}
 
 impl PeriodicTasks {
     pub fn new(config: &ServerConfig, now: Instant) -> PeriodicTasks {
@@ -51,11 +53,14 @@ impl PeriodicTasks {
         // A period of zero disables a task.
         let enabled = tasks.into_iter().filter(|(_, period)| *period > Duration::ZERO);
         let scheduled = enabled.map(|(task, period)| ScheduledTask { task, period, next: now + period });
-        PeriodicTasks(scheduled.collect())
+        PeriodicTasks { scheduled: scheduled.collect() }
     }
 
     pub fn next_timeout(&self, sessions: &BrokerSessions) -> Option<Instant> {
-        self.0.iter().filter_map(|scheduled| scheduled.due(sessions)).min()
+        self.scheduled
+            .iter()
+            .filter_map(|scheduled| scheduled.due(sessions))
+            .min()
     }
 
     /// Runs one task that is due; false if there is none.
@@ -67,7 +72,7 @@ impl PeriodicTasks {
         records: &mut Vec<MetadataRecord>,
     ) -> bool {
         let is_due = |scheduled: &&mut ScheduledTask| scheduled.due(sessions).is_some_and(|due| due <= now);
-        let Some(scheduled) = self.0.iter_mut().find(is_due) else { return false };
+        let Some(scheduled) = self.scheduled.iter_mut().find(is_due) else { return false };
 
         let has_more_work = match scheduled.task {
             Task::WriteNoOp => {
@@ -120,7 +125,9 @@ mod tests {
         let address = Address { host: "127.0.0.1".to_string(), port: 9092 };
         let config = ServerConfig::from_properties(&ServerConfig::standalone_properties(1, &address)).expect("valid");
         let mut tasks = PeriodicTasks::new(&config, Instant::ZERO);
-        tasks.0.retain(|scheduled| scheduled.task == Task::FenceStaleBroker);
+        tasks
+            .scheduled
+            .retain(|scheduled| scheduled.task == Task::FenceStaleBroker);
         let mut sessions = BrokerSessions::new(Duration::from_ms(9000));
         assert_eq!(tasks.next_timeout(&sessions), None);
         sessions.record_heartbeat((2, 7), Instant::ZERO);

@@ -2,7 +2,8 @@
 //! over racks and over the brokers of each rack, unfenced ones first, to spread leaders and followers evenly.
 //!
 //! For example, with three brokers in one rack and a replication factor of 2, the first three partitions may get the
-//! replicas `[1, 2]`, `[2, 3]` and `[3, 1]`. As in Kafka, an "epoch" here is the placement of one partition.
+//! replicas `[1, 2]`, `[2, 3]` and `[3, 1]`. As in Kafka, an "epoch" here is the placement of one partition. A "turn" is
+//! a position in the order of the racks, which wraps around. Each turn yields at most one replica.
 
 use crate::metadata::MetadataImage;
 use crate::ordered::BTreeMap;
@@ -45,6 +46,7 @@ impl BrokerList {
         }
     }
 
+    /// Takes the next broker for the partition `epoch`. Returns `None` once that partition has taken every broker.
     fn next(&mut self, epoch: usize) -> Option<i32> {
         if self.brokers.is_empty() {
             return None;
@@ -156,21 +158,21 @@ impl ReplicaPlacer {
         Ok(replicas)
     }
 
-    /// The rack at position `turn` of `rack_order`, which wraps around.
+    /// The rack whose turn it is.
     fn rack(&mut self, turn: usize) -> Option<&mut Rack> {
-        self.racks
-            .get_mut(*self.rack_order.get(turn % self.rack_order.len())?)
+        let index = *self.rack_order.get(turn % self.rack_order.len())?;
+        self.racks.get_mut(index)
     }
 
     fn next_replicas(&mut self, factor: usize) -> Vec<i32> {
         let epoch = self.epoch;
-        let racks = self.racks.len();
+        let rack_count = self.racks.len();
         let first = self.offset;
         let mut replicas = Vec::with_capacity(factor);
 
         // The leader: from the first rack in turn that has an unfenced broker left.
         let mut leader_turn = None;
-        for turn in first..first + racks {
+        for turn in first..first + rack_count {
             if let Some(leader) = self.rack(turn).and_then(|rack| rack.unfenced.next(epoch)) {
                 replicas.push(leader);
                 leader_turn = Some(turn);
@@ -180,7 +182,7 @@ impl ReplicaPlacer {
 
         // The followers: round-robin over the racks, skipping the turn that gave the leader. A rack that has run out of
         // brokers gives no replica, so the loop may need as many rounds over the racks as there are brokers.
-        for turn in first..first + racks.saturating_mul(self.total + 1) {
+        for turn in first..first + rack_count.saturating_mul(self.total + 1) {
             if replicas.len() == factor {
                 break;
             }

@@ -1,4 +1,5 @@
 //! Dispatches requests from brokers and tools to the active controller's handlers (`kafka.server.ControllerApis`).
+//! Also has the error type that those handlers share.
 
 use bytes::Bytes;
 
@@ -21,11 +22,13 @@ use super::reassignments::list_partition_reassignments;
 /// An error code, with Kafka's message if it has one.
 pub(super) type ApiError = (ErrorCode, Option<String>);
 
+/// An [`ApiError`] with a message.
 pub(super) fn refused(error: ErrorCode, text: impl Into<String>) -> ApiError {
     (error, Some(text.into()))
 }
 
-/// Adds a handler's records to `records` and returns its response.
+/// Most handlers append to `records` themselves. Those of topics and configs return their records with the response.
+/// This function adds such records to `records`, and returns the response.
 fn collect_records<R>(records: &mut Vec<MetadataRecord>, (response, more): (R, Vec<MetadataRecord>)) -> R {
     records.extend(more);
     response
@@ -33,7 +36,7 @@ fn collect_records<R>(records: &mut Vec<MetadataRecord>, (response, more): (R, V
 
 impl Controller {
     /// Returns the response frame, and adds the records that must be committed before it is sent.
-    pub(super) fn decide(
+    pub(super) fn dispatch(
         &mut self,
         request: &RequestFrame,
         now: Now,

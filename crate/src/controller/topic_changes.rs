@@ -34,9 +34,12 @@ impl<T: Ord + Clone> Occurrences<T> {
     }
 
     fn add(&mut self, item: T) {
-        if self.duplicates.contains(&item) || !self.unique.insert(item.clone()) {
+        let is_repeated = self.duplicates.contains(&item) || self.unique.contains(&item);
+        if is_repeated {
             self.unique.remove(&item);
             self.duplicates.insert(item);
+        } else {
+            self.unique.insert(item);
         }
     }
 }
@@ -60,6 +63,30 @@ fn topic_references(request: &DeleteTopicsRequest) -> Vec<TopicReference<'_>> {
     by_name.chain(by_name_or_id).collect()
 }
 
+/// The results of a DeleteTopics request so far.
+#[derive(Default)]
+struct DeletionResults(Vec<DeletableTopicResult>);
+
+impl DeletionResults {
+    fn add(&mut self, name: Option<&str>, id: Uuid, error: ErrorCode, text: Option<&str>) {
+        self.0.push(DeletableTopicResult {
+            name: name.map(str::to_string),
+            topic_id: id,
+            error_code: error.0,
+            error_message: text.map(str::to_string),
+            ..Default::default()
+        });
+    }
+
+    fn add_invalid(&mut self, name: Option<&str>, id: Uuid, text: &str) {
+        self.add(name, id, ErrorCode::INVALID_REQUEST, Some(text));
+    }
+
+    fn into_response(self) -> DeleteTopicsResponse {
+        DeleteTopicsResponse { responses: self.0, ..Default::default() }
+    }
+}
+
 impl TopicControl<'_> {
     /// Returns the response and the records to commit before it. Kafka shuffles the results, so their order is
     /// unspecified.
@@ -68,46 +95,51 @@ impl TopicControl<'_> {
         request: &DeleteTopicsRequest,
         version: i16,
     ) -> (DeleteTopicsResponse, Vec<MetadataRecord>) {
-        let mut responses = Vec::new();
-        let mut respond = |name: Option<&str>, id: Uuid, error: ErrorCode, text: Option<&str>| {
-            responses.push(DeletableTopicResult {
-                name: name.map(str::to_string),
-                topic_id: id,
-                error_code: error.0,
-                error_message: text.map(str::to_string),
-                ..Default::default()
-            });
-        };
+        let mut results = DeletionResults::default();
         let requested = topic_references(request);
-        let invalid = ErrorCode::INVALID_REQUEST;
 
         if !self.config.get(broker_key!("delete.topic.enable" as bool)) {
             let (error, text) = if version < FIRST_WITH_DISABLED {
-                (invalid, "This version does not support topic deletion.")
+                (ErrorCode::INVALID_REQUEST, "This version does not support topic deletion.")
             } else {
                 (ErrorCode::TOPIC_DELETION_DISABLED, "Topic deletion is disabled.")
             };
             for TopicReference { name, id } in requested {
-                respond(name, id, error, Some(text));
+                results.add(name, id, error, Some(text));
             }
-            return (DeleteTopicsResponse { responses, ..Default::default() }, Vec::new());
+            return (results.into_response(), Vec::new());
         }
 
+        let mut records: Vec<MetadataRecord> = Vec::new();
+        for (topic_id, name) in self.resolve_topics(requested, &mut results) {
+            results.add(Some(name), topic_id, ErrorCode::NONE, None);
+            records.push(RemoveTopicRecord { topic_id, ..Default::default() }.into());
+        }
+        (results.into_response(), records)
+    }
+
+    /// Returns the names of the topics to delete, by id. Each reference that is malformed, repeated or unknown gets an
+    /// error in `results` instead.
+    fn resolve_topics(
+        &self,
+        requested: Vec<TopicReference<'_>>,
+        results: &mut DeletionResults,
+    ) -> BTreeMap<Uuid, &str> {
         let mut names = Occurrences::new();
         let mut ids = Occurrences::new();
         for TopicReference { name, id } in requested {
             match name {
-                None if id.is_zero() => respond(None, id, invalid, Some("Neither topic name nor id were specified.")),
+                None if id.is_zero() => results.add_invalid(None, id, "Neither topic name nor id were specified."),
                 None => ids.add(id),
                 Some(name) if id.is_zero() => names.add(name),
-                Some(_) => respond(name, id, invalid, Some("You may not specify both topic name and topic id.")),
+                Some(_) => results.add_invalid(name, id, "You may not specify both topic name and topic id."),
             }
         }
         for name in &names.duplicates {
-            respond(Some(name), Uuid::ZERO, invalid, Some("Duplicate topic name."));
+            results.add_invalid(Some(name), Uuid::ZERO, "Duplicate topic name.");
         }
         for id in &ids.duplicates {
-            respond(None, *id, invalid, Some("Duplicate topic id."));
+            results.add_invalid(None, *id, "Duplicate topic id.");
         }
 
         let mut to_delete: BTreeMap<Uuid, &str> = BTreeMap::new();
@@ -116,30 +148,25 @@ impl TopicControl<'_> {
                 Some(topic) => {
                     to_delete.insert(*id, &topic.name);
                 }
-                None => respond(None, *id, ErrorCode::UNKNOWN_TOPIC_ID, Some(UNKNOWN_ID)),
+                None => results.add(None, *id, ErrorCode::UNKNOWN_TOPIC_ID, Some(UNKNOWN_ID)),
             }
         }
         for name in &names.unique {
             let Some(topic) = self.image.topic(name) else {
-                respond(Some(name), Uuid::ZERO, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, Some(UNKNOWN_NAME));
+                results.add(Some(name), Uuid::ZERO, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, Some(UNKNOWN_NAME));
                 continue;
             };
             // The request refers to this topic both by name and by id. That is an error, and the topic is not deleted.
             if ids.duplicates.contains(&topic.id) || to_delete.contains_key(&topic.id) {
                 to_delete.remove(&topic.id);
                 let text = "The provided topic name maps to an ID that was already supplied.";
-                respond(Some(name), topic.id, invalid, Some(text));
+                results.add_invalid(Some(name), topic.id, text);
             } else {
                 to_delete.insert(topic.id, &topic.name);
             }
         }
 
-        let mut records: Vec<MetadataRecord> = Vec::new();
-        for (topic_id, name) in to_delete {
-            respond(Some(name), topic_id, ErrorCode::NONE, None);
-            records.push(RemoveTopicRecord { topic_id, ..Default::default() }.into());
-        }
-        (DeleteTopicsResponse { responses, ..Default::default() }, records)
+        to_delete
     }
 
     /// Returns the response and the records to commit before it.
@@ -185,6 +212,8 @@ impl TopicControl<'_> {
         (CreatePartitionsResponse { results, ..Default::default() }, records)
     }
 
+    /// Validates the new partitions of one topic, and returns their records. `records_so_far` counts the records for
+    /// the earlier topics of the request.
     fn add_partitions(
         &mut self,
         requested: &CreatePartitionsTopic,
@@ -217,21 +246,24 @@ impl TopicControl<'_> {
         }
 
         let additional = requested.count - existing;
+        if let Some(given) = &requested.assignments
+            && given.len() as i32 != additional
+        {
+            return refuse(
+                ErrorCode::INVALID_REPLICA_ASSIGNMENT,
+                format!(
+                    "Attempted to add {additional} additional partition(s), but only {} assignment(s) were \
+                     specified.",
+                    given.len()
+                ),
+            );
+        }
+        // Kafka's bounded record list overflows here, and that error has no message for clients.
+        if records_so_far + additional as usize > RECORDS_PER_REQUEST_MAX {
+            return Err((ErrorCode::UNKNOWN_SERVER_ERROR, None));
+        }
+
         let assignments = match &requested.assignments {
-            Some(given) if given.len() as i32 != additional => {
-                return refuse(
-                    ErrorCode::INVALID_REPLICA_ASSIGNMENT,
-                    format!(
-                        "Attempted to add {additional} additional partition(s), but only {} assignment(s) were \
-                         specified.",
-                        given.len()
-                    ),
-                );
-            }
-            // Kafka's bounded record list overflows here, and that error has no message for clients.
-            _ if records_so_far + additional as usize > RECORDS_PER_REQUEST_MAX => {
-                return Err((ErrorCode::UNKNOWN_SERVER_ERROR, None));
-            }
             Some(given) => {
                 for (index, assignment) in (existing..).zip(given) {
                     self.check_new_replicas(index, &assignment.broker_ids, Some(factor))

@@ -1,5 +1,9 @@
 //! CreateTopics (`ReplicationControlManager.createTopics`): validates names, configs and assignments, and produces the
 //! records. DeleteTopics and CreatePartitions are in `topic_changes`.
+//!
+//! An assignment is the list of a partition's replicas. It is manual if the request gives it, and otherwise comes from
+//! [`ReplicaPlacer`]. `factor` is the replication factor. A broker is active if it is neither fenced nor in controlled
+//! shutdown. [`ReplicaLimit`] counts the replicas that the request's topics add, and refuses a topic with too many.
 
 use crate::config::{ServerConfig, TopicConfigs};
 use crate::metadata::{MetadataImage, MetadataRecord, NO_LEADER, TOPIC_RESOURCE};
@@ -101,10 +105,14 @@ impl TopicControl<'_> {
     }
 
     fn too_many_partitions(&self, request: &CreateTopicsRequest) -> Option<Refusal> {
-        let partitions = |topic: &CreatableTopic| match topic.num_partitions {
-            _ if !topic.assignments.is_empty() => topic.assignments.len() as i64,
-            USE_DEFAULT => i64::from(self.config.num_partitions),
-            count => i64::from(count.max(0)),
+        let partitions = |topic: &CreatableTopic| {
+            if !topic.assignments.is_empty() {
+                topic.assignments.len() as i64
+            } else if topic.num_partitions == USE_DEFAULT {
+                i64::from(self.config.num_partitions)
+            } else {
+                i64::from(topic.num_partitions.max(0))
+            }
         };
         let total: i64 = request.topics.iter().map(partitions).sum();
         let text = "Excessively large number of partitions per request.";
@@ -127,7 +135,7 @@ impl TopicControl<'_> {
         }
         self.check_collision(name)?;
 
-        let (configs, config_records) = self.checked_configs(topic)?;
+        let (overrides, config_records) = self.checked_configs(topic)?;
         let assignments = self.assignments(topic)?;
         limit.add(&assignments)?;
 
@@ -135,12 +143,12 @@ impl TopicControl<'_> {
         let replication_factor = assignments.first().map_or(-1, |replicas| replicas.len() as i16);
         let described = if version < FIRST_VERSION_WITH_CONFIGS {
             Vec::new()
-        } else if configs.is_empty() {
+        } else if overrides.is_empty() {
             default_configs
-                .get_or_insert_with(|| self.described_configs(&configs))
+                .get_or_insert_with(|| self.described_configs(&overrides))
                 .clone()
         } else {
-            self.described_configs(&configs)
+            self.described_configs(&overrides)
         };
 
         let result = CreatableTopicResult {
@@ -177,13 +185,13 @@ impl TopicControl<'_> {
         if !topic.assignments.is_empty() {
             return self.manual_assignments(topic);
         }
-        if topic.replication_factor < -1 || topic.replication_factor == 0 {
+        if i32::from(topic.replication_factor) < USE_DEFAULT || topic.replication_factor == 0 {
             return Err((
                 ErrorCode::INVALID_REPLICATION_FACTOR,
                 "Replication factor must be larger than 0, or -1 to use the default value.".to_string(),
             ));
         }
-        if topic.num_partitions < -1 || topic.num_partitions == 0 {
+        if topic.num_partitions < USE_DEFAULT || topic.num_partitions == 0 {
             return Err((
                 ErrorCode::INVALID_PARTITIONS,
                 "Number of partitions was set to an invalid non-positive value.".to_string(),
@@ -226,18 +234,19 @@ impl TopicControl<'_> {
     fn manual_assignments(&self, topic: &CreatableTopic) -> Result<Vec<Vec<i32>>, Refusal> {
         let invalid_request = |text: &str| Err((ErrorCode::INVALID_REQUEST, text.to_string()));
         let invalid_assignment = |text: String| Err((ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
-        if topic.replication_factor != -1 {
+        if i32::from(topic.replication_factor) != USE_DEFAULT {
             return invalid_request(
                 "A manual partition assignment was specified, but replication factor was not set to -1.",
             );
         }
-        if topic.num_partitions != -1 {
+        if topic.num_partitions != USE_DEFAULT {
             return invalid_request(
                 "A manual partition assignment was specified, but numPartitions was not set to -1.",
             );
         }
 
         let mut partitions: BTreeMap<i32, Vec<i32>> = BTreeMap::new();
+        // Each partition must have as many replicas as the one before it.
         let mut factor = None;
         for given in &topic.assignments {
             let index = given.partition_index;
@@ -301,6 +310,7 @@ impl TopicControl<'_> {
         }
     }
 
+    /// Every config of a topic with these overrides, as the response lists them.
     fn described_configs(&self, overrides: &BTreeMap<String, String>) -> Vec<CreatableTopicConfigs> {
         let layers = TopicConfigs { topic: Some(overrides), broker: self.image.broker_configs(self.config) };
         let described = layers.all().map(|(name, value, source)| CreatableTopicConfigs {
@@ -338,13 +348,13 @@ impl TopicControl<'_> {
         let changes = overrides
             .iter()
             .map(|(name, value)| (name.clone(), Some(value.clone())));
-        let is_new = true;
         let records = control
-            .checked(resource, changes.collect(), is_new)
+            .records_for(resource, changes.collect())
             .map_err(|(error, text)| (error, text.unwrap_or_default()))?;
         Ok((overrides, records))
     }
 
+    /// Draws random bytes until they form a valid id.
     fn random_topic_id(&mut self) -> Uuid {
         loop {
             if let Some(id) = Uuid::from_random(self.rng.bytes16()) {
@@ -392,12 +402,14 @@ pub(super) fn check_manual_replicas(
 
 fn duplicate_names(request: &CreateTopicsRequest) -> BTreeSet<&str> {
     let mut seen = BTreeSet::new();
-    request
-        .topics
-        .iter()
-        .map(|topic| topic.name.as_str())
-        .filter(|name| !seen.insert(*name))
-        .collect()
+    let mut duplicates = BTreeSet::new();
+    for topic in &request.topics {
+        let is_first = seen.insert(topic.name.as_str());
+        if !is_first {
+            duplicates.insert(topic.name.as_str());
+        }
+    }
+    duplicates
 }
 
 fn refused(name: &str, error: ErrorCode, message: String) -> CreatableTopicResult {

@@ -1,7 +1,7 @@
 //! The [`Context`] that the runtime passes to a shard on each call. Through it the shard reads the time and the
 //! metadata, appends records, sets timers and responds to requests.
 
-use super::runtime::{Output, Progress, Queues};
+use super::runtime::{Output, Progress, Queues, WaitingTask};
 use super::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};
 use crate::config::ServerConfig;
 use crate::controller::MetadataImage;
@@ -9,7 +9,8 @@ use crate::node::{At, Duration, EventId, Note, Now, Rng};
 use crate::record::{BatchBuilder, ProducerIdentity};
 use crate::wire::ErrorCode;
 
-/// The largest batch that a partition accepts, or the error that any append to it would get now.
+/// Given a partition's index, returns the size of the largest batch that the partition accepts, or the error that any
+/// append to it would get now.
 pub(crate) type AppendLimits<'a> = &'a dyn Fn(i32) -> Result<usize, ErrorCode>;
 
 /// The broker's state that the runtime needs during one call.
@@ -111,6 +112,7 @@ impl<S: Shard> Context<'_, S> {
         if self.progress.is_committed() {
             self.queues.complete(self.partition, token, self.cause, result);
         } else {
+            // A held response is sent in a later event, so it names the current event as its cause.
             self.queues
                 .hold(self.partition, self.progress.written, self.now.mono, self.event, token, result);
         }
@@ -141,7 +143,7 @@ impl<S: Shard> Context<'_, S> {
     /// Runs the task once everything appended so far is committed, however long that takes.
     pub fn after_commit(&mut self, task: S::Task) {
         let waiting = self.queues.after_commit.entry(self.partition).or_default();
-        waiting.push_back((self.progress.written, self.event, task));
+        waiting.push_back(WaitingTask { until_offset: self.progress.written, cause: self.event, task });
     }
 
     /// Deletes committed records that a load no longer needs.

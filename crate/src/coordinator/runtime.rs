@@ -1,4 +1,5 @@
-//! Runs the shards of one internal topic on one broker (Kafka's `CoordinatorRuntime`).
+//! Runs the shards of one internal topic on one broker (Kafka's `CoordinatorRuntime`). A shard is the state machine for
+//! one partition of that topic. A task is work that a shard has scheduled for a later time, or for after a commit.
 //!
 //! The broker passes in elections, the log's batches, high watermarks, requests and ticks. After every call it drains
 //! the [`Output`]s, such as batches to append and responses to send.
@@ -68,12 +69,21 @@ struct HeldResponse<R> {
     result: Result<R, ErrorCode>,
 }
 
+/// A task that runs when the high watermark reaches `until_offset`.
+#[derive(Clone)]
+pub(super) struct WaitingTask<T> {
+    pub until_offset: i64,
+    pub cause: EventId,
+    pub task: T,
+}
+
 /// The unfinished work of all shards, by partition.
 #[derive(Clone)]
 pub(super) struct Queues<S: Shard> {
     pub timers: Timers<(i32, S::Task)>,
-    /// Tasks with the offset that they wait for, and their cause.
-    pub after_commit: BTreeMap<i32, VecDeque<(i64, EventId, S::Task)>>,
+    /// The tasks that wait for a commit.
+    pub after_commit: BTreeMap<i32, VecDeque<WaitingTask<S::Task>>>,
+    /// Each output, with the event that caused it.
     pub outputs: VecDeque<(EventId, Output<S::Response>)>,
     /// The responses that wait for a commit. No queue in the map is empty.
     held: BTreeMap<i32, VecDeque<HeldResponse<S::Response>>>,
@@ -106,7 +116,8 @@ impl<S: Shard> Queues<S> {
         cause: EventId,
         result: Result<S::Response, ErrorCode>,
     ) {
-        if self.open_requests.remove(&(partition, token)) {
+        let was_open = self.open_requests.remove(&(partition, token));
+        if was_open {
             self.outputs.push_back((cause, Output::Response { token, result }));
         }
     }
@@ -233,7 +244,8 @@ impl<S: Shard> Runtime<S> {
 
     /// Activates a shard whose log is replayed up to its end.
     pub fn finish_load(&mut self, env: Environment<'_>, partition: i32, log_end_offset: i64) {
-        if !self.loading.remove(&partition) {
+        let was_loading = self.loading.remove(&partition);
+        if !was_loading {
             return;
         }
         debug_assert!(!self.queues.has_work(partition), "no request or task survives a reload");
@@ -348,7 +360,7 @@ impl<S: Shard> Runtime<S> {
         }
         let Some((shard, progress)) = self.shards.get_mut(&partition) else { return };
 
-        let committed = progress.high_watermark;
+        let high_watermark = progress.high_watermark;
         let mut cx = Context {
             now: env.at.now,
             config: env.config,
@@ -364,11 +376,11 @@ impl<S: Shard> Runtime<S> {
         };
 
         operation(shard, &mut cx);
-        while let Some(waiting) = cx.queues.after_commit.get_mut(&partition)
-            && let Some((_, cause, task)) = waiting.pop_front_if(|(offset, ..)| *offset <= committed)
+        while let Some(queue) = cx.queues.after_commit.get_mut(&partition)
+            && let Some(ready) = queue.pop_front_if(|waiting| waiting.until_offset <= high_watermark)
         {
-            cx.cause = cause;
-            shard.run(&mut cx, task);
+            cx.cause = ready.cause;
+            shard.run(&mut cx, ready.task);
         }
     }
 }

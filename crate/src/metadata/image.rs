@@ -189,19 +189,7 @@ impl MetadataImage {
             MetadataRecord::FenceBroker(record) => self.set_fenced(record.id, true),
             MetadataRecord::UnfenceBroker(record) => self.set_fenced(record.id, false),
             MetadataRecord::BrokerRegistrationChange(record) => self.change_broker(record),
-            MetadataRecord::Topic(record) => {
-                self.creations.push((offset, record.topic_id));
-                let topic = TopicImage { name: record.name.clone(), id: record.topic_id, partitions: BTreeMap::new() };
-                self.topic_ids.insert(record.name.clone(), record.topic_id);
-                if let Some(unified) = unified_name(&record.name) {
-                    self.collidable
-                        .entry(unified)
-                        .or_default()
-                        .insert(record.name.clone());
-                }
-                self.topics.insert(record.topic_id, Arc::new(topic));
-                Change::TopicCreated(record.topic_id)
-            }
+            MetadataRecord::Topic(record) => self.create_topic(offset, &record.name, record.topic_id),
             MetadataRecord::Partition(record) => {
                 if let Some(topic) = self.topics.get_mut(&record.topic_id) {
                     let registration = PartitionRegistration::of(record);
@@ -358,6 +346,18 @@ impl MetadataImage {
             self.client_quotas.remove(&entity);
         }
         Change::Nothing
+    }
+
+    fn create_topic(&mut self, offset: i64, name: &str, id: Uuid) -> Change {
+        self.creations.push((offset, id));
+        self.topic_ids.insert(name.to_string(), id);
+        if let Some(unified) = unified_name(name) {
+            self.collidable.entry(unified).or_default().insert(name.to_string());
+        }
+
+        let topic = TopicImage { name: name.to_string(), id, partitions: BTreeMap::new() };
+        self.topics.insert(id, Arc::new(topic));
+        Change::TopicCreated(id)
     }
 
     fn remove_topic(&mut self, topic_id: Uuid) -> Change {

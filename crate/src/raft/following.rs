@@ -1,5 +1,8 @@
 //! The follower side of replication: leader discovery, fetching and high watermark updates. Also sends the due requests
 //! of every role.
+//!
+//! A follower fetches from its leader. An unattached node knows no leader, and fetches from random voters to find one. A
+//! prospective voter requests pre-votes, a candidate requests votes, and a resigned leader announces its resignation.
 
 use bytes::Bytes;
 
@@ -128,8 +131,9 @@ impl Quorum {
         };
 
         if let Role::Follower(following) = &mut self.role
-            && std::mem::take(&mut following.wants_update)
+            && following.wants_update
         {
+            following.wants_update = false;
             following.update_due = Some(now + self.config.fetch_timeout);
             return Some((leader, self.update_voter_request()));
         }

@@ -1,4 +1,7 @@
 //! The leader's state: replica progress and the check-quorum timer (`org.apache.kafka.raft.LeaderState`).
+//!
+//! The check-quorum timer makes a leader resign when a majority of the voters has stopped fetching. An observer is a
+//! replica that fetches but does not vote, such as a broker.
 
 use crate::node::{At, Duration, EventId, Instant};
 
@@ -95,12 +98,10 @@ impl LeaderState {
         // A voter is identified by its id alone. An unknown replica is a new observer.
         let is_known = |replica: &Replica| replica.key == key || (replica.is_voter && replica.key.id == key.id);
         let known = self.replicas.iter().position(is_known);
-        let index = known.unwrap_or_else(|| {
-            self.replicas
-                .retain(|replica| replica.is_voter || replica.is_live(now.wall_ms));
-            self.replicas.push(Replica::new(key, false));
-            self.replicas.len() - 1
-        });
+        let index = match known {
+            Some(index) => index,
+            None => self.add_observer(key, now.wall_ms),
+        };
         let Some(replica) = self.replicas.get_mut(index) else { return };
 
         // A replica that has reached the leader's end offset is caught up now. One that has only reached what was the
@@ -121,6 +122,15 @@ impl LeaderState {
         if replica.is_voter {
             self.record_voter_contact(config, key.id, now.mono);
         }
+    }
+
+    /// Drops the expired observers, adds a new one, and returns its index in `replicas`.
+    fn add_observer(&mut self, key: ReplicaKey, now_ms: i64) -> usize {
+        self.replicas
+            .retain(|replica| replica.is_voter || replica.is_live(now_ms));
+        let is_voter = false;
+        self.replicas.push(Replica::new(key, is_voter));
+        self.replicas.len() - 1
     }
 
     /// Records a request from a voter, and resets the check-quorum timer once a majority has sent one.

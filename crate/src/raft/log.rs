@@ -1,5 +1,8 @@
 //! The metadata log, `__cluster_metadata-0` (`org.apache.kafka.raft.internals.KafkaRaftLog`). The leader appends to it;
 //! other nodes replicate it and truncate it where it diverges. Each committed record is delivered once.
+//!
+//! To deliver a record is to return it from `take_committed`. The leader epoch checkpoint is a file with the first
+//! offset of each epoch. A snapshot holds the state before its end offset, and replaces the log up to there.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

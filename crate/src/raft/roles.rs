@@ -119,7 +119,8 @@ impl Quorum {
         if was_leader {
             self.fail_fetches();
         }
-        if std::mem::take(&mut self.is_active) {
+        let was_active = std::mem::take(&mut self.is_active);
+        if was_active {
             self.events.push_back(QuorumEvent::Resigned);
         }
         self.notify_leader_change();

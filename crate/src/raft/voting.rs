@@ -1,4 +1,8 @@
 //! Leader election: requests and responses of Vote, BeginQuorumEpoch and EndQuorumEpoch.
+//!
+//! A prospective voter first requests pre-votes, which bind nobody and leave its epoch unchanged. With a majority it
+//! becomes a candidate in the next epoch, and requests votes. The winner announces itself with BeginQuorumEpoch, and
+//! resigns with EndQuorumEpoch. An unattached node knows no leader, and is not running an election.
 
 use bytes::Bytes;
 
@@ -152,11 +156,14 @@ impl Quorum {
             return reject(ErrorCode::INVALID_REQUEST);
         };
 
-        let checked = self.check_voter(begun.leader_id, begun.leader_epoch).and_then(|()| {
+        let mut checked = self.check_voter(begun.leader_id, begun.leader_epoch);
+        if checked.is_ok() {
             self.maybe_transition(now, Some(begun.leader_id), begun.leader_epoch);
-            let is_valid_voter_key = self.is_valid_voter_key(request.voter_id, begun.voter_directory_id);
-            if is_valid_voter_key { Ok(()) } else { Err(ErrorCode::INVALID_VOTER_KEY) }
-        });
+            if !self.is_valid_voter_key(request.voter_id, begun.voter_directory_id) {
+                checked = Err(ErrorCode::INVALID_VOTER_KEY);
+            }
+        }
+
         let topics = self.epoch_response_topics(checked.err().unwrap_or(ErrorCode::NONE));
         BeginQuorumEpochResponse { topics, node_endpoints: self.leader_nodes(), ..Default::default() }
     }

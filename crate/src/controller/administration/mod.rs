@@ -24,7 +24,7 @@ use super::requests::{ApiError, refused};
 pub(super) use standby::standby_response;
 
 impl Controller {
-    /// Dispatches the APIs that [`Controller::decide`] does not handle itself.
+    /// Dispatches the APIs that [`Controller::dispatch`] does not handle itself.
     pub(super) fn administer(&mut self, request: &RequestFrame, records: &mut Vec<MetadataRecord>) -> Option<Bytes> {
         match request.api_key() {
             ApiKey::UPDATE_FEATURES => request.serve(|body| self.update_features(body, request.version(), records)),

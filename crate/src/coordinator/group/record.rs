@@ -1,4 +1,7 @@
 //! The records of `__consumer_offsets`, in Kafka's formats. A value of `None` is a tombstone.
+//!
+//! A key begins with its record type, and a value with its version. A classic group is one record. A consumer or share
+//! group, which Kafka calls a modern group, is many records, one for each [`ModernRecord`].
 
 use bytes::Bytes;
 
@@ -35,6 +38,8 @@ const SHARE_CURRENT_ASSIGNMENT: i16 = 14;
 const SHARE_PARTITION_METADATA: i16 = 15;
 const REGEX: i16 = 16;
 
+/// The only version of the records of consumer and share groups.
+const MODERN_VERSION: i16 = 0;
 const CLASSIC_GROUP_VERSION: i16 = 3;
 const OFFSET_COMMIT_VERSION: i16 = 4;
 /// The only version that stores a retention time chosen by the client.
@@ -72,6 +77,10 @@ type Encoded = Result<(Bytes, Option<Bytes>), WireError>;
 
 fn encode(record_type: i16, key: &impl Message, value: Option<&impl Message>, version: i16) -> Encoded {
     Ok((encode_key(key, record_type)?, value.map(|value| encode_versioned(value, version)).transpose()?))
+}
+
+fn encode_modern(record_type: i16, key: &impl Message, value: Option<&impl Message>) -> Encoded {
+    encode(record_type, key, value, MODERN_VERSION)
 }
 
 fn decode_value<M: Message>(value: Option<&Bytes>) -> Result<Option<M>, WireError> {
@@ -114,7 +123,13 @@ fn decode_modern(record_type: i16, key: &Bytes, value: Option<&Bytes>) -> Result
         GROUP_EPOCH | TARGET_EPOCH | SHARE_GROUP_EPOCH | SHARE_TARGET_EPOCH | SHARE_PARTITION_METADATA => {
             (decode_key::<ConsumerGroupMetadataKey>(key)?.group_id, String::new())
         }
-        MEMBER..=CURRENT_ASSIGNMENT | SHARE_MEMBER..=REGEX => {
+        MEMBER
+        | TARGET_ASSIGNMENT
+        | CURRENT_ASSIGNMENT
+        | REGEX
+        | SHARE_MEMBER
+        | SHARE_TARGET_ASSIGNMENT
+        | SHARE_CURRENT_ASSIGNMENT => {
             decode_key(key).map(|key: ConsumerGroupMemberMetadataKey| (key.group_id, key.member_id))?
         }
         _ => return Ok(None),
@@ -148,35 +163,34 @@ impl ModernRecord {
     fn encode(&self, protocol: Protocol, group_id: String) -> Encoded {
         use ModernRecord::*;
         use Protocol::{Consumer, Share};
-        let group = &ConsumerGroupMetadataKey { group_id, ..Default::default() };
-        let key = |id: &String| ConsumerGroupMemberMetadataKey {
-            group_id: group.group_id.clone(),
+        let group_key = &ConsumerGroupMetadataKey { group_id, ..Default::default() };
+        let key_with = |id: &String| ConsumerGroupMemberMetadataKey {
+            group_id: group_key.group_id.clone(),
             member_id: id.clone(),
             ..Default::default()
         };
 
-        // These records exist only in version 0, which is the last argument of `encode`.
         match (protocol, self) {
-            (Consumer, GroupEpoch(value)) => encode(GROUP_EPOCH, group, value.as_ref(), 0),
-            (Consumer, PartitionMetadataTombstone) => Ok((encode_key(group, PARTITION_METADATA)?, None)),
-            (Consumer, Member(id, value)) => encode(MEMBER, &key(id), value.as_deref(), 0),
-            (Consumer, TargetEpoch(value)) => encode(TARGET_EPOCH, group, value.as_ref(), 0),
-            (Consumer, Target(id, value)) => encode(TARGET_ASSIGNMENT, &key(id), value.as_ref(), 0),
-            (Consumer, Current(id, value)) => encode(CURRENT_ASSIGNMENT, &key(id), value.as_ref(), 0),
-            (_, Regex(regex, value)) => encode(REGEX, &key(regex), value.as_ref(), 0),
+            (Consumer, GroupEpoch(value)) => encode_modern(GROUP_EPOCH, group_key, value.as_ref()),
+            (Consumer, PartitionMetadataTombstone) => Ok((encode_key(group_key, PARTITION_METADATA)?, None)),
+            (Consumer, Member(id, value)) => encode_modern(MEMBER, &key_with(id), value.as_deref()),
+            (Consumer, TargetEpoch(value)) => encode_modern(TARGET_EPOCH, group_key, value.as_ref()),
+            (Consumer, Target(id, value)) => encode_modern(TARGET_ASSIGNMENT, &key_with(id), value.as_ref()),
+            (Consumer, Current(id, value)) => encode_modern(CURRENT_ASSIGNMENT, &key_with(id), value.as_ref()),
+            (_, Regex(regex, value)) => encode_modern(REGEX, &key_with(regex), value.as_ref()),
             (Share, GroupEpoch(value)) => {
-                encode(SHARE_GROUP_EPOCH, group, value.as_ref().map(to_share_epoch).as_ref(), 0)
+                encode_modern(SHARE_GROUP_EPOCH, group_key, value.as_ref().map(to_share_epoch).as_ref())
             }
-            (Share, PartitionMetadataTombstone) => Ok((encode_key(group, SHARE_PARTITION_METADATA)?, None)),
+            (Share, PartitionMetadataTombstone) => Ok((encode_key(group_key, SHARE_PARTITION_METADATA)?, None)),
             (Share, Member(id, value)) => {
-                encode(SHARE_MEMBER, &key(id), value.as_deref().map(to_share_member).as_ref(), 0)
+                encode_modern(SHARE_MEMBER, &key_with(id), value.as_deref().map(to_share_member).as_ref())
             }
-            (Share, TargetEpoch(value)) => encode(SHARE_TARGET_EPOCH, group, value.as_ref(), 0),
-            (Share, Target(id, value)) => encode(SHARE_TARGET_ASSIGNMENT, &key(id), value.as_ref(), 0),
+            (Share, TargetEpoch(value)) => encode_modern(SHARE_TARGET_EPOCH, group_key, value.as_ref()),
+            (Share, Target(id, value)) => encode_modern(SHARE_TARGET_ASSIGNMENT, &key_with(id), value.as_ref()),
             (Share, Current(id, value)) => {
-                encode(SHARE_CURRENT_ASSIGNMENT, &key(id), value.as_ref().map(to_share_current).as_ref(), 0)
+                encode_modern(SHARE_CURRENT_ASSIGNMENT, &key_with(id), value.as_ref().map(to_share_current).as_ref())
             }
-            (_, StatePartitions(value)) => encode(SHARE_PARTITION_METADATA, group, Some(value), 0),
+            (_, StatePartitions(value)) => encode_modern(SHARE_PARTITION_METADATA, group_key, Some(value)),
         }
     }
 }

@@ -1,4 +1,8 @@
 //! The groups of one `__consumer_offsets` partition, and the dispatch of requests, records and timers to them.
+//!
+//! In a classic group, one member computes the assignment. In a consumer or share group, which Kafka calls a modern
+//! group, the coordinator does. A request changes a modern group through a draft, which is a copy that takes effect only
+//! when it is committed. A state call is a share group's request to the share coordinators, which store its offsets.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -161,6 +165,7 @@ impl Shard for GroupShard {
                 Some(Group::Consumer(group) | Group::Share(group)) if group.protocol == protocol => {
                     Arc::make_mut(group).replay(record)
                 }
+                // A tombstone never creates a group, but any other record does.
                 _ if record.is_tombstone() => {}
                 _ => {
                     let mut group = ModernGroup::new(id.clone(), protocol);

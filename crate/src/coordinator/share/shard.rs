@@ -2,6 +2,9 @@
 //!
 //! A change of a share partition is appended as a small update record. After a configured number of updates, the next
 //! change is appended as a full snapshot instead, which makes the earlier records redundant.
+//!
+//! A share partition is a partition as one share group consumes it. Two epochs fence stale writers: the state epoch is
+//! the group epoch at which the group coordinator initialized the state, and the leader epoch is that of the partition.
 
 use super::batches::{combine, merge};
 use super::cleanup::Task;
@@ -100,7 +103,9 @@ impl Shard for ShareShard {
                 self.watched_topics.insert(key.topic_id);
                 initial_snapshot(stored, state_epoch, start_offset, now_ms).map(ShareValue::Snapshot)
             }
-            (StateOperation::ReadSummary, _) | (_, None) => None,
+            (StateOperation::ReadSummary, _) => None,
+            // `check` has refused a read or write without state, so this deletes state that does not exist.
+            (_, None) => None,
             (StateOperation::Read { leader_epoch }, Some(stored)) => {
                 let update = stored.update_for_new_leader(leader_epoch);
                 update.map(|update| stored.update_or_snapshot(update, updates_max, now_ms))
@@ -126,7 +131,7 @@ impl Shard for ShareShard {
     }
 }
 
-/// Validates an operation against the stored state. The first arm that matches decides the error.
+/// Validates an operation against the stored state.
 fn check(
     cx: &Context<'_>,
     key: &SharePartitionKey,
@@ -135,26 +140,33 @@ fn check(
 ) -> Result<(), ApiError> {
     use StateOperation::{Initialize, Read, Write};
     let invalid = |message: &str| Err((ErrorCode::INVALID_REQUEST, Some(message.to_owned())));
+    let fail = |error: ErrorCode| Err((error, Some(error.message().to_owned())));
     let is_stale = |epoch: i32, max: i32| epoch != NO_EPOCH && epoch < max;
-    let error = match (operation, stored) {
-        _ if key.partition < 0 => return invalid("The partition id cannot be a negative number."),
+    if key.partition < 0 {
+        return invalid("The partition id cannot be a negative number.");
+    }
+
+    match (operation, stored) {
         (Read { .. }, None) => return invalid("Read operation on uninitialized share partition not allowed."),
         (Write(_), None) => return invalid("Write operation on uninitialized share partition not allowed."),
         (Read { leader_epoch }, Some(stored)) if *leader_epoch < stored.leader_epoch_max => {
-            ErrorCode::FENCED_LEADER_EPOCH
+            return fail(ErrorCode::FENCED_LEADER_EPOCH);
         }
         (Write(write), Some(stored)) if is_stale(write.leader_epoch, stored.leader_epoch_max) => {
-            ErrorCode::FENCED_LEADER_EPOCH
+            return fail(ErrorCode::FENCED_LEADER_EPOCH);
         }
         (Initialize { state_epoch, .. } | Write(WritePartition { state_epoch, .. }), Some(stored))
             if is_stale(*state_epoch, stored.state_epoch_max) =>
         {
-            ErrorCode::FENCED_STATE_EPOCH
+            return fail(ErrorCode::FENCED_STATE_EPOCH);
         }
-        _ if cx.image.partition(key.topic_id, key.partition).is_none() => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
-        _ => return Ok(()),
-    };
-    Err((error, Some(error.message().to_owned())))
+        _ => {}
+    }
+
+    if cx.image.partition(key.topic_id, key.partition).is_none() {
+        return fail(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
+    }
+    Ok(())
 }
 
 /// The snapshot that initializes a partition, or `None` for a late duplicate of a first initialization. Kafka applies
@@ -196,6 +208,7 @@ fn apply_update(state: &mut ShareSnapshotValue, update: &ShareUpdateValue) {
 }
 
 impl StoredState {
+    /// What the response to `operation` reports. Only the two kinds of read report any state.
     fn read(&self, operation: &StateOperation) -> ShareState {
         let batches = match operation {
             StateOperation::Read { .. } => self.current.state_batches.clone(),

@@ -3,6 +3,15 @@
 //! In the join phase (`PreparingRebalance`), the coordinator holds each member's JoinGroup request. When all members
 //! have joined, or the rebalance timeout expires, it starts a new generation, selects a protocol and a leader, and
 //! responds to all of them. The sync phase follows (see `sync`).
+//!
+//! A protocol is an assignor that a member supports, with the member's subscription. The leader is the member that
+//! computes the assignment. Members differ in how they get their id:
+//!
+//! - A dynamic member has no `group.instance.id`. Its first JoinGroup fails with MEMBER_ID_REQUIRED, which carries a new
+//!   id. The member is pending until it joins with that id. Old clients skip this step.
+//! - A static member has a `group.instance.id`. After a restart it gets a new id, and replaces its earlier self.
+//!
+//! A group has one phase timer, which limits whichever of the two phases is in progress.
 
 use bytes::Bytes;
 
@@ -74,8 +83,9 @@ impl ClassicGroup {
             cx.respond_now(token, join_error(member_id, ErrorCode::INCONSISTENT_GROUP_PROTOCOL));
         } else if member_id.is_empty() {
             self.join_without_id(cx, token, client, request, member);
-        } else if member.instance_id.is_none() && self.pending_members.remove(member_id) {
+        } else if member.instance_id.is_none() && self.pending_members.contains(member_id) {
             // A new member joins again, with the id that it received in MEMBER_ID_REQUIRED.
+            self.pending_members.remove(member_id);
             self.add_member(cx, token, &request.protocol_type, member_id, member);
         } else {
             self.rejoin(cx, token, member_id, member);
@@ -222,12 +232,15 @@ impl ClassicGroup {
     ) {
         let before = self.clone();
         // If the old member was the leader, `insert_member` makes the new member the leader in its place.
-        self.leader.take_if(|leader| leader == old_id);
+        if self.is_leader(old_id) {
+            self.leader = None;
+        }
         if let Some(member) = self.members.remove(old_id) {
             self.insert_member(new_id.to_string(), member);
         }
         self.update_member(new_id, update);
 
+        // No new generation will store the new member id, so it is stored now. If that fails, the replacement is undone.
         let keeps_generation = self.state == GroupState::Stable && self.select_protocol() == self.protocol_name;
         if keeps_generation && let Err(error) = cx.append_without_replay(&[self.to_record()]) {
             *self = before;
@@ -308,8 +321,8 @@ impl ClassicGroup {
         }
     }
 
-    /// Starts the next generation. Static members that did not rejoin stay in it until their sessions expire.
-    fn complete_join(&mut self, cx: &mut Context<'_>) {
+    /// Removes the dynamic members that have not rejoined. Static members stay until their sessions expire.
+    fn remove_absent_members(&mut self, cx: &mut Context<'_>) {
         let mut absent = Vec::new();
         for (member_id, member) in &self.members {
             if member.instance_id.is_none() && !self.held_requests.contains_key(member_id) {
@@ -319,6 +332,11 @@ impl ClassicGroup {
         for member_id in absent {
             self.remove_member(cx, &member_id, RemovalReason::RebalanceTimeout);
         }
+    }
+
+    /// Ends the join phase: starts the next generation, and responds to the held JoinGroup requests.
+    fn complete_join(&mut self, cx: &mut Context<'_>) {
+        self.remove_absent_members(cx);
 
         // Only static members remain, and none has rejoined to lead the group, so the phase is extended.
         if self.held_requests.is_empty() && !self.members.is_empty() {
@@ -344,6 +362,11 @@ impl ClassicGroup {
             return;
         }
 
+        self.begin_sync_phase(cx);
+    }
+
+    /// Responds to the held JoinGroup requests, and starts to wait for every member's SyncGroup.
+    fn begin_sync_phase(&mut self, cx: &mut Context<'_>) {
         self.transition(cx, GroupState::CompletingRebalance);
         for (member_id, token) in std::mem::take(&mut self.held_requests) {
             cx.respond_now(token, GroupResponse::Join(self.join_response(&member_id)));

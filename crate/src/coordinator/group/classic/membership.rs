@@ -1,4 +1,8 @@
 //! The members of a classic group: their identity, sessions, held requests and removal.
+//!
+//! A held request is a JoinGroup or SyncGroup that waits for the end of the current phase of a rebalance. A static member
+//! has an instance id. A pending member has received its member id, but has not joined with it yet. A new member has
+//! joined, but has not completed its first join phase.
 
 use super::{ClassicGroup, ClassicMember, join_error};
 use crate::coordinator::RequestToken;
@@ -33,10 +37,11 @@ impl ClassicGroup {
 
     /// Handles LeaveGroup, and returns the result for each member.
     pub fn leave(&mut self, cx: &mut Context<'_>, leaving: &[Identity<'_>]) -> Vec<ErrorCode> {
-        let errors: Vec<ErrorCode> = leaving
-            .iter()
-            .map(|identity| self.leave_one(cx, *identity).err().unwrap_or(ErrorCode::NONE))
-            .collect();
+        let mut errors = Vec::with_capacity(leaving.len());
+        for identity in leaving {
+            errors.push(self.leave_one(cx, *identity).err().unwrap_or(ErrorCode::NONE));
+        }
+
         if errors.contains(&ErrorCode::NONE) && self.state != GroupState::Empty {
             self.rebalance(cx);
         }
@@ -51,8 +56,10 @@ impl ClassicGroup {
                 .get(instance_id)
                 .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?
                 .clone(),
-            // A pending member has received its id but has not joined with it yet.
-            _ if self.pending_members.remove(identity.member_id) => identity.member_id.to_string(),
+            _ if self.pending_members.contains(identity.member_id) => {
+                self.pending_members.remove(identity.member_id);
+                identity.member_id.to_string()
+            }
             _ => self.check_member(identity).map(|_| identity.member_id.to_string())?,
         };
         self.remove_member(cx, &member_id, RemovalReason::Left);
@@ -63,7 +70,8 @@ impl ClassicGroup {
     /// session does not expire then. A new member is the exception: its timer limits how long its first join may wait.
     pub fn on_session_timeout(&mut self, cx: &mut Context<'_>, member_id: &str) {
         let is_waiting = self.held_requests.contains_key(member_id) && !self.new_members.contains(member_id);
-        if self.pending_members.remove(member_id) {
+        let was_pending = self.pending_members.remove(member_id);
+        if was_pending {
             self.complete_join_if_ready(cx);
         } else if self.members.contains_key(member_id) && !is_waiting {
             self.remove_member(cx, member_id, RemovalReason::SessionTimeout);

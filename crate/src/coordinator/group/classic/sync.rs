@@ -1,4 +1,8 @@
 //! SyncGroup and the sync phase of a rebalance.
+//!
+//! In the sync phase (`CompletingRebalance`), the coordinator holds each SyncGroup until the leader's arrives with the
+//! assignments. The group then becomes stable. The phase timer runs until every member has sent SyncGroup, and removes
+//! those that have not when it expires.
 
 use bytes::Bytes;
 
@@ -35,7 +39,8 @@ impl ClassicGroup {
             return Err(ErrorCode::REBALANCE_IN_PROGRESS);
         }
 
-        if self.unsynced_members.remove(member_id) && self.unsynced_members.is_empty() {
+        let is_first_sync = self.unsynced_members.remove(member_id);
+        if is_first_sync && self.unsynced_members.is_empty() {
             cx.cancel(self.phase_timer());
         }
 

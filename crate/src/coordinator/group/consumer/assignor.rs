@@ -4,6 +4,10 @@
 //! the members' order. `range` splits each topic into contiguous ranges. `uniform` keeps the previous assignments where
 //! it can, and then evens out the number of partitions per member.
 //! Kafka breaks ties by the iteration order of its hash maps; here member ids and topic ids decide.
+//!
+//! `uniform` has two ways to even out. If all members have the same subscription, the group is homogeneous, and each
+//! member is filled up to a quota, which is its number of partitions. Otherwise partitions move, topic by topic, from
+//! the most loaded subscriber to the least loaded.
 
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sorting::SharedSort;
@@ -81,6 +85,16 @@ struct Plan {
     unassigned: Assignment,
 }
 
+/// A subscriber's number of partitions, of all topics. The order is by the fields, from the first to the last.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Load {
+    current: usize,
+    /// The number of partitions when the loads were collected, which breaks ties.
+    initial: usize,
+    /// The member's index.
+    member: usize,
+}
+
 /// The range of all partitions of a topic, for a lookup in an [`Assignment`].
 fn all_of(topic_id: Uuid) -> std::ops::RangeInclusive<PartitionId> {
     (topic_id, 0)..=(topic_id, i32::MAX)
@@ -129,7 +143,11 @@ impl Plan {
     fn keep_previous(&mut self, members: &[MemberSpec<'_>]) {
         for (member, assignment) in members.iter().zip(&mut self.assignments) {
             for partition @ (topic_id, _) in member.previous {
-                if member.topics.contains_key(topic_id) && self.unassigned.remove(partition) {
+                if !member.topics.contains_key(topic_id) {
+                    continue;
+                }
+                let was_unassigned = self.unassigned.remove(partition);
+                if was_unassigned {
                     assignment.insert(*partition);
                 }
             }
@@ -140,17 +158,18 @@ impl Plan {
     /// one extra. A member that already has more than the minimum keeps an extra partition. The remaining extra
     /// partitions go to the last members.
     fn fill_quotas(&mut self) {
-        let count = self.assignments.len();
+        let member_count = self.assignments.len();
         let total = self.unassigned.len() + self.assignments.iter().map(Assignment::len).sum::<usize>();
-        let Some(minimum) = total.checked_div(count) else { return };
+        let Some(minimum) = total.checked_div(member_count) else { return };
 
-        let mut extras = total % count;
+        // Choose each member's quota, and take away the partitions beyond it.
+        let mut extras = total % member_count;
         let mut free: Vec<PartitionId> = self.unassigned.iter().copied().collect();
-        let mut quotas = Vec::with_capacity(count);
+        let mut quotas = Vec::with_capacity(member_count);
         for (index, assignment) in self.assignments.iter_mut().enumerate() {
             let mut quota = minimum;
             let has_extra = assignment.len() > minimum;
-            let remaining_members = count - index;
+            let remaining_members = member_count - index;
             if extras > 0 && (has_extra || remaining_members <= extras) {
                 extras -= 1;
                 quota += 1;
@@ -161,6 +180,7 @@ impl Plan {
             quotas.push(quota);
         }
 
+        // Fill each member up to its quota.
         let mut free = free.into_iter();
         for (assignment, quota) in self.assignments.iter_mut().zip(quotas) {
             assignment.extend(free.by_ref().take(quota - assignment.len()));
@@ -170,26 +190,29 @@ impl Plan {
     /// Balances a group with different subscriptions. Topics with the most partitions per subscriber are placed first.
     fn balance(&mut self) {
         let mut topics = std::mem::take(&mut self.topics);
-        // Cross-multiplication compares the partitions per subscriber without a division.
-        let weight = |a: &Topic, b: &Topic| i64::from(a.partition_count) * b.subscribers.len() as i64;
         topics.shared_sort_by(|a, b| {
-            weight(b, a)
-                .cmp(&weight(a, b))
-                .then(a.subscribers.len().cmp(&b.subscribers.len()))
+            // Cross-multiplication compares the partitions per subscriber without a division.
+            let share_of_a = i64::from(a.partition_count) * b.subscribers.len() as i64;
+            let share_of_b = i64::from(b.partition_count) * a.subscribers.len() as i64;
+            let fewer_subscribers_first = a.subscribers.len().cmp(&b.subscribers.len());
+            share_of_b.cmp(&share_of_a).then(fewer_subscribers_first)
         });
 
         // Give each unassigned partition to the subscriber that has the fewest partitions.
         for topic in &topics {
             let mut loads = self.loads(topic);
             for &partition in self.unassigned.range(all_of(topic.id)) {
-                let Some((load, initial, member)) = loads.pop_first() else { break };
-                self.assignments[member].insert(partition);
-                loads.insert((load + 1, initial, member));
+                let Some(least) = loads.pop_first() else { break };
+                self.assignments[least.member].insert(partition);
+                loads.insert(Load { current: least.current + 1, ..least });
             }
         }
 
         for _ in 0..BALANCING_PASSES_MAX {
-            let moved: usize = topics.iter().map(|topic| self.balance_topic(topic)).sum();
+            let mut moved = 0;
+            for topic in &topics {
+                moved += self.balance_topic(topic);
+            }
             if moved == 0 {
                 break;
             }
@@ -200,32 +223,31 @@ impl Plan {
     fn balance_topic(&mut self, topic: &Topic) -> usize {
         let mut loads = self.loads(topic);
         let mut moved = 0;
-        while let Some((donor_load, donor_initial, donor)) = loads.pop_last() {
+        while let Some(donor) = loads.pop_last() {
             // A member without a partition of this topic has nothing to give.
-            let Some(&partition) = self.assignments[donor].range(all_of(topic.id)).next_back() else { continue };
-            let Some((receiver_load, receiver_initial, receiver)) = loads.pop_first() else { break };
+            let Some(&partition) = self.assignments[donor.member].range(all_of(topic.id)).next_back() else { continue };
+            let Some(receiver) = loads.pop_first() else { break };
             // A move would not reduce a difference of one.
-            if donor_load - receiver_load <= 1 {
+            if donor.current - receiver.current <= 1 {
                 break;
             }
 
-            self.assignments[donor].remove(&partition);
-            self.assignments[receiver].insert(partition);
-            loads.extend([(donor_load - 1, donor_initial, donor), (receiver_load + 1, receiver_initial, receiver)]);
+            self.assignments[donor.member].remove(&partition);
+            self.assignments[receiver.member].insert(partition);
+            loads.insert(Load { current: donor.current - 1, ..donor });
+            loads.insert(Load { current: receiver.current + 1, ..receiver });
             moved += 1;
         }
         moved
     }
 
-    /// The subscribers of a topic, least loaded first. Each entry has the member's current number of partitions, its
-    /// number of partitions at the time of this call (which breaks ties), and its index.
-    fn loads(&self, topic: &Topic) -> BTreeSet<(usize, usize, usize)> {
-        let load = |member: usize| self.assignments[member].len();
-        topic
-            .subscribers
-            .iter()
-            .map(|&member| (load(member), load(member), member))
-            .collect()
+    /// The subscribers of a topic, least loaded first.
+    fn loads(&self, topic: &Topic) -> BTreeSet<Load> {
+        let load_of = |&member: &usize| {
+            let count = self.assignments[member].len();
+            Load { current: count, initial: count, member }
+        };
+        topic.subscribers.iter().map(load_of).collect()
     }
 }
 
@@ -239,6 +261,7 @@ mod tests {
         let mut rng = Rng::new(1);
         let mut previous = vec![Assignment::new(); 8];
         for _ in 0..200 {
+            // Each member subscribes to a random subset of five topics, which have 3, 6, 9, 12 and 15 partitions.
             let mut subscribe = || {
                 let mut topics = BTreeMap::new();
                 for n in 1..6 {
@@ -255,10 +278,12 @@ mod tests {
                     .cloned()
                     .zip(previous)
                     .map(|(topics, previous)| MemberSpec { instance_id: None, topics, previous });
-                Assignor::Uniform.assign(&specs.collect::<Vec<_>>(), false)
+                let is_homogeneous = false;
+                Assignor::Uniform.assign(&specs.collect::<Vec<_>>(), is_homogeneous)
             };
 
             previous = assign(&previous);
+            // Sticky: a second run moves nothing.
             assert_eq!(assign(&previous), previous);
             for (subscribed, own) in topics.iter().zip(&previous) {
                 assert!(own.iter().all(|(id, _)| subscribed.contains_key(id)));
@@ -267,6 +292,7 @@ mod tests {
                     .flat_map(|(&id, &count)| (0..count).map(move |index| (id, index)))
                 {
                     let owners: Vec<_> = previous.iter().filter(|other| other.contains(&partition)).collect();
+                    // Complete and balanced: one owner, which has at most one partition more than any subscriber.
                     assert!(owners.len() == 1 && owners[0].len() <= own.len() + 1);
                 }
             }

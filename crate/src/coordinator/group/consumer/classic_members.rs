@@ -2,6 +2,10 @@
 //!
 //! Their generation is their member epoch and none of them leads. JoinGroup reconciles the member, SyncGroup returns
 //! its assignment, and Heartbeat tells it to rejoin when there is something to reconcile.
+//!
+//! To reconcile a member is to move it one step towards its target, the assignment that the coordinator has computed
+//! for it. The assignment epoch is the group epoch for which the targets were computed. A [`Draft`] is a copy of the
+//! group that takes effect only when it is committed. To downgrade a group is to convert it to a classic group.
 
 use std::sync::Arc;
 
@@ -79,6 +83,7 @@ impl Draft {
         let replaces_consumer = self
             .static_member(identity.instance_id)
             .is_some_and(|(_, old)| old.classic().is_none());
+        // A static member that sends a member id must already be in the group, which `check_member` verifies below.
         if is_new || identity.instance_id.is_none() {
             self.add_member(&member_id, identity.instance_id);
         }
@@ -88,20 +93,21 @@ impl Draft {
         let reported = owned_partitions(cx.image, &subscription);
         member.set_classic_metadata(classic, subscription);
 
-        let changed = self
+        let subscription_changed = self
             .update_member(cx.image, shard.metadata_version, &member_id, member)
             .map_err(code)?;
         if replaces_consumer && self.can_downgrade(&cx.shared.settings) {
-            self.reconcile(cx.image, &member_id, changed, Some(&reported));
+            self.reconcile(cx.image, &member_id, subscription_changed, Some(&reported));
             let needs_rebalance = self.state() != GroupState::Stable;
             shard.downgrade(cx, &self, needs_rebalance)?;
         } else {
             self.update_targets(cx);
-            self.reconcile(cx.image, &member_id, changed, Some(&reported));
+            self.reconcile(cx.image, &member_id, subscription_changed, Some(&reported));
             self.resolve_regexes(cx, shard.loaded_at_offset);
             self.edit().rejoining.remove(&member_id);
             self.commit(shard, cx)?;
             self.renew_session(cx, &member_id);
+            // The member has rejoined in time. Its next deadline is for SyncGroup.
             cx.cancel(Deadline::Rebalance.of(&self.id, &member_id));
             cx.schedule(Deadline::Sync.of(&self.id, &member_id), millis(request.rebalance_timeout_ms));
         }
@@ -129,8 +135,13 @@ impl Draft {
                 Some((member_id, _)) if identity.member_id.is_empty() => Ok(member_id.clone()),
                 _ => self.check_member(*identity).map(|_| identity.member_id.to_string()),
             };
-            let removed = found.map(|member_id| self.remove_member(member_id, RemovalReason::Left));
-            errors.push(removed.err().map_or(ErrorCode::NONE, code));
+            match found {
+                Ok(member_id) => {
+                    self.remove_member(member_id, RemovalReason::Left);
+                    errors.push(ErrorCode::NONE);
+                }
+                Err(error) => errors.push(code(error)),
+            }
         }
 
         self.commit_removals(shard, cx)?;
@@ -209,7 +220,8 @@ impl ModernGroup {
 
     /// Starts the timer within which the member must rejoin, unless it is running. Returns the error for the member.
     fn require_rejoin(&mut self, cx: &mut Context<'_>, member_id: &str, member: &Member) -> ErrorCode {
-        if self.rejoining.insert(member_id.to_string()) {
+        let is_first_notice = self.rejoining.insert(member_id.to_string());
+        if is_first_notice {
             cx.schedule(Deadline::Rebalance.of(&self.id, member_id), millis(member.metadata.rebalance_timeout_ms));
         }
         ErrorCode::REBALANCE_IN_PROGRESS

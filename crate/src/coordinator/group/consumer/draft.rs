@@ -1,10 +1,17 @@
 //! An uncommitted change to a consumer or share group. A draft that fails validation or cannot be appended is dropped,
 //! and leaves no trace in the group, its timers or the notes.
+//!
+//! A request takes a [`Draft`] of the group, edits it, and calls [`Draft::commit`]. That appends the records of what has
+//! changed, replaces the shard's group, and only then updates the timers and emits the notes.
+//!
+//! The group epoch rises with each change of members, subscriptions or topics. A member's target is the assignment that
+//! the coordinator has computed for it, and the assignment epoch is the group epoch of those targets. A member's
+//! `current` assignment is what it owns now, in its own member epoch.
 
 use std::sync::Arc;
 
 use super::assignor::MemberSpec;
-use super::{Assignment, JOIN_EPOCH, ModernGroup, PartitionId, Protocol, with_names};
+use super::{Assignment, CurrentAssignment, JOIN_EPOCH, ModernGroup, PartitionId, Protocol, with_names};
 use crate::coordinator::group::shard::{Deadline, Group, note_state};
 use crate::coordinator::group::{Context, GroupShard, share};
 use crate::metadata::MetadataImage;
@@ -48,6 +55,7 @@ impl Draft {
             .map(|(id, member)| (id.clone(), Arc::clone(member)));
         if let Some((old_id, mut member)) = predecessor {
             self.remove_member(old_id, RemovalReason::Replaced);
+            // The new run of the instance starts at the join epoch, as any member that joins.
             let current = &mut Arc::make_mut(&mut member).current;
             current.epoch = JOIN_EPOCH;
             current.previous_epoch = JOIN_EPOCH;
@@ -154,21 +162,18 @@ impl Draft {
         }
 
         if next != member.current {
-            debug_assert!(
-                next.epoch == member.current.epoch || next.revoking.is_empty(),
-                "revocation precedes a new epoch"
-            );
-            let is_gained = |id: &PartitionId| next.epoch_of(id).is_some() && member.current.epoch_of(id).is_none();
-            debug_assert!(
-                !self
-                    .members
-                    .values()
-                    .flat_map(|owner| owner.current.owned())
-                    .any(is_gained),
-                "a member gains only partitions that have no owner"
-            );
+            self.debug_check_step(&member.current, &next);
             self.edit().member_mut(member_id).current = next;
         }
+    }
+
+    /// Asserts the invariants of one step of reconciliation, from `current` to `next`.
+    fn debug_check_step(&self, current: &CurrentAssignment, next: &CurrentAssignment) {
+        debug_assert!(next.epoch == current.epoch || next.revoking.is_empty(), "revocation precedes a new epoch");
+
+        let is_gained = |id: &PartitionId| next.epoch_of(id).is_some() && current.epoch_of(id).is_none();
+        let mut owned = self.members.values().flat_map(|owner| owner.current.owned());
+        debug_assert!(!owned.any(is_gained), "a member gains only partitions that have no owner");
     }
 
     /// Commits a draft that only removes members. The group becomes classic again if only classic members remain.
@@ -214,7 +219,16 @@ impl Draft {
         }
 
         self.publish_membership(cx);
-        for (member_id, before, member) in self.changed_members(old.as_deref()) {
+        self.publish_assignments(cx, old.as_deref());
+        if old.is_none_or(|old| (old.state(), old.epoch) != (self.state(), self.epoch)) {
+            note_state(cx, &self.id, self.state(), self.epoch);
+        }
+        Ok(())
+    }
+
+    /// Emits a note, and updates the revocation timer, for each member whose assignment has changed since `old`.
+    fn publish_assignments(&self, cx: &mut Context<'_>, old: Option<&ModernGroup>) {
+        for (member_id, before, member) in self.changed_members(old) {
             if before.is_none_or(|before| before.current != member.current) {
                 self.update_revocation_timer(cx, member_id, member);
                 cx.note(Note::MemberAssigned {
@@ -225,11 +239,6 @@ impl Draft {
                 });
             }
         }
-
-        if old.is_none_or(|old| (old.state(), old.epoch) != (self.state(), self.epoch)) {
-            note_state(cx, &self.id, self.state(), self.epoch);
-        }
-        Ok(())
     }
 
     /// Notes who has joined and who was removed, and stops the timers of the latter.

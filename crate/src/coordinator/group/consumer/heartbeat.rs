@@ -1,4 +1,7 @@
 //! ConsumerGroupHeartbeat, with which a member joins, reports its partitions, receives its assignment and leaves.
+//!
+//! The request's member epoch says which: [`JOIN_EPOCH`] joins, a negative epoch leaves, and any other continues. The
+//! handler edits a [`Draft`], a copy of the group that takes effect only when it is committed.
 
 use std::sync::Arc;
 
@@ -49,7 +52,7 @@ impl GroupShard {
             (Some(Group::Classic(_)) | None, JOIN_EPOCH) => {
                 Ok(Arc::new(ModernGroup::new(id.clone(), Protocol::Consumer)).draft())
             }
-            (None, 1..) => Err(not_found(format!("Consumer group {id} not found."))),
+            (None, epoch) if epoch > JOIN_EPOCH => Err(not_found(format!("Consumer group {id} not found."))),
             _ => Err(not_found(self.not_found_message(id, "consumer"))),
         }
     }
@@ -103,16 +106,18 @@ impl Draft {
     /// Checks that no active member has the instance id. Unlike in the classic protocol, a second process
     /// with the same instance id cannot fence the first.
     fn check_instance_released(&self, Identity { member_id, instance_id }: Identity<'_>) -> Result<(), ApiError> {
-        match instance_id.zip(self.static_member(instance_id)) {
-            Some((instance, (id, owner))) if owner.classic().is_none() && owner.current.epoch != STATIC_LEAVE_EPOCH => {
-                let message = format!(
-                    "Static member {member_id} with instance id {instance} cannot join the group because the instance \
-                     id is owned by {id} member."
-                );
-                Err((ErrorCode::UNRELEASED_INSTANCE_ID, Some(message)))
-            }
-            _ => Ok(()),
+        let Some(instance) = instance_id else { return Ok(()) };
+        let Some((id, owner)) = self.static_member(instance_id) else { return Ok(()) };
+        let is_released = owner.classic().is_some() || owner.current.epoch == STATIC_LEAVE_EPOCH;
+        if is_released {
+            return Ok(());
         }
+
+        let message = format!(
+            "Static member {member_id} with instance id {instance} cannot join the group because the instance \
+             id is owned by {id} member."
+        );
+        Err((ErrorCode::UNRELEASED_INSTANCE_ID, Some(message)))
     }
 
     /// Removes a member. A static member that leaves temporarily stays in the group with its partitions, so that its

@@ -118,6 +118,7 @@ impl ModernGroup {
                 .filter_map(|member| member.metadata.server_assignor.as_deref());
             requested.filter(|name| *name == assignor.name()).count()
         };
+        // `max_by_key` returns the last of equal elements.
         [Assignor::Range, Assignor::Uniform]
             .into_iter()
             .max_by_key(votes)
@@ -226,11 +227,11 @@ impl ModernGroup {
 
     /// The partitions of a member's target that other members still own.
     fn unreleased_partitions(&self, member: &Member) -> Assignment {
-        let is_missing = |id: &&PartitionId| member.target.contains(*id) && member.current.epoch_of(id).is_none();
+        let is_awaited = |id: &&PartitionId| member.target.contains(*id) && member.current.epoch_of(id).is_none();
         self.members
             .values()
             .flat_map(|other| other.current.owned())
-            .filter(is_missing)
+            .filter(is_awaited)
             .copied()
             .collect()
     }

@@ -1,5 +1,9 @@
 //! Converts between a consumer or share group and its records in `__consumer_offsets`. Tombstones are written in the
 //! same order as in Kafka, because Kafka checks that order when it loads a group.
+//!
+//! A group has one record for its epoch, one for the epoch of its targets, and one for each regular expression. Each
+//! member has three: its metadata, its target assignment and its current assignment. A share group also has a record of
+//! the partitions that have state in the share coordinator. A record whose value is `None` is a tombstone.
 
 use std::sync::Arc;
 
@@ -67,6 +71,7 @@ impl ModernGroup {
 
     /// The records that turn `old` into this group.
     pub(super) fn records_since(&self, old: Option<&ModernGroup>, image: &MetadataImage) -> Vec<GroupRecord> {
+        // The order is: tombstones, members, regular expressions, the group epoch, targets, current assignments.
         let mut records = old.map(|old| old.removals(self)).unwrap_or_default();
         let mut targets = Vec::new();
         let mut currents = Vec::new();
@@ -114,7 +119,8 @@ impl ModernGroup {
 
     pub fn tombstones(&self) -> Vec<GroupRecord> {
         use ModernRecord::{GroupEpoch, PartitionMetadataTombstone, TargetEpoch};
-        let parts = self.removals(&ModernGroup::new(String::new(), self.protocol));
+        let empty_group = ModernGroup::new(String::new(), self.protocol);
+        let parts = self.removals(&empty_group);
         self.with_group_id(
             parts
                 .into_iter()
@@ -151,6 +157,7 @@ fn encode_target(member: &Member) -> ConsumerGroupTargetAssignmentMemberValue {
 
 fn encode_current(current: &CurrentAssignment) -> ConsumerGroupCurrentMemberAssignmentValue {
     let encode = |assignment: &AssignmentEpochs| {
+        // The epochs are in the order of the partitions, so each topic takes as many as it has partitions.
         let mut epochs = assignment.values().copied();
         let topics = by_topic(assignment.keys()).map(|(topic_id, partitions)| TopicPartitions {
             topic_id,

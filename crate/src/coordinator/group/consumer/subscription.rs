@@ -1,5 +1,10 @@
 //! The topics of a consumer group: subscriptions by name and by regular expression, and the group epoch that follows
 //! their changes.
+//!
+//! To resolve a regular expression is to match it against the cluster's topics. The group stores the result in
+//! `regexes`, and an expression without an entry there is unresolved. The group also stores a hash of its subscribed
+//! topics, by which it notices a new partition or a recreated topic. A [`Draft`] is a copy of the group that takes
+//! effect only when it is committed.
 
 use regex_lite::Regex;
 use xxhash_rust::xxh3::xxh3_64;
@@ -118,6 +123,8 @@ impl Draft {
         Ok(names_changed || regex_changed)
     }
 
+    /// Whether the expressions must be resolved now. `loaded_at_offset` is the metadata offset at which the shard was
+    /// loaded.
     fn is_regex_resolution_due(&self, cx: &Context<'_>, loaded_at_offset: i64) -> bool {
         // All of a group's expressions are resolved together, so any of them has the time and version of the last run.
         let Some(last) = self.regexes.values().next() else { return self.has_unresolved_regex };
@@ -127,9 +134,9 @@ impl Draft {
         }
 
         // `version` is the metadata offset of the last resolution.
-        let is_stale = last.version < cx.image.last_topic_offset().max(loaded_at_offset)
-            || age_ms > cx.shared.settings.regex_refresh_interval_ms;
-        self.has_unresolved_regex || is_stale
+        let may_have_missed_topics = last.version < cx.image.last_topic_offset().max(loaded_at_offset);
+        let is_refresh_due = age_ms > cx.shared.settings.regex_refresh_interval_ms;
+        self.has_unresolved_regex || may_have_missed_topics || is_refresh_due
     }
 
     /// Matches the members' regular expressions against the cluster's topics, if one is unresolved or stale.

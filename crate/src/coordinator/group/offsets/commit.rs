@@ -1,4 +1,8 @@
 //! OffsetCommit and TxnOffsetCommit, and the fencing of members that no longer own a partition.
+//!
+//! A transactional request is converted to a plain one, so that one function validates and appends both. In a request,
+//! `generation_id_or_member_epoch` is the generation of a classic group or the member's epoch in a consumer group. It is
+//! negative if the sender is not a member.
 
 use super::record_key;
 use crate::coordinator::Producer;
@@ -51,6 +55,7 @@ impl GroupShard {
         let mut notes = Vec::new();
         let mut response = OffsetCommitResponse::default();
         for OffsetCommitRequestTopic { name, topic_id, partitions: requested, .. } in request.topics {
+            // The shard watches the topic, in order to delete its offsets when the topic is deleted.
             self.offsets
                 .watched_topics
                 .entry(topic_id)
@@ -124,10 +129,11 @@ impl GroupShard {
         let group = self.groups.get(&request.group_id);
         let has_no_generation = request.generation_id_or_member_epoch < 0;
         let is_anonymous = has_no_generation && request.member_id.is_empty() && request.group_instance_id.is_none();
+        let is_group_unused = group.is_none_or(Group::is_empty);
         match (group, commit) {
             (Some(Group::Share(_)), _) => Err(ErrorCode::GROUP_ID_NOT_FOUND),
             // An administrator, or a consumer that assigns its own partitions.
-            _ if has_no_generation && group.is_none_or(Group::is_empty) => Ok(()),
+            _ if has_no_generation && is_group_unused => Ok(()),
             // Before KIP-447 a producer did not know the member whose offsets it commits.
             (_, Commit::Transactional(_)) if is_anonymous => Ok(()),
             (Some(Group::Classic(group)), _) => check_classic_member(cx, group, commit, request),
@@ -174,10 +180,15 @@ fn check_consumer_member(
         .members
         .get(&request.member_id)
         .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
-    let stale_epoch_error = match (commit, member.classic()) {
-        (Commit::Plain { api_version: MEMBER_EPOCH_VERSION.. }, None) => ErrorCode::STALE_MEMBER_EPOCH,
-        (Commit::Plain { .. }, None) => return Err(ErrorCode::UNSUPPORTED_VERSION),
-        _ => ErrorCode::ILLEGAL_GENERATION,
+    let stale_epoch_error = match commit {
+        // A member of the consumer protocol needs a version that has that protocol's error codes.
+        Commit::Plain { api_version } if member.classic().is_none() => {
+            if api_version < MEMBER_EPOCH_VERSION {
+                return Err(ErrorCode::UNSUPPORTED_VERSION);
+            }
+            ErrorCode::STALE_MEMBER_EPOCH
+        }
+        Commit::Plain { .. } | Commit::Transactional(_) => ErrorCode::ILLEGAL_GENERATION,
     };
 
     let epoch = request.generation_id_or_member_epoch;

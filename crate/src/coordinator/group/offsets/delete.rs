@@ -1,4 +1,7 @@
 //! The removal of offsets and groups: by request, by expiry (KIP-211, KIP-496), and with their topic.
+//!
+//! Each removal appends tombstones. A pending offset belongs to an open transaction. A watched topic is one that has had
+//! offsets, and that the shard therefore checks for deletion.
 
 use super::{PartitionOffsets, record_key};
 use crate::coordinator::group::record::{GroupRecord, NO_TIME};
@@ -24,8 +27,10 @@ impl Group {
 
     /// The topics that the group subscribes to, or `None` if it may be subscribed to any topic.
     fn subscribed_topics(&self) -> Option<BTreeSet<String>> {
+        if self.is_empty() {
+            return Some(BTreeSet::new());
+        }
         match self {
-            _ if self.is_empty() => Some(BTreeSet::new()),
             Group::Classic(group) => group.subscribed_topics.clone(),
             Group::Consumer(group) | Group::Share(group) => {
                 Some(group.subscribed_topics().into_iter().cloned().collect())
@@ -120,11 +125,13 @@ impl GroupShard {
         let retention_ms = cx.shared.settings.offsets_retention_ms;
         self.delete_offsets_if(cx, group_id, |partition, offsets| {
             let Some(stored) = &offsets.committed else { return false };
-            let expires_ms = match (stored.value.expire_timestamp, empty_since_ms) {
-                (NO_TIME, NO_TIME) => stored.value.commit_timestamp.saturating_add(retention_ms),
-                (NO_TIME, since_ms) => since_ms.saturating_add(retention_ms),
+            let expires_ms = if stored.value.expire_timestamp != NO_TIME {
                 // An old version of OffsetCommit let the client choose the expiry time.
-                (chosen_ms, _) => chosen_ms,
+                stored.value.expire_timestamp
+            } else if empty_since_ms != NO_TIME {
+                empty_since_ms.saturating_add(retention_ms)
+            } else {
+                stored.value.commit_timestamp.saturating_add(retention_ms)
             };
             now_ms >= expires_ms && offsets.pending.is_empty() && !subscribed.contains(&partition.topic)
         })?;
@@ -144,6 +151,7 @@ impl GroupShard {
             .iter()
             .filter(|(id, _)| cx.image.topic_by_id(**id).is_none());
         for (topic_id, name) in deleted.map(|(id, name)| (*id, name.clone())).collect::<Vec<_>>() {
+            // A new topic of the same name may have offsets already. Those carry its id, and stay.
             let is_obsolete = |partition: &TopicPartition, offsets: &PartitionOffsets| {
                 let mut stored = offsets.committed.iter().chain(offsets.pending.values());
                 partition.topic == name && stored.all(|stored| stored.is_for(topic_id))

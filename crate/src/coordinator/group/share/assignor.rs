@@ -1,5 +1,8 @@
 //! The `simple` assignor. Each partition gets the same number of members, the lowest that leaves no member idle, and
 //! members keep their partitions where they can. Kafka breaks ties by hash order; here member ids and topic ids decide.
+//!
+//! Only initialized partitions, whose state exists in the share coordinator, are assigned. A member's target is its new
+//! assignment, and its quota is the number of partitions that it is to get.
 
 use std::collections::VecDeque;
 
@@ -23,7 +26,7 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
             .iter()
             .zip(&mut targets)
             .filter(|(member, _)| subscribes(member, &partitions[0]));
-        let (previous, mut targets): (Vec<_>, Vec<_>) =
+        let (previous, mut subscriber_targets): (Vec<_>, Vec<_>) =
             subscribers.map(|(member, target)| (member.previous, target)).unzip();
 
         let mut plan = Plan::new(previous.len(), partitions.len());
@@ -33,7 +36,7 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
         for (partition, assignees) in partitions.iter().zip(plan.assignees) {
             debug_assert!(!assignees.is_empty(), "every subscribed partition has a member");
             for member in assignees {
-                targets[member].insert(*partition);
+                subscriber_targets[member].insert(*partition);
             }
         }
     }
@@ -87,6 +90,7 @@ impl Plan {
             .filter(|member| self.quotas[*member] > 0)
             .collect();
         for partition in 0..self.assignees.len() {
+            // Each unfilled member is tried at most once, because it may have this partition already.
             for _ in 0..unfilled.len() {
                 if !self.needs_member(partition) {
                     break;

@@ -1,4 +1,8 @@
 //! ShareGroupHeartbeat, with which a member joins, receives its assignment and leaves.
+//!
+//! The handler edits a [`Draft`], a copy of the group that takes effect only when it is committed. A member's target is
+//! the assignment that was computed for it in the assignment epoch. A partition can be assigned only once it is
+//! initialized, which means that a [`StateCall`] has created its state in the share coordinator.
 
 use std::sync::Arc;
 

@@ -4,6 +4,8 @@
 //! Their offsets are stored in the share coordinator. A partition is assigned only once its state there is initialized
 //! ([`partitions`]). To initialize that state, or to describe, alter or delete [`offsets`], the group makes [`calls`]
 //! to the share coordinator, which the broker sends.
+//!
+//! A [`Draft`] is a copy of a group that a request edits. It takes effect only when it is committed.
 
 mod assignor;
 mod calls;
@@ -24,6 +26,7 @@ use super::{ApiError, GroupShard};
 use crate::wire::ErrorCode;
 
 impl GroupShard {
+    /// Drafts the share group with this id.
     pub(super) fn share_group(&self, group_id: &str) -> Result<Draft, ApiError> {
         match self.groups.get(group_id) {
             Some(Group::Share(group)) => Ok(group.draft()),

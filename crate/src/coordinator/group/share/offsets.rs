@@ -1,6 +1,10 @@
 //! Describes, alters and deletes the offsets of a share group, and deletes the group. The offsets are stored in the
 //! share coordinator, so each request takes two steps. First a handler prepares the response and starts a
 //! [`StateCall`]. When the call has all its results, [`GroupShard::complete_response`] fills them into the response.
+//!
+//! A call has one [`Part`] for each partition, and its waiter is the request with the prepared response. A [`Draft`] is a
+//! copy of the group that takes effect only when it is committed. The group records which partitions are `initializing`
+//! or `initialized` in the share coordinator, and which topics it is `deleting` there.
 
 use super::calls::{Part, StateCall};
 use crate::coordinator::RequestToken;
@@ -49,21 +53,22 @@ impl GroupShard {
             };
             let described =
                 DescribedTopic { topic_name, partitions: indexes.iter().map(unset).collect(), ..Default::default() };
-            match cx.image.topic(&described.topic_name) {
-                // Kafka's persister rejects an empty group id, an empty list of partitions and a negative index.
-                Some(_) if request.group_id.is_empty() || indexes.iter().min().is_none_or(|index| *index < 0) => {
-                    return Err(ErrorCode::UNKNOWN_SERVER_ERROR);
-                }
-                Some(topic) => {
-                    for &index in &indexes {
-                        parts.push(Part::new((topic.id, index), StateOperation::ReadSummary));
-                    }
-                    topics.push(DescribedTopic { topic_id: topic.id, ..described });
-                }
-                None => unknown.push(described),
+            let Some(topic) = cx.image.topic(&described.topic_name) else {
+                unknown.push(described);
+                continue;
+            };
+            // Kafka's persister rejects an empty group id, an empty list of partitions and a negative index.
+            if request.group_id.is_empty() || indexes.is_empty() || indexes.iter().any(|index| *index < 0) {
+                return Err(ErrorCode::UNKNOWN_SERVER_ERROR);
             }
+
+            for &index in &indexes {
+                parts.push(Part::new((topic.id, index), StateOperation::ReadSummary));
+            }
+            topics.push(DescribedTopic { topic_id: topic.id, ..described });
         }
 
+        // The unknown topics have no parts. They come last, so that the parts line up with the first partitions.
         topics.append(&mut unknown);
         let waiter = Some((token, GroupResponse::DescribeShareOffsets(topics)));
         self.start_state_call(cx, StateCall::new(request.group_id, parts, waiter));
@@ -133,11 +138,12 @@ impl GroupShard {
         Ok(())
     }
 
+    /// Starts to delete a group's start offsets for the requested topics.
     pub fn delete_share_offsets(
         &mut self,
         cx: &mut Context<'_>,
         token: RequestToken,
-        mut request: DeleteShareGroupOffsetsRequest,
+        request: DeleteShareGroupOffsetsRequest,
     ) -> Result<(), ApiError> {
         let mut group = self.share_group(&request.group_id).and_then(require_empty)?;
         if group.partitions.updated_at_ms.is_none() {
@@ -147,12 +153,16 @@ impl GroupShard {
         }
 
         let mut seen = BTreeSet::new();
-        request.topics.retain(|topic| seen.insert(topic.topic_name.clone()));
         let partitions = group.edit_partitions(cx);
         let mut topics = Vec::new();
         let mut rejected = Vec::new();
         let mut parts = Vec::new();
         for requested in request.topics {
+            let is_repeated = !seen.insert(requested.topic_name.clone());
+            if is_repeated {
+                continue;
+            }
+
             let deleted = DeletedTopic { topic_name: requested.topic_name, ..Default::default() };
             match cx.image.topic(&deleted.topic_name) {
                 Some(topic) if partitions.has_offsets_of(topic) => {
@@ -177,6 +187,7 @@ impl GroupShard {
         Ok(())
     }
 
+    /// Starts to delete all state of a group. The group itself is deleted when that has succeeded.
     pub fn delete_share_group(
         &mut self,
         cx: &mut Context<'_>,
@@ -184,14 +195,12 @@ impl GroupShard {
         group: Draft,
     ) -> Result<(), ErrorCode> {
         let mut group = require_empty(group).map_err(|(error, _)| error)?;
-        let topics = group
-            .partitions
-            .topic_ids()
-            .into_iter()
-            .filter_map(|id| cx.image.topic_by_id(id));
-        let parts = topics
-            .flat_map(|topic| group.edit_partitions(cx).mark_deleting(topic))
-            .collect();
+        let mut parts = Vec::new();
+        for topic_id in group.partitions.topic_ids() {
+            if let Some(topic) = cx.image.topic_by_id(topic_id) {
+                parts.append(&mut group.edit_partitions(cx).mark_deleting(topic));
+            }
+        }
 
         group.commit(self, cx)?;
         self.start_state_call(cx, StateCall::new(group.id.clone(), parts, Some((token, GroupResponse::Delete))));
@@ -220,33 +229,33 @@ impl GroupShard {
                 Ok(())
             }
             GroupResponse::AlterShareOffsets(topics) => {
-                let sent = topics
-                    .iter_mut()
-                    .flat_map(|topic| &mut topic.partitions)
-                    .filter(|partition| partition.error_code == ErrorCode::NONE.0);
-                for (altered, part) in sent.zip(parts) {
-                    if let Err((error, message)) = &part.result {
-                        altered.error_code = error.0;
-                        altered.error_message = message.clone();
-                    }
-                }
+                copy_errors(topics, parts);
                 self.finish_initialization(cx, group_id, parts)
             }
-            GroupResponse::DeleteShareOffsets(topics) => {
-                let mut group = self.share_group(group_id).map_err(|(error, _)| error)?;
-                let parts_by_topic = parts.chunk_by(|part, next| part.id.0 == next.id.0);
-                for (topic, parts) in topics.iter_mut().zip(parts_by_topic) {
-                    if let Some(error) = parts.iter().find_map(Part::error) {
-                        (topic.error_code, topic.error_message) = code_and_message(error);
-                    } else {
-                        group.edit_partitions(cx).deleting.remove(&topic.topic_id);
-                    }
-                }
-                group.commit(self, cx)
-            }
+            GroupResponse::DeleteShareOffsets(topics) => self.finish_offset_deletion(cx, group_id, parts, topics),
             // The only other request that waits for a call is DeleteGroups.
             _ => self.finish_group_deletion(cx, group_id, parts),
         }
+    }
+
+    /// Reports the topics whose deletion has failed, and removes the others from the group's `deleting` topics.
+    fn finish_offset_deletion(
+        &mut self,
+        cx: &mut Context<'_>,
+        group_id: &str,
+        parts: &[Part],
+        topics: &mut [DeletedTopic],
+    ) -> Result<(), ErrorCode> {
+        let mut group = self.share_group(group_id).map_err(|(error, _)| error)?;
+        let parts_by_topic = parts.chunk_by(|part, next| part.id.0 == next.id.0);
+        for (topic, topic_parts) in topics.iter_mut().zip(parts_by_topic) {
+            if let Some(error) = topic_parts.iter().find_map(Part::error) {
+                (topic.error_code, topic.error_message) = code_and_message(error);
+            } else {
+                group.edit_partitions(cx).deleting.remove(&topic.topic_id);
+            }
+        }
+        group.commit(self, cx)
     }
 
     fn finish_group_deletion(&mut self, cx: &mut Context<'_>, group_id: &str, parts: &[Part]) -> Result<(), ErrorCode> {
@@ -276,24 +285,39 @@ fn code_and_message(error: ErrorCode) -> (i16, Option<String>) {
     (error.0, Some(error.message().to_owned()))
 }
 
+/// Copies the parts' errors into an AlterShareGroupOffsets response. A partition that has an error already has no part.
+fn copy_errors(topics: &mut [AlteredTopic], parts: &[Part]) {
+    let sent = topics
+        .iter_mut()
+        .flat_map(|topic| &mut topic.partitions)
+        .filter(|partition| partition.error_code == ErrorCode::NONE.0);
+    for (altered, part) in sent.zip(parts) {
+        if let Err((error, message)) = &part.result {
+            altered.error_code = error.0;
+            altered.error_message = message.clone();
+        }
+    }
+}
+
 /// Copies a part's result into the response. As in Kafka, a failure of the share coordinator is reported as a missing
 /// start offset.
 fn describe_partition(described: &mut DescribedPartition, part: &Part) {
-    match (&part.result, part.lag.transpose()) {
-        (Ok(state), Ok(lag)) => {
-            described.start_offset = state.start_offset;
-            described.leader_epoch = state.leader_epoch;
-            described.lag = lag.unwrap_or(described.lag);
+    if let Some(Err(lag_error)) = part.lag {
+        (described.error_code, described.error_message) = code_and_message(lag_error);
+    } else if let Ok(state) = &part.result {
+        described.start_offset = state.start_offset;
+        described.leader_epoch = state.leader_epoch;
+        if let Some(Ok(lag)) = part.lag {
+            described.lag = lag;
         }
-        (_, Err(error)) => (described.error_code, described.error_message) = code_and_message(error),
-        (Err(_), _) => {}
     }
 }
 
 fn note_change(cx: &mut Context<'_>, group_id: &str, part: &Part) {
-    let Some(topic) = cx.image.topic_by_id(part.id.0) else { return };
+    let (topic_id, index) = part.id;
+    let Some(topic) = cx.image.topic_by_id(topic_id) else { return };
     let group = group_id.to_owned();
-    let partition = TopicPartition { topic: topic.name.clone(), partition: part.id.1 };
+    let partition = TopicPartition { topic: topic.name.clone(), partition: index };
     match part.operation {
         StateOperation::Initialize { start_offset: NO_START_OFFSET, .. } | StateOperation::Delete => {
             cx.note(Note::OffsetDeleted { group, partition });

@@ -1,5 +1,8 @@
 //! Which partitions of a share group have state in the share coordinator. An initialization or a deletion is recorded
 //! before it starts, so that another coordinator can repeat it.
+//!
+//! A [`Part`] is the operation on one partition in a call to the share coordinator. A [`Draft`] is a copy of the group
+//! that takes effect only when it is committed. `Assignment` is used here as a plain set of partitions.
 
 use super::calls::Part;
 use crate::coordinator::group::consumer::{Assignment, Draft, PartitionId, by_topic};
@@ -123,7 +126,8 @@ impl Draft {
     pub(super) fn mark_initialized(&mut self, cx: &Context<'_>, parts: &[Part]) {
         for part in parts {
             let partitions = self.edit_partitions(cx);
-            if partitions.initializing.remove(&part.id) && part.result.is_ok() {
+            let was_initializing = partitions.initializing.remove(&part.id);
+            if was_initializing && part.result.is_ok() {
                 partitions.initialized.insert(part.id);
             }
         }

@@ -16,6 +16,8 @@ use crate::wire::messages::offset_commit::{
 use crate::wire::messages::sync_group::SyncGroupRequest;
 use crate::wire::{ErrorCode, Uuid};
 
+/// The API version of every request in these tests.
+const API_VERSION: i16 = 9;
 const TOPIC_ID: Uuid = Uuid([7; 16]);
 
 fn coordinator() -> Coordinator {
@@ -31,11 +33,12 @@ impl Coordinator {
     /// Sends a request and returns its outcome, or `None` if the request is held.
     fn call(&mut self, operation: Operation) -> Option<Outcome> {
         let token = self.now.0;
-        self.send(token, "test", 9, operation);
+        self.send(token, "test", API_VERSION, operation);
         self.wait(1);
         self.responses.remove(&token)
     }
 
+    /// Sends ConsumerGroupHeartbeat to the group `g`. The epoch 0 joins, and -1 leaves.
     fn heartbeat(&mut self, member_id: &str, member_epoch: i32) -> ConsumerGroupHeartbeatResponse {
         let outcome = self.call(Operation::ConsumerHeartbeat(ConsumerGroupHeartbeatRequest {
             group_id: "g".into(),
@@ -143,6 +146,7 @@ fn a_consumer_group_is_unchanged_while_appends_fail_and_expires_members_afterwar
     let before = coordinator.groups();
     let limit = std::mem::replace(&mut coordinator.append_limit, Err(ErrorCode::NOT_ENOUGH_REPLICAS));
     assert_eq!(coordinator.heartbeat("b", 0).error_code, ErrorCode::COORDINATOR_NOT_AVAILABLE.0);
+    // The session times out, but the removal cannot be appended. It is retried every 500 ms.
     coordinator.wait(60_000);
     assert_eq!(coordinator.groups(), before);
     coordinator.append_limit = limit;
@@ -158,6 +162,7 @@ fn offsets_of_a_topic_deleted_while_appends_fail_are_deleted_later() {
     coordinator.change_metadata(RemoveTopicRecord { topic_id: TOPIC_ID, ..Default::default() });
     assert_eq!(coordinator.groups()[0].offsets.len(), 1);
     coordinator.append_limit = limit;
+    // The next periodic check for expired offsets retries the deletion.
     coordinator.wait(600_000);
     assert_eq!(coordinator.groups(), []);
 }
@@ -198,12 +203,13 @@ fn a_groups_own_configuration_overrides_the_brokers() {
 fn a_compacted_log_with_streams_records_loads_the_same_groups() {
     let mut coordinator = coordinator();
     coordinator.call(commit("g", 1, 3));
+    // Three members join, `b` leaves, and the other two heartbeat with the epochs that they got when they joined.
     for (member_id, epoch) in [("a", 0), ("b", 0), ("c", 0), ("b", -1), ("a", 2), ("c", 4)] {
         assert_eq!(coordinator.heartbeat(member_id, epoch).error_code, 0);
         coordinator.wait(1000);
     }
 
-    // The key of StreamsGroupMetadata for the group "s".
+    // Compact the log, by keeping the latest record of each key. The first key is StreamsGroupMetadata for the group "s".
     let mut latest = vec![(vec![0, 17, 0, 1, b's'], Some(vec![0; 15]))];
     for batch in Batches::new(Bytes::from(coordinator.log.bytes.clone())).map(Result::unwrap) {
         for record in batch.records().unwrap().map(Result::unwrap) {

@@ -1,4 +1,8 @@
 //! Replays scenarios recorded from Kafka's own `GroupCoordinatorShard`: see `tests/fixtures/groups/README.md`.
+//!
+//! A scenario is a list of steps. After each step, our coordinator must have sent the same responses as Kafka's. Member
+//! ids are random, so the test learns which of ours stands for which of Kafka's. It also collects the records that Kafka
+//! wrote in a second log, and sometimes reloads the shard from that log. All bytes are written in hexadecimal.
 
 use std::io::{BufRead, BufReader};
 
@@ -31,14 +35,21 @@ struct Scenario {
 #[derive(Deserialize, Default)]
 #[serde(default)]
 struct Step {
+    /// `wait`, `request`, `reload` or `marker`. Any other kind is a metadata record.
     kind: String,
+    /// The duration of a wait.
     ms: u64,
+    /// The API key of a request, or the type of a metadata record.
     key: i16,
     version: i16,
     client: String,
+    /// The request or the metadata record, after a version of two bytes.
     body: String,
+    /// The producer id of a marker.
     producer: i64,
+    /// Whether a marker commits its transaction.
     commit: bool,
+    /// The responses that Kafka sent in this step, also to earlier requests.
     responses: Vec<Response>,
     /// Producer id, key and value.
     records: Vec<(i64, String, Option<String>)>,
@@ -124,7 +135,7 @@ impl Replay {
             // Any other step is a metadata record.
             _ => {
                 self.coordinator.image.end_offset = index as i64;
-                // The frame of a metadata record has a one-byte version.
+                // The frame is its own version (1), the record's type, the low byte of its version, and the record.
                 let framed = unhex(&format!("01{:02x}{}", step.key, &step.body[2..]));
                 self.coordinator
                     .change_metadata(MetadataRecord::decode(&framed).unwrap());
@@ -211,20 +222,24 @@ impl Replay {
 
     /// Pairs the member ids in Kafka's JoinGroup response with those in ours.
     fn learn_member_ids(&mut self, kafkas: &Value, ours: &Value) {
-        let ids = |response: &Value| -> Vec<String> {
-            let members = [response]
-                .into_iter()
-                .chain(response["members"].as_array().into_iter().flatten());
-            let ids = members
-                .filter_map(|member| member["memberId"].as_str())
-                .filter(|id| !id.is_empty());
-            ids.map(|id| id.bytes().map(|byte| format!("{byte:02x}")).collect())
-                .collect()
+        let hex_ids = |response: &Value| {
+            // The response has the id of its recipient, and for a leader those of all members.
+            let members = response["members"].as_array().into_iter().flatten();
+            let mut ids: Vec<String> = Vec::new();
+            for member in [response].into_iter().chain(members) {
+                if let Some(id) = member["memberId"].as_str()
+                    && !id.is_empty()
+                {
+                    ids.push(id.bytes().map(|byte| format!("{byte:02x}")).collect());
+                }
+            }
+            ids
         };
-        self.member_ids.extend(ids(kafkas).into_iter().zip(ids(ours)));
+        self.member_ids.extend(hex_ids(kafkas).into_iter().zip(hex_ids(ours)));
     }
 
-    /// Sorts lists, drops the random part of member ids, and reduces an error to its code and message.
+    /// Sorts lists, drops the random part of member ids, and reduces an error to its code and message. `name` is the
+    /// field that holds `value`, and is empty for the whole response.
     fn normalize(&self, name: &str, value: &Value) -> Value {
         match value {
             Value::Object(_) if name.is_empty() && value["errorCode"].as_i64().is_some_and(|code| code != 0) => {
