@@ -31,7 +31,10 @@ enum Part {
 impl Part {
     /// Whether this part includes a topic or partition, given whether that fails.
     fn includes(self, fails: bool) -> bool {
-        fails == (self == Part::Failing)
+        match self {
+            Part::Failing => fails,
+            Part::Handled => !fails,
+        }
     }
 }
 
@@ -64,7 +67,7 @@ macro_rules! split {
 
         fn add_errors(failure: &Failure, response: &Bytes) -> Option<Bytes> {
             let mut response: $response = failure.decode(response)?;
-            let errors: $response = failure.response_to(&request_part(failure, Part::Failing)?)?;
+            let errors: $response = failure.error_response_to(&request_part(failure, Part::Failing)?)?;
             for $topic in errors.$response_topics {
                 let failed_key = $key;
                 match response.$response_topics.iter_mut().find(|$topic| $key == failed_key) {
@@ -118,26 +121,26 @@ pub(super) fn plan(failure: &Failure) -> Plan {
         ),
         // A broker responds at once if a partition has an error, so the substitute must not wait for records.
         ApiKey::FETCH => {
-            Some((failure.substitute(&FetchRequest { max_wait_ms: 0, ..failure.request.read()? })?, fetch))
+            Some((failure.substitute(&FetchRequest { max_wait_ms: 0, ..failure.request.read()? })?, fetch_response))
         }
         ApiKey::OFFSET_FETCH => {
-            Some((failure.substitute::<OffsetFetchRequest>(&failure.request.read()?)?, offset_fetch))
+            Some((failure.substitute::<OffsetFetchRequest>(&failure.request.read()?)?, offset_fetch_response))
         }
-        ApiKey::ADD_PARTITIONS_TO_TXN => Some((failure.placeholder()?, add_partitions_to_txn)),
-        ApiKey::METADATA => metadata(failure),
-        ApiKey::CREATE_TOPICS => create_topics(failure),
-        ApiKey::DELETE_TOPICS => delete_topics(failure),
+        ApiKey::ADD_PARTITIONS_TO_TXN => Some((failure.placeholder()?, add_partitions_to_txn_response)),
+        ApiKey::METADATA => plan_metadata(failure),
+        ApiKey::CREATE_TOPICS => plan_create_topics(failure),
+        ApiKey::DELETE_TOPICS => plan_delete_topics(failure),
         _ => None,
     }
 }
 
 impl Failure {
     /// The response that fails all of `part`.
-    fn response_to<R: Message>(&self, part: &impl Message) -> Option<R> {
+    fn error_response_to<R: Message>(&self, part: &impl Message) -> Option<R> {
         self.decode(&error_response(&self.substitute(part)?, self.error)?)
     }
 
-    fn has_topic(&self, id: Uuid, name: Option<&str>) -> bool {
+    fn fails_topic(&self, id: Uuid, name: Option<&str>) -> bool {
         self.failing.of_topic(id, name.unwrap_or_default()).is_some()
     }
 }
@@ -146,7 +149,7 @@ impl Failure {
 ///
 /// An incremental response omits unchanged partitions, so a failing one may be absent. Therefore all failing partitions
 /// are first removed, and then all are added with the error.
-fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+fn fetch_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: FetchResponse = failure.decode(response)?;
     response
         .responses
@@ -183,7 +186,7 @@ fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
 
 /// Replaces the offsets of the failing partitions with errors. Older versions list topics directly, and newer ones
 /// list them by group.
-fn offset_fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+fn offset_fetch_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response = failure.decode::<OffsetFetchResponse>(response)?;
     let error_code = failure.error.0;
     for OffsetFetchResponseTopic { name, partitions, .. } in &mut response.topics {
@@ -218,7 +221,7 @@ fn offset_fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
 }
 
 /// Kafka adds all partitions or none, so those that do not fail get OPERATION_NOT_ATTEMPTED.
-fn add_partitions_to_txn(failure: &Failure, _: &Bytes) -> Option<Bytes> {
+fn add_partitions_to_txn_response(failure: &Failure, _: &Bytes) -> Option<Bytes> {
     let mut response: AddPartitionsToTxnResponse = failure.decode(&error_response(&failure.request, failure.error)?)?;
     for topic in &mut response.results_by_topic_v3_and_below {
         for result in &mut topic.results_by_partition {
@@ -235,13 +238,13 @@ fn add_partitions_to_txn(failure: &Failure, _: &Bytes) -> Option<Bytes> {
 
 /// Fails topics or partitions of a Metadata request. The response keeps its brokers. A topic that fails is not created
 /// automatically.
-fn metadata(failure: &Failure) -> Plan {
-    fn part(failure: &Failure, part: Part) -> Option<MetadataRequest> {
+fn plan_metadata(failure: &Failure) -> Plan {
+    fn request_part(failure: &Failure, part: Part) -> Option<MetadataRequest> {
         let mut request: MetadataRequest = failure.request.read()?;
         request
             .topics
             .as_mut()?
-            .retain(|topic| part.includes(failure.has_topic(topic.topic_id, topic.name.as_deref())));
+            .retain(|topic| part.includes(failure.fails_topic(topic.topic_id, topic.name.as_deref())));
         Some(request)
     }
 
@@ -249,19 +252,22 @@ fn metadata(failure: &Failure) -> Plan {
     let is_partition_error = matches!(failure.error, ErrorCode::REPLICA_NOT_AVAILABLE | ErrorCode::LISTENER_NOT_FOUND);
     let selects_partitions = failure.failing.0.values().any(|indexes| !indexes.is_empty());
     if is_partition_error || selects_partitions {
-        return Some((failure.substitute::<MetadataRequest>(&failure.request.read()?)?, metadata_of_partitions));
+        return Some((
+            failure.substitute::<MetadataRequest>(&failure.request.read()?)?,
+            metadata_response_with_failed_partitions,
+        ));
     }
 
-    Some((failure.substitute(&part(failure, Part::Handled)?)?, |failure, response| {
+    Some((failure.substitute(&request_part(failure, Part::Handled)?)?, |failure, response| {
         let mut response: MetadataResponse = failure.decode(response)?;
         // If all topics fail, the substitute lists none. Version 0 takes that as a request for all topics, which the
         // client must not get.
-        if part(failure, Part::Handled)?.topics?.is_empty() {
+        if request_part(failure, Part::Handled)?.topics?.is_empty() {
             response.topics.clear();
         }
         response.topics.extend(
             failure
-                .response_to::<MetadataResponse>(&part(failure, Part::Failing)?)?
+                .error_response_to::<MetadataResponse>(&request_part(failure, Part::Failing)?)?
                 .topics,
         );
         failure.request.response(&response)
@@ -270,7 +276,7 @@ fn metadata(failure: &Failure) -> Plan {
 
 /// Sets the error on the selected partitions, or on all partitions of a topic for which none is selected. They also
 /// lose their leader, except with REPLICA_NOT_AVAILABLE, which is about other replicas.
-fn metadata_of_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+fn metadata_response_with_failed_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: MetadataResponse = failure.decode(response)?;
     for MetadataResponseTopic { topic_id, name, partitions, .. } in &mut response.topics {
         let Some(indexes) = failure
@@ -292,43 +298,43 @@ fn metadata_of_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> 
     failure.request.response(&response)
 }
 
-fn create_topics(failure: &Failure) -> Plan {
-    fn part(failure: &Failure, part: Part) -> Option<CreateTopicsRequest> {
+fn plan_create_topics(failure: &Failure) -> Plan {
+    fn request_part(failure: &Failure, part: Part) -> Option<CreateTopicsRequest> {
         let mut request: CreateTopicsRequest = failure.request.read()?;
         request
             .topics
-            .retain(|topic| part.includes(failure.has_topic(Uuid::ZERO, Some(&topic.name))));
+            .retain(|topic| part.includes(failure.fails_topic(Uuid::ZERO, Some(&topic.name))));
         Some(request)
     }
 
-    Some((failure.substitute(&part(failure, Part::Handled)?)?, |failure, response| {
+    Some((failure.substitute(&request_part(failure, Part::Handled)?)?, |failure, response| {
         let mut response: CreateTopicsResponse = failure.decode(response)?;
         response.topics.extend(
             failure
-                .response_to::<CreateTopicsResponse>(&part(failure, Part::Failing)?)?
+                .error_response_to::<CreateTopicsResponse>(&request_part(failure, Part::Failing)?)?
                 .topics,
         );
         failure.request.response(&response)
     }))
 }
 
-fn delete_topics(failure: &Failure) -> Plan {
-    fn part(failure: &Failure, part: Part) -> Option<DeleteTopicsRequest> {
+fn plan_delete_topics(failure: &Failure) -> Plan {
+    fn request_part(failure: &Failure, part: Part) -> Option<DeleteTopicsRequest> {
         let mut request: DeleteTopicsRequest = failure.request.read()?;
         request
             .topics
-            .retain(|topic| part.includes(failure.has_topic(topic.topic_id, topic.name.as_deref())));
+            .retain(|topic| part.includes(failure.fails_topic(topic.topic_id, topic.name.as_deref())));
         request
             .topic_names
-            .retain(|name| part.includes(failure.has_topic(Uuid::ZERO, Some(name))));
+            .retain(|name| part.includes(failure.fails_topic(Uuid::ZERO, Some(name))));
         Some(request)
     }
 
-    Some((failure.substitute(&part(failure, Part::Handled)?)?, |failure, response| {
+    Some((failure.substitute(&request_part(failure, Part::Handled)?)?, |failure, response| {
         let mut response: DeleteTopicsResponse = failure.decode(response)?;
         response.responses.extend(
             failure
-                .response_to::<DeleteTopicsResponse>(&part(failure, Part::Failing)?)?
+                .error_response_to::<DeleteTopicsResponse>(&request_part(failure, Part::Failing)?)?
                 .responses,
         );
         failure.request.response(&response)
