@@ -1,5 +1,8 @@
 // Implements `Cluster` (see types.ts). Each method checks its arguments, and then calls one of the engine's simulated
 // clients or sends a command to a broker.
+//
+// `loop.call(client, request, type)` makes a simulated client carry out a request, and resolves to its reply, which has
+// that type. `explainTimeout` adds the likely cause to a timeout. All waits are on the cluster's clock.
 
 import { type ClientRequest, EmbeddedCluster, type NodeCommand } from "../../pkg/steplog.js";
 import type { Language } from "../messages/language.js";
@@ -39,6 +42,9 @@ export interface Listeners {
 export const BROKERS_MAX = 16;
 const INTERNAL_TOPICS = ["__consumer_offsets", "__transaction_state", "__share_group_state"];
 const TOPIC_OPTIONS = ["partitions", "replicationFactor", "config"];
+/** The number of partitions or replicas that selects the broker's default. */
+const BROKER_DEFAULT = -1;
+const INT16_MAX = 2 ** 15 - 1;
 /** The time that a start or a shutdown may take, in addition to the expiry of the broker's previous session. */
 const STATE_CHANGE_TIMEOUT_MS = 60_000;
 /** The limit of `advance`. The engine counts microseconds, which must stay exact in a JavaScript number. */
@@ -111,7 +117,7 @@ export class WasmCluster implements api.Cluster {
   readonly #platform: Platform;
   readonly #sendGuard: SendGuard;
   readonly #interceptor: Interceptor;
-  /** Producers and the admin client, by their settings. */
+  /** The ids of the producers and the admin client, by their settings. */
   readonly #clients = new Map<string, number>();
   #listeners: Promise<Listeners> | undefined;
   #addresses: string[] = [];
@@ -147,9 +153,9 @@ export class WasmCluster implements api.Cluster {
     const request: ClientRequest = {
       type: "createTopic",
       name: check.text("the topic name", name),
-      // −1 selects the broker's default.
-      partitions: check.optionalInteger("partitions", options.partitions, 1, check.INT32_MAX) ?? -1,
-      replicationFactor: check.optionalInteger("replicationFactor", options.replicationFactor, 1, 2 ** 15 - 1) ?? -1,
+      partitions: check.optionalInteger("partitions", options.partitions, 1, check.INT32_MAX) ?? BROKER_DEFAULT,
+      replicationFactor:
+        check.optionalInteger("replicationFactor", options.replicationFactor, 1, INT16_MAX) ?? BROKER_DEFAULT,
       config: check.properties(options.config),
     };
     await explainTimeout(this.#loop, this.#loop.call(this.#client("admin"), request, "done"));

@@ -1,5 +1,11 @@
-// `Cluster.consume`: one short-lived consumer that reads up to the end offsets that it finds at its start. With
-// `count`, it repeats that until it has enough records.
+// `Cluster.consume`: reads a topic with one short-lived consumer.
+//
+// 1. It waits until the records that the leaders have are replicated, so that it sees all that were produced before.
+// 2. It reads each partition up to its end offset, or until it has as many records as the option `limit` allows.
+// 3. With the option `count`, it repeats step 2 until it has that many records, or until `timeout` has passed.
+// 4. With the option `group`, it commits the offsets that it has reached.
+//
+// All times are on the cluster's clock.
 
 import type { FetchedRecord, PartitionOffset } from "../../pkg/steplog.js";
 import { checkOptions, INT32_MAX, oneOf, optionalInteger, properties, text } from "./arguments.js";
@@ -27,9 +33,9 @@ export async function consume(
 
   // The application under test may have yet to create the topic.
   if (waitMs !== undefined) await loop.waitFor(() => loop.engine.partitions(topic).length > 0, waitMs);
-  const all = partitionsOf(loop, topic).map(({ partition }) => partition);
-  const only = optionalInteger("partition", options.partition, 0, all.length - 1);
-  const partitions = only === undefined ? all : [only];
+  const allPartitions = partitionsOf(loop, topic).map(({ partition }) => partition);
+  const chosen = optionalInteger("partition", options.partition, 0, allPartitions.length - 1);
+  const partitions = chosen === undefined ? allPartitions : [chosen];
 
   const client = loop.input((engine) => engine.addClient({ kind: "consumer", config }));
   try {
@@ -38,8 +44,9 @@ export async function consume(
 
     // This result is not used. The request waits for the leaders, and gives a send with acks=0 the time to arrive.
     await reader.endOffsets();
-    await replicated(loop, topic, partitions, timeoutMs);
+    await waitForReplication(loop, topic, partitions, timeoutMs);
     await reader.readToEnd();
+
     while (waitMs !== undefined && reader.records.length < limit) {
       if (loop.engine.elapsed() >= deadline) {
         const message = `Got ${reader.records.length} of ${limit} records of ${topic} within ${waitMs} ms`;
@@ -56,7 +63,19 @@ export async function consume(
   }
 }
 
-function settingsOf(options: ConsumeOptions) {
+interface Settings {
+  offset: number | undefined;
+  /** The most records to return: the option `count` or `limit`. */
+  limit: number;
+  /** How long to wait for `limit` records. It is undefined without the option `count`, and nothing is awaited then. */
+  waitMs: number | undefined;
+  encoding: string;
+  /** The consumer's config. */
+  config: Record<string, string>;
+}
+
+/** Checks the options, and applies their defaults. */
+function settingsOf(options: ConsumeOptions): Settings {
   const known = ["partition", "offset", "group", "limit", "count", "timeout", "encoding", "config"];
   checkOptions("the options of consume", options, known);
   const limit = optionalInteger("limit", options.limit, 0, INT32_MAX);
@@ -105,17 +124,27 @@ function decoded(topic: string, record: FetchedRecord, encoding: string): Consum
  * resolves before the record is replicated. On a new topic that can take a second, because a follower starts to fetch
  * it only after its previous fetch has returned.
  */
-async function replicated(loop: EventLoop, topic: string, partitions: number[], timeoutMs: number): Promise<void> {
+async function waitForReplication(
+  loop: EventLoop,
+  topic: string,
+  partitions: number[],
+  timeoutMs: number,
+): Promise<void> {
   const deadline = loop.engine.elapsed() + timeoutMs;
-  // The range of offsets that the leader has, but that are not replicated yet.
+  // The range of offsets that the leader has and is still replicating, if there is one.
   const replicating = (partition: number) => loop.engine.replicating(topic, partition);
+
+  // The ends are fixed now, so that records that arrive later do not prolong the wait.
   const targets = partitions.flatMap((partition) => {
     const offsets = replicating(partition);
     return offsets ? { partition, end: offsets.end } : [];
   });
+  const isBehind = ({ partition, end }: { partition: number; end: number }): boolean => {
+    const offsets = replicating(partition);
+    return offsets !== undefined && offsets.start < end;
+  };
 
-  const isBehind = () => targets.some(({ partition, end }) => (replicating(partition)?.start ?? end) < end);
-  while (isBehind() && loop.engine.elapsed() < deadline) await loop.sleep(REPLICATION_POLL_MS);
+  while (targets.some(isBehind) && loop.engine.elapsed() < deadline) await loop.sleep(REPLICATION_POLL_MS);
 }
 
 interface Selection {
@@ -148,9 +177,10 @@ class TopicReader {
   async readToEnd(): Promise<void> {
     for (const { partition, offset: end } of await this.endOffsets()) {
       if (this.records.length === this.selection.limit) return;
+
       const position = this.#positions.get(partition);
-      if (position === undefined || position < end)
-        this.#positions.set(partition, await this.#read(partition, position ?? this.selection.offset, end));
+      if (position !== undefined && position >= end) continue;
+      this.#positions.set(partition, await this.#read(partition, position ?? this.selection.offset, end));
     }
   }
 

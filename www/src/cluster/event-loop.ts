@@ -1,7 +1,16 @@
-// Runs the simulated cluster in slices on JavaScript's event loop, and turns its replies into promises.
+// Runs the simulated cluster on JavaScript's event loop, and turns its replies into promises.
 //
-// At first, simulated time moves as fast as possible, but only while a call is pending. After `followRealTime`, which
-// `listen()` calls, it keeps pace with real time instead.
+// The engine runs in slices. A slice is one JavaScript task that processes a limited number of the engine's events. A
+// call is a request to a simulated client, or a sleep. It has a number, and is pending until a slice returns the reply
+// with that number. Giving the engine any work schedules a slice.
+//
+// The engine's clock is its elapsed time, in milliseconds. It has two modes:
+//
+// - At first, it moves as fast as possible, but only while a call is pending.
+// - After `followRealTime`, which `listen()` calls, it keeps pace with real time. An alarm then schedules a slice when
+//   the next event is due.
+//
+// The wall clock (wall-clock.ts) is the date that belongs to the elapsed time.
 
 import type { ClientReply, ClientRequest, ClusterEvent, EmbeddedCluster, JavaException } from "../../pkg/steplog.js";
 import { KafkaError } from "./kafka-error.js";
@@ -63,6 +72,7 @@ export class EventLoop {
   onClose: (failure?: Error) => void = () => {};
 
   readonly #engine: EmbeddedCluster;
+  /** The pending calls, by their numbers. */
   readonly #pending = new Map<number, { resolve(reply: ClientReply): void; reject(error: unknown): void }>();
   readonly #listeners: ((event: ClusterEvent) => void)[] = [];
   readonly #clock: WallClock;
@@ -70,6 +80,7 @@ export class EventLoop {
   #nextCall = 0;
   #following: Following | undefined;
   #isScheduled = false;
+  /** The error that every use of the engine throws once the loop is closed. */
   #closedBy: Error | undefined;
 
   constructor(engine: EmbeddedCluster, clock: WallClock, createChannel: CreateChannel) {
@@ -94,6 +105,7 @@ export class EventLoop {
     return this.#clock.at(this.engine.elapsed());
   }
 
+  /** How far the wall clock is ahead of the timestamps of real clients, at most, in milliseconds. */
   get leadOverClients(): number {
     return this.#clock.leadOverClients(this.engine.elapsed());
   }
@@ -141,6 +153,7 @@ export class EventLoop {
   async advance(ms: number): Promise<void> {
     const woken = this.sleep(ms);
     if (this.#following) {
+      // Both clocks jump ahead, so the sleep is due at once.
       this.#following.offset += ms;
       this.#clock.advance(ms);
     }
@@ -195,10 +208,12 @@ export class EventLoop {
   /** Returns the elapsed time that corresponds to the present. If the wall clock has jumped, it tells the engine. */
   #followClocks({ realTime, offset }: Following): number {
     const elapsed = realTime.monotonic() + offset;
-    if (this.#clock.follow(elapsed)) this.#engine.setStartTime(this.#clock.startTime);
+    const hasJumped = this.#clock.follow(elapsed);
+    if (hasJumped) this.#engine.setStartTime(this.#clock.startTime);
     return elapsed;
   }
 
+  /** Gives a new call its number, lets `start` pass that to the engine, and resolves to the call's reply. */
   #reply(start: (engine: EmbeddedCluster, call: number) => void): Promise<ClientReply> {
     return new Promise((resolve, reject) => {
       const call = this.#nextCall++;

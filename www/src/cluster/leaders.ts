@@ -24,7 +24,7 @@ export class PartitionLeader {
 
   /**
    * Moves the leadership as an operator does: a reassignment makes `broker` the preferred replica, and an election
-   * follows.
+   * follows. `admin` is the id of the admin client that sends those requests.
    */
   async moveTo(broker: number, admin: number): Promise<void> {
     const { loop, topic, partition } = this;
@@ -33,8 +33,9 @@ export class PartitionLeader {
     if (leader === broker) return;
 
     // `broker` moves to the front of the replicas. If it is no replica yet, it replaces the current leader.
-    const replaced = this.#state.replicas.includes(broker) ? broker : leader;
-    const replicas = [broker, ...this.#state.replicas.filter((replica) => replica !== replaced)];
+    const isReplica = this.#state.replicas.includes(broker);
+    const others = this.#state.replicas.filter((replica) => replica !== (isReplica ? broker : leader));
+    const replicas = [broker, ...others];
     await loop.call(admin, { type: "reassign", topic, partition, replicas }, "done");
 
     const isInSync = () => this.#state.replicas.join() === replicas.join() && this.#state.isr.includes(broker);

@@ -1,4 +1,8 @@
-// Serves the brokers over TCP. Each socket is mirrored by a connection of the engine's gateway.
+// Serves the brokers over TCP. Each socket is mirrored by a connection of the engine's gateway, which passes its bytes
+// to and from a simulated broker.
+//
+// Both directions have backpressure. A socket is paused while too many of its bytes wait for the broker. The engine's
+// connection is paused (`pauseSocket`) while the socket's write buffer is full.
 
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -153,6 +157,7 @@ class TcpListeners implements Listeners {
     if (!server.listening) return;
     port.number ||= (server.address() as AddressInfo).port;
 
+    // Only these two addresses include IPv4's loopback. They get IPv6's too, to which `localhost` may resolve.
     if (![LOOPBACK, "0.0.0.0"].includes(boundHost)) return;
     port.ipv6 = listenOnIpv6Too(server);
     await port.ipv6.settled;
@@ -187,6 +192,7 @@ class TcpListeners implements Listeners {
     const connection = { socket, received: 0, forwarded: 0 };
     this.#connections.set(id, connection);
 
+    // Gives the engine work, unless this connection has been closed.
     const input = (give: (engine: EmbeddedCluster) => void) => {
       try {
         if (this.#connections.has(id)) this.#loop.input(give);
@@ -220,11 +226,13 @@ class TcpListeners implements Listeners {
 
     const { socket } = connection;
     if (event.type === "data") {
-      if (!socket.write(event.bytes)) this.#loop.input((engine) => engine.pauseSocket(event.socket, true));
+      const hasRoom = socket.write(event.bytes);
+      if (!hasRoom) this.#loop.input((engine) => engine.pauseSocket(event.socket, true));
     } else if (event.type === "forwarded") {
       connection.forwarded = event.total;
       if (connection.received - connection.forwarded <= BACKLOG_BYTES_MAX) socket.resume();
     } else {
+      // The broker's side has closed the connection.
       this.#connections.delete(event.socket);
       if (event.reset) socket.resetAndDestroy();
       else socket.destroySoon();

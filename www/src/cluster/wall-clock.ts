@@ -1,5 +1,8 @@
 // The cluster's wall clock, which timestamps and retention use. Timers use the engine's elapsed time, which never
-// jumps.
+// jumps. The wall clock reads `startTime + elapsed`, so it jumps by a change of `startTime`.
+//
+// Two other clocks matter: the system's, and `Date.now()`, which a test's fake timers may replace. Until `listen()`,
+// this clock ignores both. From then on, it keeps a fixed lead over the system's clock.
 
 /** `Date.now()` is below this only under fake timers that were not given a date. They start at 0. */
 const START_OF_1971 = 365 * 86_400_000;

@@ -1,5 +1,8 @@
 // Reads a host page's code block as the reader sees it, in the markup of any highlighter.
 // It goes by structure, because a lab's children are not rendered and so have no computed styles.
+//
+// `linesOf` first splits the markup into lines of pieces, which are parts of text nodes. Then line numbers are dropped.
+// If the block is a diff, so is whatever the diff removes. The frame is the markup around the `<pre>`.
 
 /** What highlighters put around a `<pre>`, for a caption, a copy button or a column of line numbers. */
 const FRAME =
@@ -45,6 +48,7 @@ export class CodeBlock {
     return this.#label?.replace(/^diff-/, "");
   }
 
+  /** The language as the markup names it, such as `diff-java`. The innermost element that names one decides. */
   get #label(): string | undefined {
     for (const element of [this.code, this.pre, this.frame, this.frame.parentElement]) {
       const [, prefixed, bare] = LANGUAGE_CLASS.exec(element?.getAttribute("class") ?? "") ?? [];
@@ -66,8 +70,9 @@ export class CodeBlock {
 
     // A diff is marked by `+` and `-` signs, by classes (as Expressive Code does), or by both. If the removed lines
     // have their signs, the text is applied as a unified diff. Otherwise the pieces with those classes are dropped.
-    const removed = lines.filter((line) => line.some(({ text, isRemoved }) => isRemoved && text));
-    const hasSigns = removed.every((line) => textOf(line).startsWith("-"));
+    const removedLines = lines.filter((line) => line.some(({ text, isRemoved }) => isRemoved && text));
+    // This is also true if no line is marked by a class.
+    const hasSigns = removedLines.every((line) => textOf(line).startsWith("-"));
     if (hasSigns && isUnifiedDiff(shown, this.#label)) return applyDiff(shown);
     return dedent(lines.flatMap(withoutRemoved).join("\n"));
   }

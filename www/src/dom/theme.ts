@@ -6,8 +6,10 @@ const PALETTE: Record<string, [light: string, dark: string]> = {
   bg: ["#ffffff", "#171b22"],
   panel: ["#f5f7fa", "#1e232c"],
   ink: ["#1b2230", "#e6e9ee"],
+  // Secondary text.
   soft: ["#566072", "#a2abba"],
   line: ["#dde2ea", "#343c49"],
+  // A stronger line, as for the lanes of the sequence diagram and the borders of inputs.
   lane: ["#b4bdcb", "#566072"],
   accent: ["#1b5ccc", "#8ab6ff"],
   "accent-fill": ["#e4edfd", "#20324f"],
@@ -22,6 +24,7 @@ const PALETTE: Record<string, [light: string, dark: string]> = {
   "lost-fill": ["#fdeef0", "#3d2029"],
   warn: ["#874f00", "#f3c272"],
   "warn-fill": ["#ffe9c2", "#46341a"],
+  // The background of what is highlighted, such as the current line of a program.
   mark: ["#fff1c2", "#453c18"],
   group: ["#e7ebf2", "#29313e"],
   "key-1": ["#c9e0ff", "#24406b"],

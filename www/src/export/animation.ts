@@ -1,5 +1,11 @@
 // Records a run as the pictures of an animation. Each step plays as it does in the lab, followed by a pause to read
-// its caption. A "shot interval" is the part of a step's animation between two scenes.
+// its caption.
+//
+// - A shot interval is a stretch of a step's animation, during which messages travel, a wait passes, or nothing moves.
+// - A take is one still picture, with the marks (shapes and labels) that move on it in each of its frames. Each shot
+//   interval and each pause is one take.
+//
+// `planOf` lists the takes. `record` then shows each twice: once to measure it, and once to capture it.
 
 import type { Destination } from "../run/run-state.js";
 import type { ShotInterval } from "../views/cluster/step-animation.js";
@@ -25,7 +31,7 @@ export interface Take {
 }
 
 /** A take that has yet to be captured. */
-interface Planned {
+interface PlannedTake {
   destination: Destination;
   captioning: Captioning;
   shotInterval?: ShotInterval;
@@ -39,26 +45,27 @@ export async function record(
 ): Promise<Take[]> {
   const plan = await planOf(figure, steps);
 
-  const show = async ({ destination, captioning, shotInterval }: Planned): Promise<void> => {
+  const show = async ({ destination, captioning, shotInterval }: PlannedTake): Promise<void> => {
     await figure.player.run.go(destination);
     figure.player.playback.hold(shotInterval);
     await figure.show(captioning);
   };
 
   // A first pass finds the greatest height of each part, so that all frames have one size.
-  for (const planned of plan) {
-    await show(planned);
+  for (const take of plan) {
+    await show(take);
     figure.keepHeights();
   }
 
+  // A long animation gets longer frames, so that their number stays limited.
   const motionMs = plan.reduce((sum, { shotInterval }) => sum + (shotInterval?.messages ? shotInterval.ms : 0), 0);
   const frameMs = Math.max(FRAME_MS, motionMs / MOTION_FRAMES_MAX);
 
   const takes: Take[] = [];
-  for (const planned of plan) {
-    await show(planned);
-    const { ms } = planned;
-    const count = frameCount(planned, frameMs);
+  for (const take of plan) {
+    await show(take);
+    const { ms } = take;
+    const count = frameCount(take, frameMs);
     // Each frame shows the middle of its share of the take.
     const fractions = Array.from({ length: count }, (_, frame) => (frame + 0.5) / count);
     takes.push({ picture: figure.picture(), motion: figure.motion(fractions), ms });
@@ -68,14 +75,14 @@ export async function record(
 }
 
 /** How many frames a picture takes. `frameMs` is the length of a frame in which messages move. */
-function frameCount({ shotInterval, ms }: Planned, frameMs: number): number {
+function frameCount({ shotInterval, ms }: PlannedTake, frameMs: number): number {
   if (shotInterval?.messages) return Math.max(1, Math.round(ms / frameMs));
   if (shotInterval?.wait) return Math.max(1, Math.round(ms / WAIT_FRAME_MS));
   return 1;
 }
 
-async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]> {
-  const plan: Planned[] = [];
+async function planOf({ player }: StepFigure, steps: Step[]): Promise<PlannedTake[]> {
+  const plan: PlannedTake[] = [];
   for (const [index, step] of steps.entries()) {
     const { destination } = step;
     await player.run.go(destination);
@@ -84,8 +91,8 @@ async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]>
     // A run without narration has no animation, so a few still pictures lead from one step to the next.
     const previousStep = steps[index - 1];
     const previousTake = plan.at(-1);
-    if (previousStep && previousTake && !player.step)
-      plan.push(...between(previousStep, step, previousTake.captioning));
+    const isNarrated = player.step !== undefined;
+    if (previousStep && previousTake && !isNarrated) plan.push(...between(previousStep, step, previousTake.captioning));
 
     // The first step is not animated, because a preview of the GIF shows only its first frame.
     const shotIntervals = index > 0 ? player.shotIntervals() : [];
@@ -98,7 +105,7 @@ async function planOf({ player }: StepFigure, steps: Step[]): Promise<Planned[]>
 }
 
 /** Still pictures at even intervals between two steps. There are none if the steps are only microseconds apart. */
-function between(from: Step, to: Step, captioning: Captioning): Planned[] {
+function between(from: Step, to: Step, captioning: Captioning): PlannedTake[] {
   const span = (to.us - from.us) / (BETWEEN.count + 1);
   return Array.from({ length: span < 1 ? 0 : BETWEEN.count }, (_, index) => ({
     destination: { us: Math.floor(from.us + (index + 1) * span) },

@@ -1,4 +1,5 @@
-// Reads a text as labels, one for each line into which the browser has wrapped it.
+// Converts a DOM text node to the labels of a picture (picture.ts). A label is one line of text with its position and
+// font, so a text that the browser has wrapped becomes several.
 
 import { fontOf, newCanvas, type Label } from "./picture.js";
 

@@ -1,4 +1,8 @@
 // <step-figure>: a lab's picture without its controls, laid out off the screen so that it can be captured.
+//
+// A caller moves `player` to a position, and calls `show`. Then `picture` captures what stands still, and `motion` what
+// moves, as lists of marks (shapes and labels). Two kinds of height are kept constant from one picture to the next:
+// those of the figure's sections (`heights`), and those of the cards in the cluster view (`#cardHeights`).
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 
@@ -34,7 +38,7 @@ export interface Captioning {
   number?: string;
 }
 
-/** The least height of the parts whose height varies, so that all frames of an animation have one size. */
+/** The least heights of the sections whose height varies, so that all frames of an animation have one size. */
 export type Heights = Partial<Record<"caption" | "stage" | "counters", number>>;
 
 @customElement("step-figure")
@@ -43,7 +47,7 @@ export class StepFigure extends LitElement {
   language: Language = "en";
   heights: Heights = {};
   #captioning: Captioning = { hasTitle: false };
-  readonly #partHeights = new ReservedHeights();
+  readonly #cardHeights = new ReservedHeights();
   #space = { ...DEFAULT_SPACE, height: BROKERS_HEIGHT };
 
   static override styles = [
@@ -166,14 +170,15 @@ export class StepFigure extends LitElement {
       await this.#update();
     }
 
-    for (const [name, part] of this.#parts()) part.style.minHeight = `${this.heights[name] ?? 0}px`;
+    for (const [name, section] of this.#sections()) section.style.minHeight = `${this.heights[name] ?? 0}px`;
+
+    // The samples are the lesson's scenes in which a card can be tallest.
     const cluster = this.renderRoot.querySelector(".cluster");
     const samples = samplesOf(this.player, this.#space, this.language);
     if (cluster && samples) {
-      this.#partHeights.measure(cluster, samples);
-      this.#partHeights.apply(cluster, samples);
+      this.#cardHeights.measure(cluster, samples);
+      this.#cardHeights.apply(cluster, samples);
     }
-
     if (cluster) placeLines(cluster);
 
     // A view that is not drawn from the scene measures itself, and draws again in the next frame.
@@ -187,17 +192,18 @@ export class StepFigure extends LitElement {
     return this.updateComplete;
   }
 
-  #parts(): [keyof Heights, HTMLElement][] {
+  #sections(): [keyof Heights, HTMLElement][] {
     const selectors = { caption: ".narration", stage: ".stage", counters: ".counters" } as const;
     return (["caption", "stage", "counters"] as const).flatMap((name) => {
-      const part = this.renderRoot.querySelector<HTMLElement>(selectors[name]);
-      return part ? [[name, part]] : [];
+      const section = this.renderRoot.querySelector<HTMLElement>(selectors[name]);
+      return section ? [[name, section]] : [];
     });
   }
 
   /** Gives all later pictures at least the heights of this one. */
   keepHeights(): void {
-    for (const [name, part] of this.#parts()) this.heights[name] = Math.ceil(part.getBoundingClientRect().height);
+    for (const [name, section] of this.#sections())
+      this.heights[name] = Math.ceil(section.getBoundingClientRect().height);
   }
 
   /** Captures the picture without its moving parts. */

@@ -1,4 +1,7 @@
 // Encodes an animation as a GIF. Each frame has only the rectangle that changes.
+//
+// The animation is a list of takes. A take is a still picture, with the marks that move on it in each of its frames
+// (`motion`), and its duration.
 
 import { nearestColorIndex, quantize } from "gifenc";
 import { GifWriter } from "omggif";
@@ -57,6 +60,7 @@ class Palette {
       all.set(sample, offset);
       offset += sample.length;
     }
+    // The second argument is the number of colours, which leaves the index `TRANSPARENT` free.
     this.#colors = quantize(new Uint8Array(all.buffer), TRANSPARENT);
   }
 
@@ -92,12 +96,12 @@ async function encode(
 ): Promise<Uint8Array<ArrayBuffer> | undefined> {
   // A typed array ignores writes past its end, so an overflow is harmless. It is detected after each frame.
   const buffer = new Uint8Array(BYTES_MAX);
-  const height = Math.max(...takes.map(({ picture }) => picture.height));
+  const frameHeight = Math.max(...takes.map(({ picture }) => picture.height));
   let writer: GifWriter | undefined;
   let previous: Uint32Array | undefined;
 
   for (const [index, { picture, motion, ms }] of takes.entries()) {
-    const context = rasterize({ ...picture, height }, scale);
+    const context = rasterize({ ...picture, height: frameHeight }, scale);
     const { canvas } = context;
     const still = context.getImageData(0, 0, canvas.width, canvas.height);
     writer ??= new GifWriter(buffer, canvas.width, canvas.height, { loop: 0, palette: palette.entries });
@@ -115,6 +119,7 @@ async function encode(
       // A GIF counts its delays in hundredths of a second.
       const options = { delay: Math.max(2, Math.round(ms / count / 10)), transparent: TRANSPARENT, disposal: KEEP };
       const bytesWritten = writer.addFrame(x, y, width, height, indices as unknown as number[], options);
+      // The file's end needs one more byte.
       if (bytesWritten >= BYTES_MAX - 1) return undefined;
 
       previous = pixels;
@@ -139,6 +144,7 @@ interface Patch {
  * least one pixel. `stride` is the number of pixels in a row of the frame.
  */
 function changes(before: Uint32Array | undefined, after: Uint32Array, stride: number, palette: Palette): Patch {
+  // The bounds start inverted, so that the first changed pixel sets all four. `at` is the index of the pixel (x, y).
   const rows = after.length / stride;
   let left = stride - 1;
   let top = rows - 1;

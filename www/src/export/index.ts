@@ -20,6 +20,8 @@ import { captionAt, choicesOf, openRun, stepsOf, type Step } from "./subject.js"
 const SCALE = 2;
 /** The largest canvas that Safari allows. */
 const CANVAS_PIXELS_MAX = 16_000_000;
+/** The part of a GIF's progress that recording counts for. Encoding counts for the rest. */
+const RECORDING_SHARE = 0.3;
 
 export interface Options {
   format: Format;
@@ -54,72 +56,100 @@ export async function zipped(name: string, files: File[]): Promise<File> {
 }
 
 function newFigure(run: Run, { language, theme }: Options): StepFigure {
-  const player: Player = new Player(
-    run,
-    () => undefined,
-    () => player.view,
-  );
+  const onChange = (): void => undefined;
+  const player: Player = new Player(run, onChange, () => player.view);
   const figure = Object.assign(new StepFigure(), { player, language, inert: true });
   const style = getComputedStyle(theme);
   for (const property of THEME_PROPERTIES) figure.style.setProperty(property, style.getPropertyValue(property));
   return document.body.appendChild(figure);
 }
 
-async function write(figure: StepFigure, run: Run, { link, url }: Subject, options: Options): Promise<File[]> {
-  const { format, name, language, progressed = (): void => undefined } = options;
-  const text = exportMessages[language];
-  const steps = stepsOf(run, language);
+/** What the function for each format needs. The figure is an element off the screen, which draws the run's position. */
+interface Job extends Required<Options> {
+  figure: StepFigure;
+  run: Run;
+  subject: Subject;
+  steps: Step[];
+}
 
-  // Captures one picture for each step.
-  const stills = async (captioning: (step: Step, index: number) => Captioning): Promise<Picture[]> => {
-    const pictures: Picture[] = [];
-    for (const [index, step] of steps.entries()) {
-      await run.go(step.destination);
-      await figure.show(captioning(step, index));
-      pictures.push(figure.picture());
-      progressed(pictures.length / steps.length);
-    }
-    return pictures;
-  };
+async function write(figure: StepFigure, run: Run, subject: Subject, options: Options): Promise<File[]> {
+  const { format, name, language, progressed = (): void => undefined } = options;
+  const job = { ...options, progressed, figure, run, subject, steps: stepsOf(run, language) };
 
   switch (format) {
     case "png":
-    case "svg": {
-      await run.go(link.destination ?? "last");
-      figure.player.chosenView = link.view;
-      // Between two steps, the caption describes the latest event instead.
-      const narratedStep = run.state.step === undefined ? undefined : steps[run.state.step];
-      const step = narratedStep ?? { text: captionAt(run, language) };
-      await figure.show({ hasTitle: true, ...(step.text && { step }) });
-      const picture = figure.picture();
-      if (format === "png") return [await png(`${name}.png`, [picture])];
-      return [new File([toSvg(picture)], `${name}.svg`, { type: "image/svg+xml" })];
-    }
-    case "strip": {
-      const pictures = await stills((step, index) => ({
-        hasTitle: index === 0,
-        step,
-        number: `${index + 1}/${steps.length}`,
-      }));
-      return [await png(`${name}-steps.png`, pictures)];
-    }
-    case "gif": {
-      // Recording counts as the first 30% of the progress, and encoding as the rest.
-      const takes = await record(figure, steps, (fraction) => progressed(0.3 * fraction));
-      const gif = await toGif(takes, (fraction) => progressed(0.3 + 0.7 * fraction));
-      if (!gif) throw new Error(text.gifTooLarge);
-      return [new File([gif], `${name}.gif`, { type: "image/gif" })];
-    }
-    case "markdown": {
-      const imageOf = (index: number): string => `${name}-step-${index + 1}.png`;
-      const pictures = await stills(() => ({ hasTitle: false }));
-      const images = await Promise.all(pictures.map((picture, index) => png(imageOf(index), [picture])));
-      const { lesson } = run.state;
-      const illustrated = steps.map((step, index) => ({ ...step, image: imageOf(index) }));
-      const content = { title: lesson.title[language], choices: choicesOf(lesson, language), steps: illustrated, url };
-      return [new File([toMarkdown(content, text)], `${name}.md`, { type: "text/markdown" }), ...images];
-    }
+      return [await png(`${name}.png`, [await linkedPicture(job)])];
+    case "svg":
+      return [new File([toSvg(await linkedPicture(job))], `${name}.svg`, { type: "image/svg+xml" })];
+    case "strip":
+      return [await stripFile(job)];
+    case "gif":
+      return [await gifFile(job)];
+    case "markdown":
+      return markdownFiles(job);
   }
+}
+
+/** Captures the position and the view that the subject's share link names. */
+async function linkedPicture({ figure, run, subject: { link }, steps, language }: Job): Promise<Picture> {
+  await run.go(link.destination ?? "last");
+  figure.player.chosenView = link.view;
+
+  // Between two steps, the caption describes the latest event instead.
+  const narratedStep = run.state.step === undefined ? undefined : steps[run.state.step];
+  const step = narratedStep ?? { text: captionAt(run, language) };
+  await figure.show({ hasTitle: true, ...(step.text && { step }) });
+  return figure.picture();
+}
+
+/** Captures one picture for each step. */
+async function stepPictures(
+  { figure, run, steps, progressed }: Job,
+  captioning: (step: Step, index: number) => Captioning,
+): Promise<Picture[]> {
+  const pictures: Picture[] = [];
+  for (const [index, step] of steps.entries()) {
+    await run.go(step.destination);
+    await figure.show(captioning(step, index));
+    pictures.push(figure.picture());
+    progressed(pictures.length / steps.length);
+  }
+  return pictures;
+}
+
+/** One image with all steps, one below the other. */
+async function stripFile(job: Job): Promise<File> {
+  const pictures = await stepPictures(job, (step, index) => ({
+    hasTitle: index === 0,
+    step,
+    number: `${index + 1}/${job.steps.length}`,
+  }));
+  return png(`${job.name}-steps.png`, pictures);
+}
+
+async function gifFile({ figure, steps, name, language, progressed }: Job): Promise<File> {
+  const takes = await record(figure, steps, (fraction) => progressed(RECORDING_SHARE * fraction));
+  const gif = await toGif(takes, (fraction) => progressed(RECORDING_SHARE + (1 - RECORDING_SHARE) * fraction));
+  if (!gif) throw new Error(exportMessages[language].gifTooLarge);
+  return new File([gif], `${name}.gif`, { type: "image/gif" });
+}
+
+/** The text, and then an image for each step. The captions are in the text, so the images have none. */
+async function markdownFiles(job: Job): Promise<File[]> {
+  const { run, subject, steps, name, language } = job;
+  const imageName = (index: number): string => `${name}-step-${index + 1}.png`;
+  const pictures = await stepPictures(job, () => ({ hasTitle: false }));
+  const images = await Promise.all(pictures.map((picture, index) => png(imageName(index), [picture])));
+
+  const { lesson } = run.state;
+  const content = {
+    title: lesson.title[language],
+    choices: choicesOf(lesson, language),
+    steps: steps.map((step, index) => ({ ...step, image: imageName(index) })),
+    url: subject.url,
+  };
+  const markdown = toMarkdown(content, exportMessages[language]);
+  return [new File([markdown], `${name}.md`, { type: "text/markdown" }), ...images];
 }
 
 /** Draws the pictures one below the other, as one PNG file. */

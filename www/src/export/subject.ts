@@ -1,6 +1,9 @@
 // What is exported: a copy of the reader's run, opened from its share link, and the steps that are shown of it.
+//
+// A lesson has narrated steps. For any other run, this file makes steps from its events. A mark is a change of state
+// that an event has caused, such as an election, and has a caption. A knob is a setting that a reader can vary.
 
-import { openSession, type LessonInfo, type MarkView, type Session } from "../engine/index.js";
+import { openSession, type LessonInfo, type MarkView, type Session, type TimelineInfo } from "../engine/index.js";
 import { applyLink } from "../lab/link.js";
 import { Run } from "../lab/run.js";
 import { openScenario } from "../lab/scenario.js";
@@ -64,7 +67,11 @@ export function stepsOf(run: Run, language: Language): Step[] {
 
   return steps.map(({ us, text, question }, step) => {
     const choices = question?.choices.map((choice) => choice[language]) ?? [];
-    const asked = question && { text: question.text[language], choices, answer: choices[answer ?? -1] };
+    const asked = question && {
+      text: question.text[language],
+      choices,
+      answer: answer === undefined ? undefined : choices[answer],
+    };
     return { destination: { step }, us, text: text[language], ...(asked && { question: asked }) };
   });
 }
@@ -86,36 +93,46 @@ export function captionAt({ session, state }: Run, language: Language): string {
 const asMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");
 
 /**
- * Makes steps from the events of a run without narration. They begin just before the reader's first action, and end
- * with the run. If there are too many events, the effects of actions are kept first, and then faults and elections.
+ * Makes steps from the events of a run without narration: an opening just before the reader's first action, the most
+ * important events from there on, and the end of the run.
  */
 function eventSteps(run: Run, language: Language): Step[] {
   const { timeline, position } = run.state;
   const actionTimes = run.session.journal().map(({ us }) => us);
+  // The run cannot be rewound to before `rewindFromUs`.
   const fromUs = Math.max(0, timeline.rewindFromUs, actionTimes[0] ?? 0);
   const beforeUs = fromUs - 1;
   const opening =
     fromUs > 0 ? [{ destination: { us: beforeUs }, us: beforeUs, text: exportMessages[language].before }] : [];
 
-  const marks = run.session.sequence(fromUs, true).marks;
-  const notable = marks.filter((mark) => isNotable(mark, timeline));
-  // An action's effect is the first notable event at or after it.
-  const effects = actionTimes.flatMap((us) => notable.find((mark) => mark.us >= us) ?? []);
-  const decisive = marks.filter(({ kind }) => DECISIVE.has(kind));
-  const others = notable.length > 0 ? notable : marks;
-  const ranked = [...spread(effects), ...spread(decisive), ...spread(others)];
+  const hidesBackground = true;
+  const { marks } = run.session.sequence(fromUs, hidesBackground);
+  const ranked = rankedMarks(marks, actionTimes, timeline);
 
   // The map removes repeated events, and keeps their ranking. One step is left for the end, and one for any opening.
   const timesByEvent = new Map(ranked.map(({ event, us }) => [event, us]));
   const chosen = [...timesByEvent].slice(0, STEPS_MAX - 1 - opening.length);
-  chosen.sort(([left], [right]) => left - right);
+  chosen.sort(([firstEvent], [secondEvent]) => firstEvent - secondEvent);
   const steps = chosen.map(([event, us]) => {
-    const ofEvent = marks.filter((mark) => mark.event === event);
-    return { destination: { event }, us, text: asMarkup(caption(ofEvent, timeline, language)) };
+    const eventMarks = marks.filter((mark) => mark.event === event);
+    return { destination: { event }, us, text: asMarkup(caption(eventMarks, timeline, language)) };
   });
 
-  const text = position.atEnd ? labMessages[language].runEnds : captionAt(run, language);
-  return [...opening, ...steps, { destination: { us: Infinity }, us: position.us, text }];
+  const endText = position.atEnd ? labMessages[language].runEnds : captionAt(run, language);
+  return [...opening, ...steps, { destination: { us: Infinity }, us: position.us, text: endText }];
+}
+
+/**
+ * The marks that may become steps, most important first: the effects of the reader's actions, then the decisive marks,
+ * and then others. A mark may be listed more than once.
+ */
+function rankedMarks(marks: MarkView[], actionTimes: number[], timeline: TimelineInfo): MarkView[] {
+  const notable = marks.filter((mark) => isNotable(mark, timeline));
+  // An action's effect is the first notable mark at or after it.
+  const effects = actionTimes.flatMap((us) => notable.find((mark) => mark.us >= us) ?? []);
+  const decisive = marks.filter(({ kind }) => DECISIVE.has(kind));
+  const others = notable.length > 0 ? notable : marks;
+  return [...spread(effects), ...spread(decisive), ...spread(others)];
 }
 
 /** Picks as many items as fit between the opening and the end. They are evenly spaced from the first to the last. */

@@ -1,6 +1,10 @@
 // Replays a recording of real clients, either from a report or from a running `steplog lab --listen` (the "host").
 // A host's recording keeps growing, and the replay can "follow" its end, which is the present. The reader's actions are
 // sent to the host, and come back as part of the recording.
+//
+// The base class, `LiveRun`, is the clock. While it is `playing`, it calls `advance` in each animation frame, which
+// moves the session to the time `us`. Every `refreshMs`, it reads `state` from the session for the next render, so
+// `state.position` can lag behind `us`. Independently of the clock, `poll` keeps appending the host's new bytes.
 
 import type { MarkView, RecordingInfo, Session, UserAction } from "../engine/index.js";
 import { CAPTION_US, LiveRun, type Listener, type TimeRange } from "../run/live-run.js";
@@ -76,6 +80,13 @@ export class RecordedRun extends LiveRun {
     return { fromUs: 0, toUs, stepUs };
   }
 
+  /**
+   * - "report": there is no host.
+   * - "catching-up": the replay follows, but is still far from the present.
+   * - "ended": the recording has stopped, or the host does not respond.
+   * - "live": the replay follows the present.
+   * - "past": the reader has paused or rewound.
+   */
   get status(): "live" | "catching-up" | "past" | "ended" | "report" {
     if (!this.#host) return "report";
     const follows = this.#follows && this.playing;
@@ -104,14 +115,12 @@ export class RecordedRun extends LiveRun {
 
   protected override advance(elapsedMs: number): void {
     const { endUs } = this.recording;
+    // Slow motion cannot keep up with the present.
     if (this.speed < 1) this.#follows = false;
     if (this.#follows) this.approach(endUs, FOLLOW_WORK_MS);
     else super.advance(elapsedMs);
 
-    // An action counts as applied once the replay has passed it.
-    const pending = this.#pendingUs.filter((us) => us >= this.us);
-    this.actionCount += this.#pendingUs.length - pending.length;
-    this.#pendingUs = pending;
+    this.#countPassedActions();
 
     if (this.us < endUs) return;
     if (!this.canAct) {
@@ -121,6 +130,13 @@ export class RecordedRun extends LiveRun {
       this.#follows = true;
       this.speed = 1;
     }
+  }
+
+  /** An action counts as applied once the replay has passed it. */
+  #countPassedActions(): void {
+    const stillPending = this.#pendingUs.filter((us) => us >= this.us);
+    this.actionCount += this.#pendingUs.length - stillPending.length;
+    this.#pendingUs = stillPending;
   }
 
   override async apply(control: UserAction): Promise<void> {
@@ -149,6 +165,7 @@ export class RecordedRun extends LiveRun {
       await this.download();
       const { hostError } = this;
       const isUnreachable = hostError instanceof HostError && hostError.reason === "unreachable";
+      // An unreachable host may come back. Any other error ends the polling.
       if (hostError && !isUnreachable) return;
 
       await new Promise((resolve) => setTimeout(resolve, this.#pollMs));
@@ -172,6 +189,7 @@ export class RecordedRun extends LiveRun {
       let hasMore = true;
       while (hasMore) hasMore = await this.#appendPart();
 
+      // The host responds again. The clock may have halted at the end of the recording meanwhile.
       if (this.hostError && this.#follows) this.play();
       this.hostError = undefined;
     } catch (error) {

@@ -1,4 +1,13 @@
 // <step-live>: the playground's views for a recording of real clients, from a running host or from a report.
+//
+// - The host is the `steplog lab --listen` process. A report is a single HTML file with a finished recording.
+// - The picture is the main view: the brokers, or the flow, which is a graph of clients and topics (pictures.ts). The
+//   panel is the tab beside it, such as Sequence or Findings.
+// - A still is a picture that is stored in a report. It is shown until the replay is ready.
+// - A report that a sweep (a search over faults) has written has a note, with its own findings and history.
+//
+// The base class, `Viewer`, lays out what `parts` returns, and passes the commands of buttons to `handle`.
+// `sceneFitter.closeGap()` undoes the reader's choice to look at the hidden middle of a long log.
 
 import { html, type TemplateResult } from "lit";
 import { state } from "lit/decorators.js";
@@ -25,7 +34,7 @@ import { Viewer, type Parts, type ShownPart } from "../playground/viewer.js";
 import { openingUs } from "../report/opening.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import type { Command } from "../views/commands.js";
-import type { PictureName, PlaygroundCommand } from "../views/playground-commands.js";
+import type { Panel, PictureName, PlaygroundCommand } from "../views/playground-commands.js";
 import { StepRecords } from "../views/records/records-view.js";
 import { banner, clockBar, heading, pastMenu, toolbar } from "./bars.js";
 import { faultForm, faultsPanel, frameDetails } from "./faults.js";
@@ -158,10 +167,15 @@ class StepLive extends Viewer<RecordedRun> {
     this.sceneFitter.closeGap();
     this.requestUpdate();
 
-    if (this.#hasChosenPanel) return;
-    const opensOnFindings = this.source === "report" && (run.recording.findings.length > 0 || this.#note);
-    if (picture !== "flow") this.panel = "sequence";
-    else this.panel = opensOnFindings ? "findings" : "records";
+    if (!this.#hasChosenPanel) this.panel = this.#defaultPanel(picture, run);
+  }
+
+  /** The panel that goes with a picture, until the reader chooses one. */
+  #defaultPanel(picture: PictureName, run: RecordedRun): Panel {
+    if (picture !== "flow") return "sequence";
+
+    const hasFindings = run.recording.findings.length > 0 || this.#note !== undefined;
+    return this.source === "report" && hasFindings ? "findings" : "records";
   }
 
   /**
@@ -171,7 +185,10 @@ class StepLive extends Viewer<RecordedRun> {
   async #explain({ partition, offset, us, view }: RecordRow, anchor: Element, run: RecordedRun): Promise<void> {
     let record = view;
     for (const instant of [us + RESPONSE_US, us]) {
-      if (record.record !== undefined) break;
+      // A record has an id only while the run remembers its causes.
+      const hasCauses = record.record !== undefined;
+      if (hasCauses) break;
+
       await this.moveInTime({ do: "seek", us: instant }, run);
       record = run.session.recordRow(partition.topic, partition.partition, offset)?.view ?? view;
     }
@@ -274,6 +291,7 @@ class StepLive extends Viewer<RecordedRun> {
         ...(hasActions && { console }),
         ...((hasActions || faultRows.length > 0) && { history }),
       },
+      // These panels are drawn here. The base class draws the others.
       own: {
         findings: () => findingsPanel(run, this.#note, language),
         faults: () => faultsPanel(run, text),
@@ -286,6 +304,7 @@ class StepLive extends Viewer<RecordedRun> {
     };
   }
 
+  /** The content of a popover, or undefined to leave it to the base class. */
   #popoverContent(shown: Content["shown"], run: RecordedRun, scene: Scene): TemplateResult | undefined {
     const text = liveMessages[this.language];
     if ("details" in shown)
@@ -293,10 +312,12 @@ class StepLive extends Viewer<RecordedRun> {
     if (shown.menu === "fault") return html`${keyed(shown, faultForm(shown, run, scene, text))}`;
     if (shown.menu === "report") return reportMenu(this.isSaving, text);
 
-    const name = shown.menu === "card" && "client" in shown.card ? shown.card.client : undefined;
-    const client = scene.clients.find((candidate) => candidate.name === name);
-    const menu = client && realClientMenu(client, text);
+    const clientName = shown.menu === "card" && "client" in shown.card ? shown.card.client : undefined;
+    const client = scene.clients.find(({ name }) => name === clientName);
+    const clientMenu = client && realClientMenu(client, text);
+    if (clientMenu) return clientMenu;
+
     // The other menus act on the present, but would be built from the state at the replay's position.
-    return menu ?? (run.status === "past" ? pastMenu(text) : undefined);
+    return run.status === "past" ? pastMenu(text) : undefined;
   }
 }

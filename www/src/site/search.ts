@@ -1,8 +1,12 @@
 // Full-text search, for the landing page and for the book. An index is the text itself: it is small enough to scan for
 // each query, and Chinese then needs no dictionary.
 //
-// A query is split into words. Each word with its synonyms becomes one "term", which is a regular expression. A
-// document scores for each term in its title, keywords and text, and rare terms weigh more.
+// A query is answered in four steps:
+//
+// 1. `cleanQuery` normalizes it, and drops the section number of a pasted heading.
+// 2. `#words` splits it into words. The index lists some words and phrases, either to be ignored or as synonyms.
+// 3. Each word with its synonyms becomes one "term", which is a regular expression.
+// 4. `rate` scores each document for the terms in its title, keywords and text. Rare terms weigh more.
 
 import { escapeRegExp } from "../basics/escape-regexp.js";
 import { sum } from "../basics/sum.js";
@@ -96,21 +100,21 @@ export class Search {
   /** The documents that have every term, and those that score well without some, best first. */
   find(query: string): Match[] {
     const cleaned = cleanQuery(query);
-    const terms = this.#terms(cleaned).map(pattern);
+    const terms = this.#synonymGroups(cleaned).map(pattern);
 
     const rated = rate(this.#index.documents, cleaned, terms);
     const best = Math.max(...rated.map(({ score }) => score));
-    const listed = rated.filter(({ hasAll, score }) => score > 0 && (hasAll || score >= best * PARTIAL_SCORE_MIN));
-    listed.sort((a, b) => b.score - a.score);
+    const found = rated.filter(({ hasAll, score }) => score > 0 && (hasAll || score >= best * PARTIAL_SCORE_MIN));
+    found.sort((a, b) => b.score - a.score);
 
-    return listed.map(({ document: { id, title, context, text } }) => {
+    return found.map(({ document: { id, title, context, text } }) => {
       const notInTitle = terms.filter((term) => occurrences(title, term) === 0);
       return { id, title, context, excerpt: excerpt(text, notInTitle) };
     });
   }
 
-  /** Each term of a query with its synonyms. Ignored words and single letters count only if there is no other word. */
-  #terms(query: string): string[][] {
+  /** Each word of a query with its synonyms. Ignored words and single letters count only if there is no other word. */
+  #synonymGroups(query: string): string[][] {
     const { ignored, synonyms } = this.#index;
     const words = this.#words(query);
     const meaningful = words.filter((word) => !ignored.includes(word) && !/^\w$/.test(word));
@@ -123,7 +127,8 @@ export class Search {
   }
 
   #words(query: string): string[] {
-    // Listed words and English words are put between NUL characters, so `split` has them at the odd indexes.
+    // Listed words and English words are put between NUL characters, so `split` has them at the odd indexes. The even
+    // indexes have what lies between them, of which only Chinese is kept.
     const delimited = query.replace(this.#token, (token, listed?: string) =>
       listed || /^\w/.test(token) ? `\0${token}\0` : token,
     );
@@ -172,17 +177,17 @@ function rate(documents: SearchDocument[], query: string, terms: RegExp[]): Rati
   const scoresByDocument = documents.map((document) => terms.map((term) => termScore(document, term)));
 
   // A term that few documents have weighs more (inverse document frequency).
-  const rarities = terms.map((_, term) => {
-    const documentsWithTerm = scoresByDocument.filter((scores) => scores[term]).length;
+  const rarities = terms.map((_, termIndex) => {
+    const documentsWithTerm = scoresByDocument.filter((scores) => scores[termIndex]).length;
     return Math.log(1 + documents.length / (1 + documentsWithTerm));
   });
   const totalRarity = sum(rarities);
 
   return documents.map((document, index) => {
     const scores = scoresByDocument[index] ?? [];
-    const average = sum(scores.map((score, term) => score * (rarities[term] ?? 0))) / totalRarity;
+    const average = sum(scores.map((score, termIndex) => score * (rarities[termIndex] ?? 0))) / totalRarity;
     // The share of the terms that the document has, weighted by rarity.
-    const coverage = sum(rarities.filter((_, term) => scores[term])) / totalRarity;
+    const coverage = sum(rarities.filter((_, termIndex) => scores[termIndex])) / totalRarity;
     const hasAll = scores.every(Boolean);
     const bonus = hasAll && isNamedBy(document, query, terms) ? SCORE.wholeQuery : 0;
     return { document, hasAll, score: (average * coverage + bonus) * document.weight };

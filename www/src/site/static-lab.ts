@@ -1,4 +1,7 @@
 // Renders a lab as static HTML. It runs only under Node, when scripts/prerender.ts builds the site.
+//
+// No script can measure the page, so each picture is drawn for a wide and for a narrow screen, and CSS shows one.
+// A storyboard is a lesson's precomputed run. It has the shots of each step, which are the scenes of its animation.
 
 import { render } from "@lit-labs/ssr";
 import { collectResultSync } from "@lit-labs/ssr/lib/render-result.js";
@@ -35,30 +38,25 @@ export interface StaticLab {
   end: string;
 }
 
+interface ByWidth<T> {
+  wide: T;
+  narrow: T;
+}
+
 /**
  * The room for the brokers, which a live lab would measure. These are its usual sizes in the book: wide in a 720 px
  * column, and narrow on a 390 px phone. The key is the number of client columns beside the brokers.
  */
-const SPACES: Record<0 | 1 | 2, [wide: Space, narrow: Space]> = {
-  0: [
-    { width: 674, height: 351 },
-    { width: 338, height: 340 },
-  ],
-  1: [
-    { width: 442, height: 351 },
-    { width: 338, height: 250 },
-  ],
-  2: [
-    { width: 324, height: 351 },
-    { width: 326, height: 215 },
-  ],
+const SPACES: Record<0 | 1 | 2, ByWidth<Space>> = {
+  0: { wide: { width: 674, height: 351 }, narrow: { width: 338, height: 340 } },
+  1: { wide: { width: 442, height: 351 }, narrow: { width: 338, height: 250 } },
+  2: { wide: { width: 324, height: 351 }, narrow: { width: 326, height: 215 } },
 };
+/** A sequence diagram has the full width, as the brokers have when there are no clients. */
+const SEQUENCE_SPACES = SPACES[0];
 
 /** The brokers' usual room in the playground, in a window of 1280 × 650 and on a 390 px phone. */
-const PLAYGROUND_SPACES: Space[] = [
-  { width: 540, height: 409 },
-  { width: 326, height: 240 },
-];
+const PLAYGROUND_SPACES: ByWidth<Space> = { wide: { width: 540, height: 409 }, narrow: { width: 326, height: 240 } };
 
 /** A picture is `hidden` until its stylesheet has loaded, so it never appears unstyled. */
 const widths = css`
@@ -104,10 +102,11 @@ export const stylesheet = cssOf([
 export const playgroundStylesheet = cssOf([tokens, OpeningPicture.styles, widths, windowWide(":host")]);
 
 export function staticPlayground(stored: StoredOpening, language: Language): string {
-  return bothWidths(PLAYGROUND_SPACES.map((space) => toHtml(openingTemplate(stored, space, language))));
+  const draw = (space: Space): string => toHtml(openingTemplate(stored, space, language));
+  return bothWidths(draw(PLAYGROUND_SPACES.wide), draw(PLAYGROUND_SPACES.narrow));
 }
 
-const bothWidths = ([wide, narrow]: string[]): string =>
+const bothWidths = (wide: string, narrow: string): string =>
   `<div class="wide-lab" hidden>${wide}</div><div class="narrow-lab" hidden>${narrow}</div>`;
 
 /** Renders a lab in both languages. `storyboards` is the text of the lesson's storyboard file, if it has one. */
@@ -129,9 +128,9 @@ export async function staticLab(
 
     await run.go(typeof start === "number" ? { step: start } : start);
     const shots = run.state.storyboard?.flatMap(({ shots }) => shots);
-    const opening = pictures(player, shots);
+    const opening = picturesAtBothWidths(player, shots);
     await run.go("last");
-    const end = pictures(player);
+    const end = picturesAtBothWidths(player);
 
     const inLanguage = (language: Language): StaticLab => ({
       opening: opening[language],
@@ -146,13 +145,14 @@ export async function staticLab(
 
 const ignore = (): void => undefined;
 
+/** Opens the stored run if a storyboard has these knobs. Otherwise it simulates the run to its end. */
 async function openRun(
   compiled: Uint8Array,
-  text: string | undefined,
+  storyboardsText: string | undefined,
   seed: bigint | undefined,
   knobs: Knobs,
 ): Promise<Run | StoredRun> {
-  const storyboards = text === undefined ? undefined : new Storyboards(text, seed);
+  const storyboards = storyboardsText === undefined ? undefined : new Storyboards(storyboardsText, seed);
   const storyboard = storyboards?.find(knobs);
   if (storyboards && storyboard) return new StoredRun(storyboards, storyboard, ignore);
 
@@ -180,19 +180,17 @@ const producersOf = ({ clients }: Scene): string =>
 /**
  * Draws the player's position at both widths. The pictures reserve the room that the live lab will reserve for `shots`.
  */
-function pictures(player: Player, shots?: Shot[]): Record<Language, string> {
-  // Any other view needs a script to draw it, so the cluster is shown instead.
+function picturesAtBothWidths(player: Player, shots?: Shot[]): Record<Language, string> {
+  // Only the views of a scene and a stored sequence diagram can be drawn without a script. The cluster replaces others.
   const hasStoredSequence = player.view === "sequence" && player.run.state.sequence;
   if (!isSceneView(player.view) && !hasStoredSequence) player.chosenView = "cluster";
 
-  const [wideSpace, narrowSpace] = SPACES[clientColumns(player)];
-  // A sequence diagram has the full width, as the brokers have when there are no clients.
-  const [wideSequence, narrowSequence] = SPACES[0];
-  const wide = picture(player, wideSpace, wideSequence.width);
+  const spaces = SPACES[clientColumns(player)];
+  const wide = picture(player, spaces.wide, SEQUENCE_SPACES.wide.width);
   // On a phone the producers are above the brokers, so their later heights matter.
-  const laterScenes = shots && scenesWithDistinctProducers(player, narrowSpace, shots);
-  const narrow = picture(player, narrowSpace, narrowSequence.width, laterScenes);
-  return { en: bothWidths([wide.en, narrow.en]), zh: bothWidths([wide.zh, narrow.zh]) };
+  const laterScenes = shots && scenesWithDistinctProducers(player, spaces.narrow, shots);
+  const narrow = picture(player, spaces.narrow, SEQUENCE_SPACES.narrow.width, laterScenes);
+  return { en: bothWidths(wide.en, narrow.en), zh: bothWidths(wide.zh, narrow.zh) };
 }
 
 /** The number of columns of clients beside the brokers. */

@@ -1,4 +1,7 @@
 // <step-related>: beside an open experiment, the other lessons of its topic and its section of the book.
+//
+// The lessons are the experiments that the catalog lists in order. The route is the series of lessons for beginners.
+// The other experiments, such as exercises, challenges and full-size runs, belong to a lesson.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -79,7 +82,8 @@ export class StepRelated extends LitElement {
     const challenge = lesson && named(catalog.challenges[lesson.name]);
     const exercise = lesson && named(catalog.exercises[lesson.name]);
     const exercises = exercisesOf(catalog, catalog.experiments);
-    const nextExercise = exercises.find((_, at) => at > 0 && exercises[at - 1] === entry);
+    const exerciseIndex = exercises.findIndex((candidate) => candidate === entry);
+    const nextExercise = exerciseIndex < 0 ? undefined : exercises[exerciseIndex + 1];
 
     const link = (
       kind: "previous" | "next" | "lessonOfRun" | "challenge" | "exercise" | "nextExercise",

@@ -3,9 +3,7 @@
 import { experimentNames } from "../../engine/assets.js";
 import type { Checks, LessonInfo } from "../../engine/index.js";
 
-/**
- * If a fact's source has this in its path, the value is quoted from a KIP about an earlier Kafka, and was not recorded.
- */
+/** The part of a source's path that marks a fact as quoted from a KIP about an earlier Kafka, and not recorded. */
 const QUOTED = "/facts/kip-";
 
 /**

@@ -1,7 +1,8 @@
 // The middle of the cluster view: brokers with their logs, controllers and transactions.
 //
 // A replica's log is drawn as a strip of its records or, where space is short, as a tile with only its end offset.
-// A pill is a small coloured label in a card's header, such as "leader".
+// A pill is a small coloured label in a card's header, such as "leader". A tone is the name of a colour, and a class.
+// A live run is one that the reader controls, as in the playground, instead of a lesson with fixed steps.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -60,13 +61,21 @@ export function brokers(picture: Picture): TemplateResult {
 
 /** A line with the ISR of each replicated partition. In a live run, partitions in the same state share a line. */
 function summaries(picture: Picture): TemplateResult[] {
-  const lines = new Map<unknown, [PartitionView, ...PartitionView[]]>();
-  for (const partition of picture.scene.partitions.filter(({ replicas }) => replicas.length > 1)) {
-    const { isr, elr, leader, leaderEpoch, minIsr } = partition;
-    const key = picture.live ? [isr.toSorted(), elr, leader === undefined, leaderEpoch, minIsr].join(";") : partition;
+  const replicated = picture.scene.partitions.filter(({ replicas }) => replicas.length > 1);
+
+  // Partitions with the same key share a line. In a lesson, each partition is its own key.
+  const lines = new Map<string | PartitionView, [PartitionView, ...PartitionView[]]>();
+  for (const partition of replicated) {
+    const key = picture.live ? summaryKey(partition) : partition;
     lines.set(key, [...(lines.get(key) ?? []), partition]);
   }
+
   return [...lines.values()].map((partitions) => summary(partitionNames(partitions), partitions[0], picture));
+}
+
+/** A key that is equal for partitions whose summaries would read the same. */
+function summaryKey({ isr, elr, leader, leaderEpoch, minIsr }: PartitionView): string {
+  return [isr.toSorted(), elr, leader === undefined, leaderEpoch, minIsr].join(";");
 }
 
 function summary(names: string, partition: PartitionView, { text, details }: Picture): TemplateResult {
@@ -124,7 +133,7 @@ function nodePills(node: NodeView, onlyLog: Log | undefined, picture: Picture): 
     ${layout.tiles ? html`<span class="note">${onlyTopic(picture)}</span>` : nothing}
     ${onlyLog?.partition.replicas.length === 1 ? partitionNote(onlyLog.partition, picture) : nothing}
     ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
-    ${onlyLog?.role ? pill(text.roles[onlyLog.role], ROLE_TONES[onlyLog.role]) : nothing} ${nodePill(node, picture)}
+    ${onlyLog?.role ? pill(text.roles[onlyLog.role], ROLE_TONES[onlyLog.role]) : nothing} ${processPill(node, picture)}
     ${onlyLog?.replica.isTruncated ? pill(text.truncatedTo(onlyLog.replica.logEnd), "warn") : nothing}
     ${isActiveController ? pill(text.activeController, scene.voters ? "violet" : "plain") : nothing}
     ${voterPill(node, picture)} ${cutPill(String(node.id), picture)} ${metadataLog(node, picture)}
@@ -138,7 +147,8 @@ function partitionNote(partition: PartitionView, { details }: Picture): Template
   return html`<span class="note">${name}</span>`;
 }
 
-function nodePill({ status, isShuttingDown, recoveredFrom }: NodeView, picture: Picture): unknown {
+/** The pill for the state of a node's process: not running, shutting down, or recovered. */
+function processPill({ status, isShuttingDown, recoveredFrom }: NodeView, picture: Picture): unknown {
   if (status !== "running") return statusPill(status, picture);
   if (isShuttingDown) return pill(picture.text.shuttingDown, "warn");
   return recoveredFrom ? pill(picture.text.recovered(recoveredFrom), "plain") : nothing;
@@ -196,7 +206,7 @@ function namedLog({ partition, replica, role }: Log, picture: Picture): Template
   const { scene, text } = picture;
   const name = partitionName(partition);
   const readers = readersOf(partition, scene);
-  const reader = partition.replicas.length === 1 ? readers[0] : undefined;
+  const unreplicatedReader = partition.replicas.length === 1 ? readers[0] : undefined;
 
   let note: string | undefined;
   let tone: Tone | undefined;
@@ -206,14 +216,14 @@ function namedLog({ partition, replica, role }: Log, picture: Picture): Template
   } else if (pausedAt(partition, scene) !== undefined) {
     note = text.noReader;
     tone = "bad";
-  } else if (reader && readers.length === 1) {
-    tone = memberTone(reader, scene);
+  } else if (unreplicatedReader && readers.length === 1) {
+    tone = memberTone(unreplicatedReader, scene);
   }
 
   // A lesson that has only consumers and no records is about the assignment, so the whole log gets its reader's colour.
   const isAboutAssignment =
     !picture.live && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
-  const isTinted = reader && isAboutAssignment;
+  const isTinted = unreplicatedReader && isAboutAssignment;
 
   return html`<div class="log ${picture.layout.names} ${tone ?? ""} ${isTinted ? "tinted" : ""}">
     <div class="log-name ${note ? "with-note" : ""}" title=${name}>

@@ -1,5 +1,11 @@
 // Draws the card of a producer or a consumer. A card has lists of records, such as "buffered" and "acknowledged", in
 // which each record is a small button called a chip.
+//
+// - An item of a list is a record, or a gap that stands for several omitted records.
+// - A mark is a notable state of a record, such as "lost" or "duplicate".
+// - A pill is a small coloured label in the card's header, and the wire is the arrow between the card and the brokers.
+// - A live run is one that the reader controls, as in the playground, instead of a lesson with fixed steps.
+// - A real client is a program outside the simulator. `shares` is shares.ts, or undefined until that has been loaded.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -28,9 +34,10 @@ const HOPS: Partial<Record<ListName | "thread", Hop>> = {
   thread: Hop.Processed,
   processed: Hop.Processed,
 };
-/** With more producers, or more consumers, than this, a list without anomalies is shown only as a count. */
+/** With more producers, or more consumers, than this, a list without marked records is shown only as a count. */
 const CLIENTS_WITH_RECORDS_MAX = 3;
 
+/** The list that holds a client's results: the last one that its records reach. */
 function mainList(client: ClientView): "acknowledged" | "processed" | "received" {
   if (!consumes(client.role)) return "acknowledged";
   return client.processed ? "processed" : "received";
@@ -56,6 +63,7 @@ export function listsOf(client: ClientView): [ListName, RecordList][] {
   return lists;
 }
 
+/** The identity of a list's last item, if that is a record. */
 function lastOf(list: RecordList | undefined): string | undefined {
   const item = list?.items.at(-1);
   return item && "record" in item ? identity(item.record) : undefined;
@@ -104,7 +112,10 @@ export function clientCard(client: ClientView, picture: Picture): TemplateResult
   </div>`;
 }
 
-/** The class of the arrow between a client and the brokers. */
+/**
+ * The class of the arrow between a client and the brokers. It is "broken" if a message was lost or a link is cut,
+ * "held" after another network fault, "off" if the client is not running or no partition has a leader, and else empty.
+ */
 function wireState({ name, status, network }: ClientView, picture: Picture): "broken" | "held" | "off" | "" {
   if (network?.fault === "lost" || isCut(name, picture)) return "broken";
   if (network) return "held";
@@ -124,6 +135,7 @@ function assignmentLine(client: ClientView, { scene, text }: Picture): TemplateR
 /** A client's lists, with the threads before the records that they have processed. */
 function recordLists(client: ClientView, picture: Picture): TemplateResult[] {
   const { scene, live } = picture;
+  // A lesson with only consumers and no records has no use for empty lists.
   const canHaveRecords = live || scene.totals.sent > 0 || scene.clients.some(({ role }) => !consumes(role));
   const lists = canHaveRecords ? listsOf(client) : [];
 
@@ -145,10 +157,10 @@ function producerId({ producerIdAndEpoch, transactionalId, error }: ClientView, 
     (transaction) => transaction.id === transactionalId && transaction.producerId === id,
   );
   const isFenced = error && current && current.producerEpoch > epoch;
-  const newer = isFenced ? `\u00a0<\u00a0${current.producerEpoch}` : "";
+  const comparison = isFenced ? `\u00a0<\u00a0${current.producerEpoch}` : "";
 
-  return html`<p class=${newer ? "problem" : "note"}>
-    ${transactionalId === undefined ? text.producerId(id) : text.epochOf(transactionalId, epoch)}${newer}
+  return html`<p class=${isFenced ? "problem" : "note"}>
+    ${transactionalId === undefined ? text.producerId(id) : text.epochOf(transactionalId, epoch)}${comparison}
   </p>`;
 }
 
@@ -215,10 +227,11 @@ export function isOnlyCounted(client: ClientView, list: RecordList, { scene, liv
   // A marked record, such as a lost one, must stay visible.
   if (marksOf(list).some(Boolean)) return false;
 
-  const side = scene.clients.filter(({ role }) => consumes(role) === consumes(client.role));
-  // In the playground, a card has controls, which leave no space for received records in addition to processed ones.
-  const isSecondList = live !== undefined && list === client.received && client.processed !== undefined;
-  return side.length > CLIENTS_WITH_RECORDS_MAX || isSecondList;
+  const sameSide = scene.clients.filter(({ role }) => consumes(role) === consumes(client.role));
+  if (sameSide.length > CLIENTS_WITH_RECORDS_MAX) return true;
+
+  // In a live run, a card has controls, which leave no space for received records in addition to processed ones.
+  return live !== undefined && list === client.received && client.processed !== undefined;
 }
 
 const marksOf = ({ items }: RecordList): RecordView["mark"][] =>
@@ -243,6 +256,7 @@ export function chips(
   });
 }
 
+/** `place` and `hop` tell motion.ts where this record is drawn, and how far along its way that is. */
 function chip(record: RecordView, place: string, hop: Hop, picture: Picture): TemplateResult {
   const { cells, scene, text } = picture;
   const label = recordLabel(record, cells);

@@ -1,5 +1,5 @@
 // Draws how far consumers have read a log: a cursor at each consumer's position, and a shaded range for the backlog,
-// which is the records from there to the high watermark.
+// which is the records from there to the high watermark. `details` lists the optional parts that the lesson shows.
 
 import { svg, type SVGTemplateResult } from "lit";
 

@@ -1,8 +1,13 @@
 // Draws a few lines of a consumer's program below the logs, with the current line marked. It is for lessons about the
 // order of processing and committing.
 //
-// A line of the program can wrap into several rows. The excerpt has a fixed number of rows, and shows the lines that
-// fit.
+// A line of the program can wrap into several rows. The excerpt has a fixed number of rows, and is made in three steps:
+//
+// 1. `relevantLines` drops the lines that say nothing about processing or committing.
+// 2. `wrapLines` divides each remaining line into rows.
+// 3. `linesInView` selects the lines around the current one that fit.
+//
+// A `programIndex` counts the lines of the whole program. Every other index of a line counts the relevant lines.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -31,8 +36,7 @@ const WRAP_POINT = /(?<=\S |\((?!\)))|(?=\.[a-z])/;
 
 interface Line {
   code: string;
-  /** The line's index in the program. */
-  number: number;
+  programIndex: number;
 }
 
 /** The client whose program is quoted: the only one that processes records, provided that it is in a group. */
@@ -43,7 +47,7 @@ export function application({ clients }: Scene): ClientView | undefined {
 
 /** How many rows the excerpt has room for, or 0 if there is no excerpt. A long line takes several rows. */
 function rowCapacity({ layout, details, program = [] }: Picture): number {
-  const isAboutCommits = program.some((line) => /commit|crash/.test(line) || details.includes("auto-commit"));
+  const isAboutCommits = program.some((code) => /commit|crash/.test(code) || details.includes("auto-commit"));
   if (!details.includes("program") || !isAboutCommits) return 0;
 
   const rows = Math.min(ROWS.max, Math.floor((layout.spare - FRAME_HEIGHT) / ROW_HEIGHT));
@@ -62,15 +66,16 @@ function relevantLines(program: string[]): Line[] {
   const untilRestart = restart < 0 ? program : program.slice(0, restart + 1);
 
   return untilRestart
-    .map((code, number) => ({ code, number }))
-    .filter(({ code, number }) => !BOOKKEEPING.test(code) || startsOmittedBlock(program, number));
+    .map((code, programIndex) => ({ code, programIndex }))
+    .filter(({ code, programIndex }) => !BOOKKEEPING.test(code) || startsOmittedBlock(program, programIndex));
 }
 
 /** Wraps each line into rows. If the program is indented by four spaces, the indents are halved to save width. */
 function wrapLines(lines: Line[], program: string[], { layout }: Picture): string[][] {
   const columns = Math.floor((layout.stripWidth + layout.nameWidth) / CHARACTER_WIDTH);
   const indentsByTwo = program.some((code) => /^ {2}\S/.test(code));
-  return lines.map(({ code }) => wrap(indentsByTwo ? code : code.replace(/^( +)\1/, "$1"), columns));
+  const halveIndent = (code: string): string => code.replace(/^( +)\1/, "$1");
+  return lines.map(({ code }) => wrap(indentsByTwo ? code : halveIndent(code), columns));
 }
 
 export function excerpt(picture: Picture): TemplateResult | typeof nothing {
@@ -84,12 +89,13 @@ export function excerpt(picture: Picture): TemplateResult | typeof nothing {
   const crashLine = picture.crashLine ?? (client.status === "crashed" ? client.line : undefined);
   const hasCrashed = crashLine !== undefined;
 
-  // `current` and `deciding` are indexes into `lines`. If the program is at an omitted line, the one before it is
-  // marked.
-  const programLine = crashLine ?? client.line;
-  const current = lines.findLastIndex(({ number }) => programLine !== undefined && number <= programLine);
+  // If the program is at an omitted line, the relevant line before that one is marked. `current` is -1 if there is
+  // no line to mark, and the excerpt then begins at the first line.
+  const reached = crashLine ?? client.line;
+  const current = lines.findLastIndex(({ programIndex }) => reached !== undefined && programIndex <= reached);
   const deciding = hasCrashed ? lines.flatMap(({ code }, index) => (DECIDING.test(code) ? index : [])) : [];
   const shown = linesInView(wrapped, Math.max(0, current), deciding, room);
+
   // The excerpt has the same height whichever lines are in view.
   const emptyRows = Math.max(0, Math.min(room, wrapped.flat().length) - rowCount(wrapped, shown));
 
@@ -116,7 +122,10 @@ const rowCount = (wrapped: string[][], lines: number[]): number => lines.flatMap
  */
 function linesInView(wrapped: string[][], current: number, deciding: number[], room: number): number[] {
   const shown = new Set([current]);
-  const fits = (line: number): boolean => line in wrapped && rowCount(wrapped, [...new Set([...shown, line])]) <= room;
+  const fits = (line: number): boolean => {
+    const exists = line in wrapped;
+    return exists && rowCount(wrapped, [...new Set([...shown, line])]) <= room;
+  };
 
   const nearestFirst = deciding.toSorted((a, b) => Math.abs(a - current) - Math.abs(b - current));
   for (const line of nearestFirst) {
@@ -155,13 +164,15 @@ function wrap(line: string, columns: number): string[] {
 }
 
 /**
- * Whether the line `number` begins a block whose lines would all be omitted as bookkeeping. Such a line is kept,
- * because the block would look empty otherwise.
+ * Whether a line begins a block whose lines would all be omitted as bookkeeping. Such a line is kept, because the block
+ * would look empty otherwise.
  */
-function startsOmittedBlock(program: string[], number: number): boolean {
-  const indent = (line = ""): number => line.search(/\S/);
-  const header = program[number - 1] ?? "";
+function startsOmittedBlock(program: string[], programIndex: number): boolean {
+  const indent = (code = ""): number => code.search(/\S/);
+  const header = program[programIndex - 1] ?? "";
   const opensBlock = /[:：]$/.test(header) && !BOOKKEEPING.test(header);
-  const nextShown = program.slice(number).find((line) => !BOOKKEEPING.test(line));
-  return opensBlock && indent(nextShown) <= indent(header);
+
+  const nextShown = program.slice(programIndex).find((code) => !BOOKKEEPING.test(code));
+  const isNextOutsideBlock = indent(nextShown) <= indent(header);
+  return opensBlock && isNextOutsideBlock;
 }

@@ -1,11 +1,21 @@
 // Computes the sizes in the cluster view: the largest with which the logs of every scene of a lesson fit into the
-// space. The heights are estimated from constants, without the DOM. `layoutOf` is the entry point.
+// space. The heights are estimated from constants, without the DOM.
 //
 // - A strip is the drawing of one replica's log. It has a cell for each record, and above them a ruler with the
-//   offsets.
+//   offsets. A boundary is a vertical bar on a strip, such as the high watermark.
 // - A tile is a small box with only a replica's name and log end offset. It replaces a strip where space is short.
-// - A chip is a record in a list on a client's card.
+// - A side is the column of the producers' or the consumers' cards. A chip is a record in a list on such a card.
 // - A density is one of a few fixed sets of sizes for cells and their text.
+// - A live run is one that the reader controls, as in the playground, instead of a lesson with fixed steps.
+// - The width of a text is counted in monospace columns. The columns of a strip are the positions for its cells.
+//
+// `layoutOf` is the entry point. It decides, in this order:
+//
+// 1. where the partition names stand, which leaves the width of a strip (`namePlacement`);
+// 2. which sides get low cards (`compactSides`);
+// 3. which replicas are tiles (`tilingOf`);
+// 4. the largest density at which the logs fit into the height (`fittingDensity`);
+// 5. the width of a cell, and so the number of cells in a strip (`cellSize`).
 
 import type { ClientView, LessonInfo, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
 import { cardsOf, type Cards } from "./cards.js";
@@ -64,14 +74,14 @@ export interface Layout {
   spare: number;
 }
 
-/** The sizes of a log, largest first: the heights of a cell and of the ruler, and whether boundaries have labels. */
+/** The densities, largest first. Their sizes are in pixels. */
 const DENSITIES = [
-  { name: "huge", cell: 50, ruler: 19, font: 17, labels: true },
-  { name: "large", cell: 38, ruler: 16, font: 14, labels: true },
-  { name: "roomy", cell: 30, ruler: 14, font: 13, labels: true },
-  { name: "normal", cell: 23, ruler: 12, font: 12, labels: true },
-  { name: "compact", cell: 23, ruler: 12, font: 12, labels: false },
-  { name: "dense", cell: 18, ruler: 12, font: 11, labels: false },
+  { name: "huge", cellHeight: 50, rulerHeight: 19, fontSize: 17, labelsBoundaries: true },
+  { name: "large", cellHeight: 38, rulerHeight: 16, fontSize: 14, labelsBoundaries: true },
+  { name: "roomy", cellHeight: 30, rulerHeight: 14, fontSize: 13, labelsBoundaries: true },
+  { name: "normal", cellHeight: 23, rulerHeight: 12, fontSize: 12, labelsBoundaries: true },
+  { name: "compact", cellHeight: 23, rulerHeight: 12, fontSize: 12, labelsBoundaries: false },
+  { name: "dense", cellHeight: 18, rulerHeight: 12, fontSize: 11, labelsBoundaries: false },
 ] as const;
 type Density = (typeof DENSITIES)[number];
 const DENSEST = DENSITIES[5];
@@ -79,10 +89,12 @@ const DENSEST = DENSITIES[5];
 // Sizes in pixels that follow cluster.css.ts.
 const CARD_PADDING_X = 22;
 const CARD_HEIGHT = 39;
+/** How much lower a broker's card is at the density "dense", and how much higher at "huge". */
 const DENSE_CARD_SAVING = 9;
 const HUGE_HEADER_HEIGHT = 60;
 const NAME_HEIGHT = 14;
 const ROW_GAP = 2;
+/** The height of a line above the brokers with a partition's ISR. */
 const SUMMARY_HEIGHT = 19;
 const LEGEND_HEIGHT = 26;
 const TILE_HEIGHT = 20;
@@ -90,6 +102,7 @@ const TRANSACTION_HEIGHT = 60;
 /** The metadata log wraps below the header of a card that is narrower than this. */
 const VOTER_HEADER_WIDTH = 440;
 const VOTER_HEIGHT = 20;
+/** The height of the line below a log that says that the leader has rejected a batch. */
 const REJECTION_HEIGHT = 20;
 
 // A log's cells, and what is drawn above and below them.
@@ -100,6 +113,7 @@ const SIZES_HEIGHT = 17;
 /** The least widths of a cell with a member's name, or with a batch's size, below it. */
 const MEMBER_WIDTH = 48;
 const SIZE_WIDTH = 40;
+/** A cell with a short label is about square, but no wider than this. */
 const SQUARE_WIDTH_MAX = 40;
 const CELL_PADDING = 9;
 const CELL_PADDING_MIN = 3;
@@ -205,10 +219,7 @@ export function widestLabels(scene: Scene, lesson: LessonInfo, known: LabelWidth
   return { cell, ruler };
 }
 
-/**
- * Computes one layout for all scenes. In a live run, the cards have controls, and followers may be tiles because no
- * text refers to their records.
- */
+/** Computes one layout for all scenes. `groups` are the consumer groups that are drawn even without a client. */
 export function layoutOf(
   scenes: Scene[],
   lesson: LessonInfo,
@@ -219,28 +230,20 @@ export function layoutOf(
 ): Layout {
   const cards = cardsOf(scenes, isLive, groups);
   const contents = contentsOf(scenes, cards);
-  const { brokers, replicatedPartitions, replicas, shareRows } = contents;
 
   const { names, nameWidth } = namePlacement(contents, space, labels);
   const stripWidth = Math.max(STRIP_WIDTH_MIN, space.width - CARD_PADDING_X - nameWidth);
   const compact = compactSides(contents, space, isLive);
 
   const heights = new LogHeights(contents, lesson, names);
-
-  // Which replicas are tiles.
   const room = roomForLogs(contents, lesson, space);
-  const tiles = replicas > LOGS_MAX;
-  const mayScroll = replicas <= SCROLLED_LOGS_MAX && shareRows === 0;
-  const canTileFollowers = isLive && !tiles && replicatedPartitions > 0;
-  const followerTiles = canTileFollowers && !mayScroll && heights.allStrips(DENSEST) > room;
+  const { tiles, followerTiles } = tilingOf(contents, heights, room, isLive);
 
-  // The largest density that fits.
   const spareAt = (density: Density): number =>
     room - (followerTiles ? heights.withFollowerTiles(density) : heights.allStrips(density));
-  const fits = (density: Density): boolean => spareAt(density) >= (density.name === "huge" ? HUGE_SPARE_MIN : 0);
   const candidates = allowsHuge(contents, compact, isLive) ? DENSITIES : DENSITIES.slice(1);
-  const density = candidates.find(fits) ?? DENSEST;
-  const spare = spareAt(density) - (density.name === "huge" ? brokers * HUGE_HEADER_HEIGHT : 0);
+  const density = fittingDensity(candidates, spareAt);
+  const spare = spareAt(density) - (density.name === "huge" ? contents.brokers * HUGE_HEADER_HEIGHT : 0);
 
   const { columns, ...cells } = cellSize(density, stripWidth, labels, cellWidthMin(contents, lesson));
   return {
@@ -248,8 +251,8 @@ export function layoutOf(
     cards,
     compact,
     density: density.name,
-    cellHeight: density.cell,
-    rulerHeight: density.ruler,
+    cellHeight: density.cellHeight,
+    rulerHeight: density.rulerHeight,
     sizesHeight: heights.batchSizes,
     labelLines: heights.labelLines(density),
     nameWidth,
@@ -262,6 +265,28 @@ export function layoutOf(
     height: space.height - spare + LEGEND_HEIGHT,
     spare,
   };
+}
+
+/** Decides which replicas are tiles: all of them, only the followers, or none. `room` is the height for the logs. */
+function tilingOf(
+  { replicas, replicatedPartitions, shareRows }: Contents,
+  heights: LogHeights,
+  room: number,
+  isLive: boolean,
+): Pick<Layout, "tiles" | "followerTiles"> {
+  if (replicas > LOGS_MAX) return { tiles: true, followerTiles: false };
+
+  // A lesson's text may refer to the records of followers, so only a live run can hide them.
+  const canHideFollowers = isLive && replicatedPartitions > 0;
+  const mayScroll = replicas <= SCROLLED_LOGS_MAX && shareRows === 0;
+  const overflows = heights.allStrips(DENSEST) > room;
+  return { tiles: false, followerTiles: canHideFollowers && overflows && !mayScroll };
+}
+
+/** The first of `candidates` that fits, or else the densest. `spareAt` gives the unused height at a density. */
+function fittingDensity(candidates: readonly Density[], spareAt: (density: Density) => number): Density {
+  const fits = (density: Density): boolean => spareAt(density) >= (density.name === "huge" ? HUGE_SPARE_MIN : 0);
+  return candidates.find(fits) ?? DENSEST;
 }
 
 /** Estimates the height of the logs at each density. */
@@ -280,7 +305,7 @@ class LogHeights {
   }
 
   labelLines(density: Density): number {
-    return density.labels && hasBoundaryLabels(this.#contents, this.#lesson) ? 1 : 0;
+    return density.labelsBoundaries && hasBoundaryLabels(this.#contents, this.#lesson) ? 1 : 0;
   }
 
   /** The total height if every replica is a strip. */
@@ -299,7 +324,7 @@ class LogHeights {
 
   #oneStrip(density: Density): number {
     const labelsHeight = this.labelLines(density) * LABEL_LINE;
-    return density.cell + density.ruler + this.batchSizes + this.#nameHeight + labelsHeight + ROW_GAP;
+    return density.cellHeight + density.rulerHeight + this.batchSizes + this.#nameHeight + labelsHeight + ROW_GAP;
   }
 }
 
@@ -359,9 +384,9 @@ function allowsHuge(
   if (cards.producers.length + cards.consumers.length > HUGE_CLIENTS_MAX) return false;
   if (transactionalIds > 0 || compact.producers || compact.consumers) return false;
 
-  const hasTallCard =
-    clients.some(({ processed, keyPaths }) => processed ?? keyPaths) || scenes.some(({ lagCharts }) => lagCharts);
-  if (hasTallCard) return false;
+  // A list of processed records, the paths of keys to partitions, and a chart of the lag each make a card tall.
+  const hasTallClient = clients.some(({ processed, keyPaths }) => processed ?? keyPaths);
+  if (hasTallClient || scenes.some(({ lagCharts }) => lagCharts)) return false;
 
   const hasLongName = clients.some(({ name }) => name.length > HUGE_NAME_MAX);
   return !isLive || (!cards.hasDatabase && !hasLongName);
@@ -394,22 +419,24 @@ function cellSize(
   widthMin: number,
 ): Pick<Layout, "cellWidth" | "fontSize" | "labelColumns" | "columns"> {
   const widest = widestCell(stripWidth);
-  const widthOf = ({ cell, font }: Density): number => {
-    const squareWidth = Math.min(cell + 2, SQUARE_WIDTH_MAX);
-    const labelWidth = Math.ceil(labels.cell * font * CHARACTER_EM) + CELL_PADDING;
+  const cellWidthAt = ({ cellHeight, fontSize }: Density): number => {
+    const squareWidth = Math.min(cellHeight + 2, SQUARE_WIDTH_MAX);
+    const labelWidth = Math.ceil(labels.cell * fontSize * CHARACTER_EM) + CELL_PADDING;
     return Math.min(widest, Math.max(widthMin, squareWidth, labelWidth, rulerWidth(labels)));
   };
+  const columnsAt = (candidate: Density): number =>
+    Math.floor((stripWidth - CELL_GAP) / (cellWidthAt(candidate) + CELL_GAP));
 
-  const columnsOfSize = (size: Density): number => Math.floor((stripWidth - CELL_GAP) / (widthOf(size) + CELL_GAP));
+  const candidates = DENSITIES.slice(DENSITIES.indexOf(density));
+  // If none gives enough columns, the second smallest is used, or `density` itself if it is the smallest.
+  const fallback = candidates.at(-2) ?? density;
+  const chosen = candidates.find((candidate) => columnsAt(candidate) >= COLUMNS_WANTED) ?? fallback;
 
-  const sizes = DENSITIES.slice(DENSITIES.indexOf(density));
-  // If no size gives enough columns, the second smallest is used, or `density` itself if it is the smallest.
-  const size = sizes.find((candidate) => columnsOfSize(candidate) >= COLUMNS_WANTED) ?? sizes.at(-2) ?? density;
   return {
-    cellWidth: widthOf(size),
-    fontSize: size.font,
+    cellWidth: cellWidthAt(chosen),
+    fontSize: chosen.fontSize,
     labelColumns: Math.min(labels.cell, Math.floor((widest - CELL_PADDING_MIN) / (FONT_MIN * CHARACTER_EM))),
-    columns: columnsOfSize(size),
+    columns: columnsAt(chosen),
   };
 }
 

@@ -1,4 +1,8 @@
-// The legend of the cluster view.
+// The legend of the cluster view. It has an entry for each symbol on the logs and on the clients' cards.
+//
+// A log is drawn as a row of cells, one for each record, or as a tile, which shows no records. A boundary is a vertical
+// bar on a log, such as the high watermark. A cursor marks a consumer's position, and the backlog is the shaded range
+// that it has yet to read. `shares` is shares.ts, or undefined until that has been loaded.
 
 import { html, nothing, type TemplateResult } from "lit";
 

@@ -1,9 +1,12 @@
 // Draws the arrows between clients and logs: from a producer's key or gauge to the partition that it selects, and from
 // each partition to the consumers that read it.
 //
-// `lines` renders an empty path for each arrow, whose data attributes name the shapes that it connects. After the
-// render, `placeLines` measures those shapes and sets the paths. In a narrow, stacked layout, the arrows run vertically
-// along the edge of the brokers, in parallel lanes.
+// `lines` renders an empty path for each arrow, whose data attributes name the shapes that it connects. A shape is an
+// element of the picture that has a name in `data-shape`. After the render, `placeLines` measures those shapes and sets
+// the paths.
+//
+// On a wide screen, the clients are beside the brokers, and the arrows are curves. On a narrow one, the cards are
+// stacked, and the arrows run vertically along the edge of the brokers, in parallel lanes.
 
 import { html, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
@@ -37,13 +40,14 @@ function linesOf(client: ClientView, picture: Picture): SVGTemplateResult[] {
   const { name, status, assignment, keyPaths = [], gauges = [] } = client;
 
   const paths: SVGTemplateResult[] = [];
-  // `end` is the shape at the client's end of the line: its card, or a key or gauge on it.
-  const add = (end: string, target: TopicPartition, color: string): void => {
+  // `clientEnd` is the shape at the client's end of the line: its card, or a "rule" on it, which is a key or a gauge.
+  const add = (clientEnd: string, target: TopicPartition, color: string): void => {
     const partition = scene.partitions.find((drawn) => partitionName(drawn) === partitionName(target));
     if (partition?.leader === undefined || !hasLeader(partition, scene)) return;
 
     const broker = shape.card(partition.leader);
-    paths.push(svg`<path class=${color} data-end=${end} data-broker=${broker} data-log=${shape.partition(target)} />`);
+    const log = shape.partition(target);
+    paths.push(svg`<path class=${color} data-end=${clientEnd} data-broker=${broker} data-log=${log} />`);
   };
 
   for (const [index, path] of keyPaths.entries()) add(shape.rule(name, index), path.partition, keyClass(path, picture));
@@ -59,15 +63,14 @@ function linesOf(client: ClientView, picture: Picture): SVGTemplateResult[] {
 /** Gives the lines their geometry. Call this once the cards are in place. */
 export function placeLines(cluster: Element): void {
   const paths = [...cluster.querySelectorAll<SVGElement>(".lines path")];
-  const ends = [...new Set(paths.map(({ dataset }) => dataset["end"]))];
+  const clientEnds = [...new Set(paths.map(({ dataset }) => dataset["end"]))];
   const origin = cluster.querySelector(".lines")?.getBoundingClientRect() ?? { x: 0, y: 0 };
 
   // All positions are read before the first path changes.
   const placed = paths.map((path) => {
-    // Lines with the same client end share a lane. `lane` is the distance from the brokers, which is at least two
-    // steps.
-    const lane = LANE_PX * (2 + (ends.indexOf(path.dataset["end"]) % LANES_MAX));
-    return measureLine(path, cluster, origin, lane);
+    // Lines with the same client end share a lane. The innermost lane is two lane widths from the brokers.
+    const laneIndex = clientEnds.indexOf(path.dataset["end"]) % LANES_MAX;
+    return measureLine(path, cluster, origin, LANE_PX * (2 + laneIndex));
   });
   for (const [index, path] of paths.entries()) path.setAttribute("d", placed[index]?.d ?? "");
 
@@ -80,7 +83,10 @@ export function placeLines(cluster: Element): void {
 
 type Origin = Pick<DOMPoint, "x" | "y">;
 
-/** A line's client card and its path data, relative to `origin`. Undefined if one of its ends is not drawn. */
+/**
+ * A line's client card and its path data, relative to `origin`. Undefined if one of its ends is not drawn. `lane` is
+ * the distance from the brokers to the line's lane, in pixels.
+ */
 function measureLine(
   path: SVGElement,
   cluster: Element,
@@ -88,23 +94,24 @@ function measureLine(
   lane: number,
 ): { card: Element; d: string } | undefined {
   const { end = "", broker = "", log = "" } = path.dataset;
-  const [part] = shapesIn(cluster, end);
-  const [node] = shapesIn(cluster, broker);
-  const card = part?.closest(".card");
-  const strip = node && shapesIn(node, log)[0];
+  const [clientEnd] = shapesIn(cluster, end);
+  const [brokerCard] = shapesIn(cluster, broker);
+  const card = clientEnd?.closest(".card");
+  const strip = brokerCard && shapesIn(brokerCard, log)[0];
   const lastCell = [...(strip?.querySelectorAll<SVGRectElement>(".slot, .record rect") ?? [])].at(-1);
-  if (!part || !node || !card || !lastCell) return undefined;
+  if (!clientEnd || !brokerCard || !card || !lastCell) return undefined;
 
   const boxOf = (element: Element): DOMRect => {
     const { left, top, width, height } = element.getBoundingClientRect();
     return new DOMRect(left - origin.x, top - origin.y, width, height);
   };
   const logEnd = pointAfter(lastCell, origin);
-  const brokers = boxOf(node.parentElement ?? node);
+  const brokers = boxOf(brokerCard.parentElement ?? brokerCard);
 
   // A consumer's line ends at the card itself. A producer's line starts at a key or gauge inside its card.
-  if (part === card) return { card, d: toReader(logEnd, boxOf(card), brokers, lane) };
-  return { card, d: toLog(boxOf(card), middle(boxOf(part)), new DOMPoint(brokers.left, logEnd.y), lane) };
+  if (clientEnd === card) return { card, d: toReader(logEnd, boxOf(card), brokers, lane) };
+  const besideLog = new DOMPoint(brokers.left, logEnd.y);
+  return { card, d: toLog(boxOf(card), middle(boxOf(clientEnd)), besideLog, lane) };
 }
 
 /**

@@ -1,5 +1,12 @@
 // Draws one replica's log as a strip: a row of columns under a ruler with the offsets, and bars at boundaries such as
 // the high watermark. A column holds a record's cell, a gap that stands for several records, or an empty slot.
+//
+//      0       1               9      10       the ruler
+//   [  a  ] [  b  ] [  ⋯  ] [  j  ] | [     ]   two cells, a gap, a cell, a boundary and a slot
+//
+// All replicas of a partition have the same columns, so `replica.cells` and `replica.gapMarks` are indexed by column.
+// A mark is a notable state of a record, such as "lost". A marker is a transaction's COMMIT or ABORT record.
+// `picture.details` lists the optional parts that the lesson shows. `shares` is shares.ts, once that has been loaded.
 
 import { html, nothing, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
@@ -90,24 +97,50 @@ function columnsBefore(offset: number, columns: Column[]): number {
   return offset > column.from ? index + 0.5 : index;
 }
 
+/** Draws a replica's strip. Below it, there may be rows for share groups, and a line about a rejected batch. */
 export function logStrip(partition: PartitionView, replica: ReplicaView, picture: Picture): TemplateResult {
   const { layout, text } = picture;
-  const { cellWidth, cellHeight, rulerHeight, stripWidth } = layout;
-  const pitch = cellWidth + CELL_GAP;
   const columns = paddedColumns(partition, replica, layout);
-  const xOf = (offset: number): number => CELL_GAP / 2 + pitch * columnsBefore(offset, columns);
+  const xOf = (offset: number): number => CELL_GAP / 2 + columnPitch(layout) * columnsBefore(offset, columns);
+  const strip = stripSvg(partition, replica, columns, xOf, picture);
+
+  const rejection = replica.node === partition.leader ? partition.rejection : undefined;
+  if (!partition.shares && !rejection) return strip;
+
+  const isDuplicate = rejection?.duplicateOf !== undefined;
+  const rejectionText = rejection && text.rejected(rejection.sequence, isDuplicate);
+  return html`<div class="strip">
+    ${strip}${shares?.rows(partition, replica, xOf, picture)}
+    ${rejection ? html`<p class="rejection">✕ ${rejectionText}</p>` : nothing}
+  </div>`;
+}
+
+/** The distance from one column to the next, in pixels. */
+const columnPitch = ({ cellWidth }: Layout): number => cellWidth + CELL_GAP;
+
+/** Draws the strip itself. `xOf` gives the position of the space before an offset, where a bar would stand. */
+function stripSvg(
+  partition: PartitionView,
+  replica: ReplicaView,
+  columns: Column[],
+  xOf: (offset: number) => number,
+  picture: Picture,
+): TemplateResult {
+  const { layout, text } = picture;
+  const { cellHeight, rulerHeight, stripWidth } = layout;
 
   const boundaries = placeBoundaries(boundariesOf(partition, replica, picture), xOf, stripWidth);
+  // If the labels of the boundaries need more lines than the layout has reserved, the strip grows.
   const usedLines = Math.max(layout.labelLines, ...boundaries.map(({ line }) => line + 1));
   const labelsHeight = layout.labelLines > 0 ? usedLines * LABEL_LINE : 0;
   const height = rulerHeight + cellHeight + layout.sizesHeight + labelsHeight + 2;
 
   const drawColumn = (column: Column, index: number): SVGTemplateResult =>
-    svg`<g transform="translate(${CELL_GAP + index * pitch} ${rulerHeight})">
+    svg`<g transform="translate(${CELL_GAP + index * columnPitch(layout)} ${rulerHeight})">
       ${column.to - column.from === 1 ? ruler(column.from, replica.cells[index], picture) : nothing}
       ${columnContent(column, index, partition, replica, picture)}
     </g>`;
-  // This is a function, so that a sample, which needs only the strip's size, can skip the work.
+  // A sample is a picture that is rendered only to be measured. The content is a function so that a sample can skip it.
   const content = (): unknown[] => [
     backlogs(partition, replica, xOf, picture),
     layout.sizesHeight ? batchSizes(replica, xOf, layout) : nothing,
@@ -115,7 +148,8 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     boundaries.map((placed) => boundary(placed, layout)),
     cursors(partition, replica, xOf, picture),
   ];
-  const strip = html`<svg
+
+  return html`<svg
     class="strip"
     data-shape=${shape.partition(partition)}
     font-size=${layout.fontSize}
@@ -127,16 +161,6 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
   >
     ${picture.isSample ? nothing : content()}
   </svg>`;
-
-  // Below the leader's strip, there may be rows for share groups, and a line about a batch that it has rejected.
-  const rejection = replica.node === partition.leader ? partition.rejection : undefined;
-  if (!partition.shares && !rejection) return strip;
-
-  const rejectionText = rejection && text.rejected(rejection.sequence, rejection.duplicateOf !== undefined);
-  return html`<div class="strip">
-    ${strip}${shares?.rows(partition, replica, xOf, picture)}
-    ${rejection ? html`<p class="rejection">✕ ${rejectionText}</p>` : nothing}
-  </div>`;
 }
 
 /** A record's cell, a gap that stands for several records, or an empty slot. */
@@ -154,8 +178,9 @@ function columnContent(
   if (record) return cell(record, partition, replica, picture);
 
   const gapMark = replica.gapMarks[index];
+  const spansSeveralOffsets = to - from > 1;
   const isInLog = from < replica.logEnd && to > replica.logStart;
-  if (to - from > 1 && (isInLog || gapMark)) return gap(partition, from, to, gapMark, picture);
+  if (spansSeveralOffsets && (isInLog || gapMark)) return gap(partition, from, to, gapMark, picture);
 
   // The replica has no record here. The slot is marked as missing if the leader has one.
   const isMissing = from < leaderLogEnd(partition);
@@ -174,12 +199,13 @@ function ruler(offset: number, record: RecordView | undefined, picture: Picture)
   let offsetX = cellWidth / 2;
   let tab: unknown = nothing;
   if (record && key) {
-    const left = digits * RULER_CHARACTER + RULER_PADDING / 2 + 1;
-    const top = 1 - Math.min(rulerHeight, TAB_HEIGHT);
-    offsetX = left / 2 + 1.5;
+    const tabLeft = digits * RULER_CHARACTER + RULER_PADDING / 2 + 1;
+    const tabTop = 1 - Math.min(rulerHeight, TAB_HEIGHT);
+    offsetX = tabLeft / 2 + 1.5;
+    // The tab's rectangle reaches behind the cell, which hides its lower corners.
     tab = svg`<g class="key ${keyClass(record, picture)}">
-      <rect x=${left} y=${top} width=${cellWidth - left} height=${TAB_HEIGHT + 6} rx="3" />
-      <text x=${(left + cellWidth) / 2} y="-2.5">${key}</text>
+      <rect x=${tabLeft} y=${tabTop} width=${cellWidth - tabLeft} height=${TAB_HEIGHT + 6} rx="3" />
+      <text x=${(tabLeft + cellWidth) / 2} y="-2.5">${key}</text>
     </g>`;
   }
   return svg`<text class="ruler" x=${offsetX} y="-3.5" aria-hidden="true">${offset}</text>${tab}`;
@@ -205,13 +231,20 @@ function batchSizes({ cells }: ReplicaView, xOf: (offset: number) => number, lay
   });
 }
 
+/** The text in a cell: a marker's word or symbol, or else the record's key or value, shortened to fit. */
+function cellLabel(record: RecordView, { layout, cells, scene }: Picture): string {
+  if (!isMarker(record)) return shortLabel(record, cells, scene, layout.labelColumns);
+
+  const symbol = layout.cellWidth >= MARKER_WORD_WIDTH ? undefined : MARKER_SYMBOLS[record.mark ?? ""];
+  return symbol ?? shortLabel(record, cells, scene);
+}
+
 function cell(record: RecordView, partition: PartitionView, replica: ReplicaView, picture: Picture): SVGTemplateResult {
   const { layout, cells, text } = picture;
   const { cellWidth: width, cellHeight: height } = layout;
   const state = cellState(record, partition, replica, picture);
   const name = text.cell(record.offset ?? 0, recordLabel(record, cells));
-  const symbol = width >= MARKER_WORD_WIDTH ? undefined : MARKER_SYMBOLS[record.mark ?? ""];
-  const label = symbol ?? shortLabel(record, cells, picture.scene, isMarker(record) ? undefined : layout.labelColumns);
+  const label = cellLabel(record, picture);
   const sequence = sequenceOf(record, picture);
   // The leader has rejected a retried batch as a duplicate of this record.
   const isRepeated = record.offset === partition.rejection?.duplicateOf;
@@ -258,14 +291,14 @@ function gap(
 function boundary({ kind, label, isHidden, x, line, left, width }: PlacedBoundary, layout: Layout): SVGTemplateResult {
   const bottom = layout.rulerHeight + layout.cellHeight + layout.sizesHeight;
   const baseline = bottom + (line + 1) * LABEL_LINE - 2;
-  const isBefore = left + width <= x;
-  const isBesideBar = isBefore || left >= x;
+  const isLeftOfBar = left + width <= x;
+  const isBesideBar = isLeftOfBar || left >= x;
   // The bar is extended to its label only if that is on the first line and beside the bar. Otherwise it could cross a
   // label.
   const reachesLabel = layout.labelLines > 0 && line === 0 && isBesideBar;
   const barEnd = reachesLabel ? baseline + 1 : bottom - layout.sizesHeight + 2;
-  const labelX = isBefore ? left + width : left;
-  const labelText = svg`<text x=${labelX} y=${baseline} text-anchor=${isBefore ? "end" : "start"}>${label}</text>`;
+  const labelX = isLeftOfBar ? left + width : left;
+  const labelText = svg`<text x=${labelX} y=${baseline} text-anchor=${isLeftOfBar ? "end" : "start"}>${label}</text>`;
 
   return svg`<g class="boundary ${kind} ${isHidden ? "on-highlight" : ""}" data-shape=${shape.boundary(kind)}>
     <title .textContent=${label}></title>

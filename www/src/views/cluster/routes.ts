@@ -2,6 +2,7 @@
 // columns of cards, so that it covers no card. Its vertical part is called a lane.
 //
 // On a wide screen, the clients are in columns beside the brokers. On a narrow one, they are above and below them.
+// Such a column of clients is called a side.
 
 /** The distance from the brokers' column to a lane that has no other column beside it. */
 const LANE_PX = 12;
@@ -32,37 +33,58 @@ interface Route {
   way: DOMPoint[];
 }
 
+/** The route along `way`. `lead` is a start of the line along which the label does not move. */
 const routeOf = (way: DOMPoint[], lead: DOMPoint[] = []): Route => ({ line: [...lead, ...way], way });
 const reversed = ({ line, way }: Route): Route => ({ line: line.toReversed(), way: way.toReversed() });
 
+/** The vertical line beside the brokers in which every route to a broker ends. */
+interface Lane {
+  x: number;
+  /** The position of the brokers' edge that faces the lane. */
+  edgeX: number;
+  /** Where the column of clients is that determines the lane. It is "stacked" if that is not beside the brokers. */
+  clients: "left" | "right" | "stacked";
+}
+
+/** If a column of clients is beside the brokers, the lane lies midway between the two. Otherwise it is on the left. */
+function laneOf(brokers: DOMRect, side: DOMRect | undefined): Lane {
+  if (side && side.left >= brokers.right) {
+    return { x: (brokers.right + side.left) / 2, edgeX: brokers.right, clients: "right" };
+  }
+  if (side && side.right <= brokers.left) {
+    return { x: (brokers.left + side.right) / 2, edgeX: brokers.left, clients: "left" };
+  }
+  return { x: brokers.left - LANE_PX, edgeX: brokers.left, clients: "stacked" };
+}
+
 /** The route between two ends, of which at least one is a broker. `sides` are the columns of clients. */
 export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): Route {
-  // A route to a client is computed in the opposite direction. So below this line, `to` is always a broker.
-  if (to.side) return reversed(route(to, { ...from, side: undefined }, brokers, sides));
+  if (!to.side) return routeToBroker(from, to.y, brokers, sides);
 
-  // Every route ends in a vertical lane beside the brokers. If a column is beside them, the lane lies between the two.
+  // A route to a client is the reverse of the route from that client.
+  return reversed(routeToBroker(to, from.y, brokers, sides));
+}
+
+/** The route from a client or a broker to the brokers' column, at the height `brokerY`. */
+function routeToBroker(from: End, brokerY: number, brokers: DOMRect, sides: DOMRect[]): Route {
   const { card, side } = from;
-  const column = side ?? sides[0];
-  const isBeside = column !== undefined && (column.right <= brokers.left || brokers.right <= column.left);
-  const isRight = isBeside && column.left >= brokers.right;
-  const edge = isRight ? brokers.right : brokers.left;
-  let lane = edge - LANE_PX;
-  if (isBeside) lane = (edge + (isRight ? column.left : column.right)) / 2;
+  // A message between two brokers uses the lane of the first side.
+  const lane = laneOf(brokers, side ?? sides[0]);
 
   // The end of every route: along the lane from height `y` to the receiver's height, and then across to the brokers.
   const laneFrom = (y: number): DOMPoint[] => [
-    new DOMPoint(lane, y),
-    new DOMPoint(lane, to.y),
-    new DOMPoint(edge, to.y),
+    new DOMPoint(lane.x, y),
+    new DOMPoint(lane.x, brokerY),
+    new DOMPoint(lane.edgeX, brokerY),
   ];
 
   // The sender is a broker.
-  if (!side) return routeOf([new DOMPoint(edge, from.y), ...laneFrom(from.y)]);
+  if (!side) return routeOf([new DOMPoint(lane.edgeX, from.y), ...laneFrom(from.y)]);
 
-  // The sender is a client beside the brokers.
-  if (isBeside) {
-    const y = Math.max(card.top + CORNER_PX, Math.min(to.y, card.bottom - CORNER_PX));
-    return routeOf([new DOMPoint(isRight ? card.left : card.right, y), ...laneFrom(y)]);
+  // The sender is a client beside the brokers. The route leaves its card as near to the receiver's height as it can.
+  if (lane.clients !== "stacked") {
+    const y = Math.max(card.top + CORNER_PX, Math.min(brokerY, card.bottom - CORNER_PX));
+    return routeOf([new DOMPoint(lane.clients === "right" ? card.left : card.right, y), ...laneFrom(y)]);
   }
 
   // The sender is a client above or below the brokers, so the route crosses the gap between the two.
@@ -70,6 +92,8 @@ export function route(from: End, to: End, brokers: DOMRect, sides: DOMRect[]): R
   const sideEdge = isAbove ? side.bottom : side.top;
   const brokersEdge = isAbove ? brokers.top : brokers.bottom;
   const gapY = (sideEdge + brokersEdge) / 2;
+
+  // With other clients in its side, the route first passes their cards on the left.
   if (from.isInStack) {
     const stackLane = side.left - STACK_LANE_PX;
     const lead = [new DOMPoint(card.left, from.y), new DOMPoint(stackLane, from.y), new DOMPoint(stackLane, gapY)];

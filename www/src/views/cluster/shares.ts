@@ -2,6 +2,9 @@
 // which shows the record's state and delivery count. Below the badges of locked records stands the member that holds
 // the lock.
 //
+// A column of the log holds one record, or a gap that stands for several. A range is a series of adjacent offsets with
+// the same state in a share group. A tone is a CSS class that sets the colour `--tone`. `us` is the scene's instant.
+//
 // This file loads only when needed. It styles its elements with attributes, so that the stylesheet, which every page
 // loads, does not grow.
 
@@ -115,9 +118,9 @@ export function rows(
   const { stripWidth } = picture.layout;
   // If the start offset is inside a gap, its bar would cross the gap's badge, so it is drawn before the gap.
   const barAt = (offset: number): number => xOf(columns.find(({ to }) => offset < to)?.from ?? offset);
-  // With several groups, a label between two rows would be read as the heading of the lower row. So each label then
-  // stands above its row, instead of below it.
-  const isLabelFirst = shares.length > 1;
+  // The label of a row's start offset is usually below the row. With several groups, a label between two rows would be
+  // read as the heading of the lower row, so each label then stands above its own.
+  const labelPosition = shares.length > 1 ? "above" : "below";
 
   return shares.map((share) => {
     const slots = slotsOf(share, columns, replica, xOf);
@@ -130,10 +133,10 @@ export function rows(
       role="group"
       aria-label=${shareMessages[picture.text.language].group(share.group)}
     >
-      <g transform="translate(0 ${isLabelFirst ? LABEL_HEIGHT : 0})">
+      <g transform="translate(0 ${labelPosition === "above" ? LABEL_HEIGHT : 0})">
         ${slots.map((slot) => badge(slot, share.group, picture))} ${holders(slots, picture)}
       </g>
-      ${startOffset(share, isLabelFirst, barAt, picture)}
+      ${startOffset(share, labelPosition, barAt, picture)}
     </svg>`;
   });
 }
@@ -159,18 +162,34 @@ function toneOf({ holder }: LockView, scene: Scene): Tone {
 /** The colour of a state's symbol. An available record has no tone, and must not inherit that of its log. */
 const colorOf = (state: RecordState): string => (state === "available" ? "var(--_soft)" : "var(--tone)");
 
+/** The tooltip of a badge, which names the offsets and their states. `first` is the first of the slot's ranges. */
+function badgeLabel({ from, to, ranges }: Slot, first: ShareRange, picture: Picture): string {
+  const { us, labelOf } = picture;
+  const { language } = picture.text;
+  const text = shareMessages[language];
+  const firstOffset = Math.max(from, first.from);
+  const lastOffset = Math.min(to, ranges.at(-1)?.to ?? to) - 1;
+
+  // A single range is described in full, with its lock and its delivery count.
+  const descriptions =
+    ranges.length === 1
+      ? [stateText(first, us, labelOf, language)]
+      : distinctStates(ranges).map((state) => text.states[state]);
+  return [offsets[language](firstOffset, lastOffset), ...descriptions].join(text.separator);
+}
+
+const distinctStates = (ranges: ShareRange[]): RecordState[] => [...new Set(ranges.map(({ state }) => state))];
+
 /** Draws the states of a column's records, and their delivery count if they all have the same. */
-function badge(
-  { from, to, x, ranges, record }: Slot,
-  group: string,
-  { layout, scene, text: { language }, us, labelOf }: Picture,
-): SVGTemplateResult | typeof nothing {
+function badge(slot: Slot, group: string, picture: Picture): SVGTemplateResult | typeof nothing {
+  const { x, ranges, record } = slot;
+  const { layout, scene } = picture;
   const [first] = ranges;
   if (!first) return nothing;
 
   // The states' symbols and the count, such as "×2", are centred in the badge.
   const { state, deliveryCount, lock } = first;
-  const states = [...new Set(ranges.map((range) => range.state))];
+  const states = distinctStates(ranges);
   const hasCount = states.length === 1 && ranges.every((range) => range.deliveryCount === deliveryCount);
   const count = hasCount && deliveryCount > 0 ? `×${deliveryCount}` : "";
   const left = (layout.cellWidth - states.length * SYMBOL_SIZE - count.length * COUNT_CHARACTER) / 2;
@@ -182,14 +201,7 @@ function badge(
     return svg`<g class=${TONES[shown]}>${path}</g>`;
   });
 
-  // The tooltip names the offsets and their states.
-  const { separator, states: names } = shareMessages[language];
-  const firstOffset = Math.max(from, first.from);
-  const lastOffset = Math.min(to, ranges.at(-1)?.to ?? to) - 1;
-  const stateNames =
-    ranges.length === 1 ? [stateText(first, us, labelOf, language)] : states.map((shown) => names[shown]);
-  const label = [offsets[language](firstOffset, lastOffset), ...stateNames].join(separator);
-
+  const label = badgeLabel(slot, first, picture);
   const fill = lock ? "var(--tone)" : "var(--_panel)";
   const weight = deliveryCount > 1 ? 700 : 400;
   return svg`<g
@@ -224,6 +236,7 @@ function lockSpans(slots: Slot[], { layout, scene, us, labelOf }: Picture): Lock
     const [earliest] = locks;
     if (!earliest) continue;
 
+    // A gap may have several holders. They are written as "worker +2".
     const otherHolders = new Set(locks.map(({ holder }) => holder)).size - 1;
     const name = labelOf(earliest.holder) + (otherHolders > 0 ? ` +${otherHolders}` : "");
     const seconds = secondsLeft(earliest, us);
@@ -237,12 +250,15 @@ function lockSpans(slots: Slot[], { layout, scene, us, labelOf }: Picture): Lock
   return spans;
 }
 
+/** Shortens a name in the same way as a record's value, to at most `columns` characters or to the default width. */
+const shortened = (name: string, columns?: number): string => shortLabel({ value: name }, "value", undefined, columns);
+
 /** Writes below each span of locks who holds them, and the time until the first expires. */
 function holders(slots: Slot[], picture: Picture): SVGTemplateResult[] {
   const text = shareMessages[picture.text.language];
   return lockSpans(slots, picture).map(({ left, right, name, seconds, tone }) => {
     const columns = Math.floor((right - left + CELL_GAP) / LOCK_CHARACTER);
-    const lines = [shortLabel({ value: name }, "value", undefined, columns), text.seconds(seconds)].map(
+    const lines = [shortened(name, columns), text.seconds(seconds)].map(
       (line, index) =>
         svg`<text x=${(left + right) / 2} y=${BADGE_HEIGHT + 1 + (index + 1) * LOCK_LINE}>${line}</text>`,
     );
@@ -258,20 +274,23 @@ function holders(slots: Slot[], picture: Picture): SVGTemplateResult[] {
 /** Draws a group's start offset as a bar with a label, in the style of a consumer group's committed offset. */
 function startOffset(
   { group, startOffset: offset }: ShareView,
-  isLabelFirst: boolean,
+  labelPosition: "above" | "below",
   xOf: (offset: number) => number,
   { layout, text }: Picture,
 ): SVGTemplateResult[] {
-  const label = shareMessages[text.language].startOffset(shortLabel({ value: group }, "value"), offset);
+  const label = shareMessages[text.language].startOffset(shortened(group), offset);
   const placed = placeBoundaries([{ kind: "committedOffset", offset, label }], xOf, layout.stripWidth);
-  const baseline = (isLabelFirst ? LABEL_HEIGHT : SHARE_ROW_HEIGHT) - 2;
+  const isLabelAbove = labelPosition === "above";
+  const baseline = (isLabelAbove ? LABEL_HEIGHT : SHARE_ROW_HEIGHT) - 2;
 
+  // `x` is the position of the bar. `left` and `width` belong to the label.
   return placed.map(({ x, left, width }) => {
     const isBefore = left + width <= x;
-    // If the label is not beside the bar but across it, the bar ends before the label's line.
-    const inset = isBefore || left >= x ? 2 : LABEL_HEIGHT;
-    const top = isLabelFirst ? inset : 0;
-    const bottom = isLabelFirst ? LABEL_HEIGHT + BADGE_HEIGHT : SHARE_ROW_HEIGHT - inset;
+    const isBesideBar = isBefore || left >= x;
+    // If the label would lie across the bar, the bar ends before the label's line.
+    const inset = isBesideBar ? 2 : LABEL_HEIGHT;
+    const top = isLabelAbove ? inset : 0;
+    const bottom = isLabelAbove ? LABEL_HEIGHT + BADGE_HEIGHT : SHARE_ROW_HEIGHT - inset;
 
     return svg`<g class="boundary committedOffset" data-shape=${shape.startOffset}>
       <line x1=${x} x2=${x} y1=${top} y2=${bottom} />

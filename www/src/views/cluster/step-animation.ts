@@ -1,8 +1,10 @@
 // Plans the animation from one step of a lesson to the next, as a sequence of intervals.
 //
 // A step has a list of shots. A shot is a scene, with the wait and the rounds of messages that lead to it. A round is a
-// set of messages that are drawn in flight together. Each wait and each round gets an interval, and so does the rest
-// after them.
+// set of messages that are drawn in flight together. Each wait and each round gets an interval, during which the
+// previous shot's scene is still shown. Then the new scene gets an interval of rest. For the shots A, B and C:
+//
+//   scene A: B's wait, B's rounds    scene B: rest, C's wait, C's rounds    scene C stays after the animation
 
 import type { Scene, Shot, ShotMessage, Tab, Wait } from "../../engine/index.js";
 

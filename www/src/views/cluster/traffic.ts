@@ -1,5 +1,8 @@
 // Draws the messages that travel between the cards during a step's animation. Each is an arrow with a label that moves
 // along it. `traffic` renders the elements, and `moveTraffic` then measures the cards and starts the animations.
+//
+// An interval (`ShotInterval`) is a stretch of the animation that shows either a set of messages or a wait. A route has
+// a `line`, which is the whole arrow, and a `way`, which is the part along which the label moves.
 
 import { html, nothing, type TemplateResult } from "lit";
 import { keyed } from "lit/directives/keyed.js";
@@ -96,6 +99,7 @@ function keyframesOf(message: ShotMessage, way: DOMPoint[], size: DOMRect, origi
   if (message.isLost) stops.pop();
 
   const travelTime = fails(message) ? TRAVEL.failed : TRAVEL.usual;
+  // A stop's `share` is the fraction of the whole way that lies before it.
   // The offset of a keyframe is proportional to the distance. The last stop is reached at `travelTime`.
   const timePerShare = travelTime / (stops.at(-1)?.share || 1);
   const keyframes = stops.map(({ point, share }) => {

@@ -1,8 +1,13 @@
 // The Files tab. It shows a partition's directory on one broker, as it is at the current position of the run. The
 // reader can also open files from their own computer ("local" files).
 //
-// A lesson's step can direct the tab to a replica, a file or a lookup. That is the step's focus (`step.files`).
-// A `Directory` lives in the engine's memory, so each must be freed when it is replaced.
+// - The mode is what the tab shows of the directory: its segments, a lookup, the last compaction, or one open file.
+// - A lesson's step can direct the tab to a replica and a mode. That is the step's focus (`step.files`). It is applied
+//   once, when the step is reached, so that the reader can then look elsewhere.
+// - A part is the piece of an open file that is decoded at a time, such as one batch.
+//
+// Before each render, `#readSession` reads again whatever has become stale. A `Directory` lives in the engine's memory,
+// so each must be freed when it is replaced.
 
 import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -27,6 +32,9 @@ import { compactionPicture, lookupPicture, segmentsPicture, type Compaction } fr
 const LOCAL = "local";
 /** How many notices about the reader's files are shown at most. */
 const NOTICES_MAX = 2;
+/** The positions in a segment around which its batches can be drawn. */
+const FILE_START = 0;
+const FILE_END = Infinity;
 
 const keyOf = ({ node, name }: ReplicaDirectory): string => `${node}/${name}`;
 const isInternal = ({ name }: ReplicaDirectory): boolean => name.startsWith("__");
@@ -51,6 +59,7 @@ export class StepFiles extends LitElement {
   @state() private chosen: string | undefined;
   @state() private mode = SEGMENTS;
   @state() private lookupKey: LookupKey = "offset";
+  /** The files that the reader has opened. They are kept while a simulated directory is shown. */
   @state() private local: LocalFiles | undefined;
   @state() private dragging = false;
   /** Why the reader's files could not be opened. */
@@ -61,6 +70,7 @@ export class StepFiles extends LitElement {
   /** The directory of that replica. */
   #simulated: Directory | undefined;
   #compaction: Compaction | undefined;
+  /** The file that the last render showed. */
   #open: OpenFile | undefined;
   /** Identifies the step whose focus was applied last. */
   #followedStep = "";
@@ -94,7 +104,7 @@ export class StepFiles extends LitElement {
 
   /**
    * Skips updates while the session replays a branch, because it cannot be read then. Its next position causes an
-   * update.
+   * update. `work(0)`, with a budget of 0 ms, is called for its status.
    */
   protected override shouldUpdate(): boolean {
     return this.isConnected && this.session.work(0).ready;
@@ -113,10 +123,12 @@ export class StepFiles extends LitElement {
     }
   }
 
+  /** Updates the directory, the mode and the compaction, in that order, because each depends on the one before. */
   #readSession(changed: PropertyValues): void {
     const { step } = this;
     // A step's focus is about its result, so it applies once the step has played.
     const focus = this.earlierEvent === undefined ? step?.files : undefined;
+    // Between steps, the key stays as it is, so leaving a step does not count as reaching a new one.
     const stepKey = step ? JSON.stringify([step.event, focus]) : this.#followedStep;
     const isNewStep = stepKey !== this.#followedStep;
     this.#followedStep = stepKey;
@@ -200,13 +212,14 @@ export class StepFiles extends LitElement {
 
   // ---- rendering ----
 
-  get #local(): LocalFiles | undefined {
+  /** The reader's files, if they are the directory that is shown. */
+  get #shownLocal(): LocalFiles | undefined {
     return this.chosen === LOCAL ? this.local : undefined;
   }
 
   override render(): TemplateResult {
     const text = filesMessages[this.language];
-    const directory = this.#local?.directory ?? this.#simulated;
+    const directory = this.#shownLocal?.directory ?? this.#simulated;
     if (this.dragging) return html`<p class="drop">${text.drop}</p>`;
     if (!directory) return html`<p class="sentence">${text.noPartitions}</p>`;
 
@@ -218,7 +231,7 @@ export class StepFiles extends LitElement {
     const open = openFile(this.mode, context, this.#open);
     this.#open = open;
 
-    const notices = this.#local?.notices.slice(0, NOTICES_MAX);
+    const notices = this.#shownLocal?.notices.slice(0, NOTICES_MAX);
     const canGoBack = open || this.mode.show === "compaction";
     const backButton = html`<button class="back" @click=${() => go(SEGMENTS)}>← ${text.back}</button>`;
     return html`<div class="toolbar">
@@ -238,12 +251,13 @@ export class StepFiles extends LitElement {
       return html`<p class="sentence" role="status">${context.text.notCompacted}</p>`;
     }
 
-    // The reader's files show their first batches (position 0), and a simulated log shows its newest (`Infinity`).
-    return this.#local ? segmentsPicture(context, 0) : segmentsPicture(context, Infinity, this.#replica);
+    // The reader's files show their first batches, and a simulated log shows its newest.
+    if (this.#shownLocal) return segmentsPicture(context, FILE_START);
+    return segmentsPicture(context, FILE_END, this.#replica);
   }
 
   #directoryMenu(text: FilesMessages): TemplateResult {
-    const current = this.#local ? LOCAL : this.#replica && keyOf(this.#replica);
+    const current = this.#shownLocal ? LOCAL : this.#replica && keyOf(this.#replica);
     const option = (value: string, label: string): TemplateResult =>
       html`<option value=${value} .selected=${live(value === current)}>${label}</option>`;
     const replicas = this.#replicas.toSorted(compareReplicas);
@@ -285,22 +299,12 @@ export class StepFiles extends LitElement {
     const { mode } = this;
     if (mode.show === "compaction") return html``;
 
-    const find = (by: LookupKey, value: number | undefined): void => {
-      this.lookupKey = by;
-      this.mode = value !== undefined && Number.isSafeInteger(value) ? { show: "lookup", by, value } : SEGMENTS;
-    };
     const value = mode.show === "lookup" ? mode.value : undefined;
-    const chooseKey = (event: Event): void => find(valueOf(event) as LookupKey, value);
+    const chooseKey = (event: Event): void => this.#lookUp(valueOf(event) as LookupKey, value);
     const enterValue = (event: Event): void =>
-      find(this.lookupKey, valueOf(event) ? Number(valueOf(event)) : undefined);
+      this.#lookUp(this.lookupKey, valueOf(event) ? Number(valueOf(event)) : undefined);
 
-    const pick = ({ target }: Event): void => {
-      if (!(target instanceof HTMLInputElement)) return;
-      void this.#openLocal([...(target.files ?? [])]);
-      target.value = "";
-    };
-
-    const offersCompaction = !this.#local && this.#replica?.isCompacted;
+    const offersCompaction = !this.#shownLocal && this.#replica?.isCompacted;
     const compactionLink = html`<button class="link" @click=${() => (this.mode = { show: "compaction" })}>
       ${text.lastCompaction}
     </button>`;
@@ -323,8 +327,21 @@ export class StepFiles extends LitElement {
         <button class="link" data-control title=${text.openHint} @click=${() => this.#picker?.click()}>
           ${text.open}
         </button>
-        <input type="file" multiple hidden @change=${pick} />
+        <input type="file" multiple hidden @change=${this.#openPicked} />
       </span>`;
+  }
+
+  /** Shows the lookup of an offset or a timestamp. Without a whole number to look up, it shows the segments. */
+  #lookUp(by: LookupKey, value: number | undefined): void {
+    this.lookupKey = by;
+    this.mode = value !== undefined && Number.isSafeInteger(value) ? { show: "lookup", by, value } : SEGMENTS;
+  }
+
+  #openPicked({ target }: Event): void {
+    if (!(target instanceof HTMLInputElement)) return;
+    void this.#openLocal([...(target.files ?? [])]);
+    // An emptied input reports a change even if the same files are picked again.
+    target.value = "";
   }
 
   get #picker(): HTMLInputElement | null {
@@ -348,7 +365,7 @@ export class StepFiles extends LitElement {
     </button>`;
 
     return html`<span class="actions">
-      ${hasOtherParts ? moveButtons : nothing} ${this.#local ? nothing : downloadLink}
+      ${hasOtherParts ? moveButtons : nothing} ${this.#shownLocal ? nothing : downloadLink}
     </span>`;
   }
 

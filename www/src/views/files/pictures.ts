@@ -1,15 +1,21 @@
-// The pictures of a directory: its segments, a lookup in them, and the segments before and after a compaction.
+// The pictures of a directory in the Files tab: its segments, a lookup in them, and the segments before and after a
+// compaction.
+//
+// Each picture is a list of cards, one for each segment, which segment.ts draws. A card shows one page of its segment,
+// which is at most `PAGE_BATCHES` batches. A position is a byte offset in a segment file.
 
 import { html, nothing, type TemplateResult } from "lit";
 
 import { sum } from "../../basics/sum.js";
 import type { BatchInfo, Directory, FileInfo, Lookup, ReplicaDirectory } from "../../engine/index.js";
 import type { FilesMessages } from "../../messages/files.js";
-import { fileSize, isSegment, type Context, type Mode } from "./context.js";
-import { hasGap, PAGE_BATCHES, isUnflushed, segmentCard, type Card } from "./segment.js";
+import { fileSize, isSegment, type Context, type LookupKey, type Mode } from "./context.js";
+import { hasGap, PAGE_BATCHES, isUnflushed, segmentCard, type Card, type Emphasis } from "./segment.js";
 
 /** The most segments that are drawn. The file list leads to the others. */
 const CARDS_MAX = 6;
+/** The position that selects a segment's first page. */
+const FIRST_PAGE = 0;
 
 /** Draws the newest segments. Each shows the page of batches at `position`. */
 export function segmentsPicture(context: Context, position: number, replica?: ReplicaDirectory): TemplateResult {
@@ -46,31 +52,16 @@ export function lookupPicture(mode: Extract<Mode, { show: "lookup" }>, context: 
   const { directory, files, text } = context;
   const { by, value, steps: shownSteps = Infinity } = mode;
   const lookup = by === "offset" ? directory.findOffset(value) : directory.findTimestamp(value);
-  const steps = lookup ? lookupSteps(lookup, by === "timestamp", text) : [];
+  const steps = lookup ? lookupSteps(lookup, by, text) : [];
   const hasBegun = lookup !== undefined && shownSteps > 0;
 
-  // The cards start one segment before the one that the lookup chooses.
-  const segments = files.filter(isSegment);
-  const index = segments.findIndex(({ name }) => name === lookup?.segment);
-  const first = Math.max(0, Math.min(index - 1, segments.length - CARDS_MAX));
-  const cards = segments.slice(first, first + CARDS_MAX).map((file): Card => {
-    const timestamps = by === "timestamp";
-    if (!hasBegun || file.name !== lookup.segment) return { ...card(file, 0, context), timestamps };
+  const timestamps = by === "timestamp";
+  const cards = segmentsAround(lookup?.segment, files).map((file): Card => {
+    const isChosen = hasBegun && file.name === lookup.segment;
+    if (!isChosen) return { ...card(file, FIRST_PAGE, context), timestamps };
 
-    // The last two steps of a lookup are the offset index and the scan. Each is marked on the card once it is shown.
-    const showsIndexStep = shownSteps >= steps.length - 1;
-    const showsScanStep = shownSteps >= steps.length;
-
-    const found = lookup.found.position;
-    const indexed = lookup.indexEntry?.position;
-    const chosen: Card = { ...card(file, found, context), timestamps, chosen: true };
-    if (showsIndexStep) chosen.indexed = indexed;
-    if (showsScanStep) {
-      // Without an index entry, the scan starts at the beginning of the segment.
-      chosen.scanned = [indexed ?? 0, found];
-      chosen.selected = found;
-    }
-    return chosen;
+    const emphasis = lookupEmphasis(lookup, steps.length - shownSteps);
+    return { ...card(file, lookup.found.position, context), timestamps, chosen: true, ...emphasis };
   });
 
   const items = steps.map(([name, result], step) => {
@@ -87,14 +78,36 @@ export function lookupPicture(mode: Extract<Mode, { show: "lookup" }>, context: 
     ${picture(cards, context)} ${legend(cards, text)}`;
 }
 
+/** The segments that a lookup draws. They start one before the chosen segment, or earlier if too few follow it. */
+function segmentsAround(chosen: string | undefined, files: FileInfo[]): FileInfo[] {
+  const segments = files.filter(isSegment);
+  const index = segments.findIndex(({ name }) => name === chosen);
+  const first = Math.max(0, Math.min(index - 1, segments.length - CARDS_MAX));
+  return segments.slice(first, first + CARDS_MAX);
+}
+
+/**
+ * What a lookup highlights on the chosen segment's card. Its last two steps are the offset index and the scan, and each
+ * is highlighted once it is shown. `hiddenSteps` counts the steps at the end that are not shown yet.
+ */
+function lookupEmphasis({ indexEntry, found }: Lookup, hiddenSteps: number): Emphasis {
+  if (hiddenSteps > 1) return {};
+
+  const indexed = indexEntry?.position;
+  if (hiddenSteps > 0) return { indexed };
+
+  // Without an index entry, the scan starts at the beginning of the segment.
+  return { indexed, scanned: { first: indexed ?? 0, last: found.position }, selected: found.position };
+}
+
 type LookupStep = [name: string, result: string];
 
-function lookupSteps(lookup: Lookup, byTime: boolean, { lookup: text }: FilesMessages): LookupStep[] {
+function lookupSteps(lookup: Lookup, by: LookupKey, { lookup: text }: FilesMessages): LookupStep[] {
   const { baseOffset, timeIndexEntry: time, indexEntry: entry, scanned, found } = lookup;
   const timeStep: LookupStep = [text.timeIndex, time ? text.timeEntry(time.timestamp, time.offset) : text.noTimeEntry];
   return [
     [text.segment, text.baseOffset(baseOffset)],
-    ...(byTime ? [timeStep] : []),
+    ...(by === "timestamp" ? [timeStep] : []),
     [text.index, entry ? text.entry(entry.offset, entry.position) : text.noEntry],
     [text.scan, text.found(scanned, found.offset)],
   ];
@@ -105,23 +118,25 @@ export interface Compaction {
   after: Directory;
 }
 
-export function compactionPicture({ before, after }: Compaction, { cells, details, text }: Context): TemplateResult {
-  // The offsets of a batch from before the compaction that no longer exist after it.
-  const removed = (batch: BatchInfo): number[] => {
-    const lookup = after.findOffset(batch.baseOffset);
-    const kept = lookup && after.page(lookup.segment, lookup.found.position, 1).batches[0];
-    // The engine lists only a batch's first records. Compaction only removes records, so a record that was listed
-    // before and has been kept is also listed afterwards.
-    const offsets = batch.records.map(({ offset }) => offset);
-    return offsets.filter((offset) => !kept?.records.some((record) => record.offset === offset));
-  };
+/** The offsets of a batch from before a compaction that the directory `after` it no longer has. */
+function removedOffsets(batch: BatchInfo, after: Directory): number[] {
+  const lookup = after.findOffset(batch.baseOffset);
+  const batchAfter = lookup && after.page(lookup.segment, lookup.found.position, 1).batches[0];
 
+  // The engine lists only a batch's first records. Compaction only removes records, so a record that was listed before
+  // and has been kept is also listed afterwards.
+  const offsets = batch.records.map(({ offset }) => offset);
+  return offsets.filter((offset) => !batchAfter?.records.some((record) => record.offset === offset));
+}
+
+/** Draws the first segments twice: before the compaction, with the records that it removed marked, and after it. */
+export function compactionPicture({ before, after }: Compaction, { cells, details, text }: Context): TemplateResult {
   const states = [before, after].map((directory) => {
     const context = { directory, files: directory.files(), cells, details, text };
     const segments = context.files.filter(isSegment).slice(0, CARDS_MAX);
     const cards = segments.map((file) => {
-      const segment = card(file, 0, context);
-      if (directory === before) segment.removed = removed;
+      const segment = card(file, FIRST_PAGE, context);
+      if (directory === before) segment.removed = (batch) => removedOffsets(batch, after);
       if (segment.state === "active") segment.note = text.neverCompacted;
       return segment;
     });

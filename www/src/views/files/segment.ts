@@ -1,4 +1,7 @@
 // Draws one segment as a card: its name, a page of its batches with their records, and links to its index files.
+//
+// A page is the series of batches that is drawn at a time. A gap is a range of offsets that have no records, as after a
+// compaction. `context.go` changes what the Files tab shows. Where it is undefined, the card has no working buttons.
 
 import { html, nothing, type TemplateResult } from "lit";
 import { classMap } from "lit/directives/class-map.js";
@@ -14,7 +17,7 @@ export const PAGE_BATCHES = 16;
 /** What is highlighted on a card. A position is a byte offset in the segment file. */
 export interface Emphasis {
   /** The positions of the first and the last batch that a lookup has scanned. */
-  scanned?: [number, number] | undefined;
+  scanned?: { first: number; last: number } | undefined;
   /** The position of the batch that is open, or that a lookup has found. */
   selected?: number | undefined;
   /** The position that a lookup's index entry points to. */
@@ -83,6 +86,7 @@ export function strip(card: Card, context: Context): TemplateResult {
   const { batches, total, skipped, previous, next, damage } = page;
   const opens = (position: number) => (): void => go?.({ show: "file", name: file.name, position });
 
+  // A button that leads to the previous or the next page. `count` is the number of batches in that direction.
   const moreButton = (position: number | undefined, count: number): TemplateResult | typeof nothing => {
     if (position === undefined) return nothing;
     return html`<button class="more" aria-label=${text.otherBatches(count)} ?disabled=${!go} @click=${opens(position)}>
@@ -121,33 +125,34 @@ function damageLabel(label: string, position: number): TemplateResult {
 }
 
 /**
- * The offset at which the page's batch `index` would start if no offsets before it had been removed. It is NaN for the
- * first batch of a later page, whose predecessor is not known.
+ * The offset at which the page's batch `index` would start if no offsets before it had been removed. It is undefined
+ * for the first batch of a later page, whose predecessor is not known.
  */
-function expectedOffset({ file, page: { batches, skipped } }: Card, index: number): number {
+function expectedOffset({ file, page: { batches, skipped } }: Card, index: number): number | undefined {
   const previous = batches[index - 1];
   if (previous) return previous.lastOffset + 1;
+  if (skipped !== 0) return undefined;
 
-  // The first batch of a segment is expected at the base offset, which is the file's name.
-  return skipped === 0 ? parseInt(file.name, 10) : NaN;
+  // The first batch of a segment is expected at the base offset, which is the file's name. The reader's own files may
+  // have other names.
+  const baseOffset = parseInt(file.name, 10);
+  return Number.isNaN(baseOffset) ? undefined : baseOffset;
 }
 
 /** Whether offsets are missing before or inside one of the card's batches. */
 export function hasGap(card: Card): boolean {
   return card.page.batches.some(({ baseOffset, lastOffset, recordCount }, index) => {
     const offsetCount = lastOffset - baseOffset + 1;
-    const hasGapBefore = expectedOffset(card, index) < baseOffset;
+    const expected = expectedOffset(card, index);
+    const hasGapBefore = expected !== undefined && expected < baseOffset;
     const hasGapInside = recordCount > 0 && recordCount < offsetCount;
     return hasGapBefore || hasGapInside;
   });
 }
 
-/**
- * Draws the missing offsets from `from` up to, but not including, `to`. Draws nothing if there are none, or `from` is
- * NaN.
- */
-function gap(from: number, to: number): TemplateResult | typeof nothing {
-  if (Number.isNaN(from) || from >= to) return nothing;
+/** Draws the missing offsets from `from` up to, but not including, `to`. Draws nothing if none is known. */
+function gap(from: number | undefined, to: number): TemplateResult | typeof nothing {
+  if (from === undefined || from >= to) return nothing;
   return html`<span class="record gap"><i>${to - from > 1 ? `${from}–${to - 1}` : from}</i><b></b></span>`;
 }
 
@@ -211,7 +216,7 @@ function batchButton(batch: BatchInfo, card: Card, context: Context, open: () =>
       batch: true,
       unflushed,
       damaged: !isCrcValid,
-      scanned: scanned !== undefined && position >= scanned[0] && position <= scanned[1],
+      scanned: scanned !== undefined && position >= scanned.first && position <= scanned.last,
       selected: position === card.selected,
       indexed: position === card.indexed,
     })}

@@ -26,7 +26,9 @@ const NAME_END_CHARACTERS = 12;
 const SETTLED_STATES: FlowClients["state"][] = [undefined, "Stable", "Empty", "Dead"];
 
 interface NodeContent {
+  /** Short phrases below the node's name, such as its number of records. */
   facts: string[];
+  /** Small coloured labels after the facts. */
   pills: unknown[];
   /** The lines of the node's tooltip. */
   details: string[];

@@ -18,6 +18,11 @@ type Field = Bytes["fields"][number];
 /** A segment file can have megabytes, so bytes and their fields are rendered a page at a time. */
 const PAGE_BYTES = 1024;
 const ROW_BYTES = 8;
+/** The value of `selected` while no field is selected. It is also what a failed search for an index returns. */
+const NO_FIELD = -1;
+/** The CSS selectors of the two panes. */
+const FIELDS_PANE = ".fields";
+const BYTES_PANE = ".bytes";
 
 @customElement("step-bytes")
 export class StepBytes extends LitElement {
@@ -32,8 +37,8 @@ export class StepBytes extends LitElement {
   @property() field = "";
   /** A note that is shown below the bytes. */
   @property() note = "";
-  /** The index of the selected field, or −1. */
-  @state() private selected = -1;
+  /** The index of the selected field. */
+  @state() private selected = NO_FIELD;
   @state() private shownBytes = PAGE_BYTES;
 
   static override styles = [
@@ -152,12 +157,12 @@ export class StepBytes extends LitElement {
 
   protected override willUpdate(changed: PropertyValues<this>): void {
     if (!changed.has("content") && !changed.has("field")) return;
-    this.selected = -1;
+    this.selected = NO_FIELD;
     this.shownBytes = PAGE_BYTES;
 
     // Select the field that the host has named. If there is none, both panes start at the top.
     const index = this.content.fields.findIndex(({ name }) => name === this.field);
-    if (index >= 0) return this.#select(index, ".fields", ".bytes");
+    if (index !== NO_FIELD) return this.#select(index, FIELDS_PANE, BYTES_PANE);
 
     for (const pane of this.shadowRoot?.querySelectorAll(".fields, .bytes") ?? []) pane.scrollTop = 0;
   }
@@ -179,7 +184,7 @@ export class StepBytes extends LitElement {
 
     return html`
       ${this.heading ? html`<h3>${this.heading}</h3>` : nothing}
-      ${batchMap(fields, field, (index) => this.#select(index, ".fields", ".bytes"), this.language)}
+      ${batchMap(fields, field, (index) => this.#select(index, FIELDS_PANE, BYTES_PANE), this.language)}
       <div class="panes">
         <div
           class="fields"
@@ -218,8 +223,8 @@ export class StepBytes extends LitElement {
       id="field-${index}"
       role="option"
       aria-selected=${selected}
-      @pointermove=${() => this.#select(index, ".bytes")}
-      @click=${() => this.#select(index, ".bytes")}
+      @pointermove=${() => this.#select(index, BYTES_PANE)}
+      @click=${() => this.#select(index, BYTES_PANE)}
     >
       <span class="indent">${"  ".repeat(field.depth)}</span>
       <span class="entry"><span class="name">${field.name}</span> ${field.value}</span>
@@ -251,7 +256,7 @@ export class StepBytes extends LitElement {
     const at = Number(target.dataset["at"]);
     // Parents come before their children, so the last match is the innermost field.
     const index = this.content.fields.findLastIndex(({ start, end }) => at >= start && at < end);
-    this.#select(index, ".fields");
+    this.#select(index, FIELDS_PANE);
   }
 
   #onKey(event: KeyboardEvent): void {
@@ -262,10 +267,10 @@ export class StepBytes extends LitElement {
 
     event.preventDefault();
     event.stopPropagation();
-    this.#select(Math.min(Math.max(next, 0), last), ".fields", ".bytes");
+    this.#select(Math.min(Math.max(next, 0), last), FIELDS_PANE, BYTES_PANE);
   }
 
-  /** Selects a field, and scrolls to it in each pane that one of the CSS selectors `panes` names. */
+  /** Selects a field, and scrolls each of `panes` to it. Callers leave out the pane that is under the pointer. */
   #select(index: number, ...panes: string[]): void {
     if (index === this.selected) return;
     this.selected = index;

@@ -1,4 +1,5 @@
-// The details of one frame: its route and outcome, the faults that can be injected, and its bytes.
+// The details of one frame: its route and outcome, the faults that can be injected, and its bytes. The fault that
+// delays a frame is called "hold".
 
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -109,6 +110,7 @@ export class StepFrame extends LitElement {
     `;
   }
 
+  /** The buttons that inject a fault into the frame that the engine calls `name`. */
   #faults(name: string): TemplateResult {
     const text = frameMessages[this.language];
     const immediate: FrameFault[] = ["cut-before", "cut-after"];
@@ -139,8 +141,9 @@ export class StepFrame extends LitElement {
     `;
   }
 
-  #button(frame: string, fault: FrameFault): TemplateResult {
+  #button(frameName: string, fault: FrameFault): TemplateResult {
     const spanUs = fault === "hold" ? this.delayUs : 0;
+    const action: UserAction = { kind: "frame-fault", frame: frameName, fault, spanUs };
     const explain = (): void => {
       this.explained = fault;
     };
@@ -154,7 +157,7 @@ export class StepFrame extends LitElement {
       @focus=${explain}
       @pointerleave=${reset}
       @blur=${reset}
-      @click=${() => command(this, { do: "apply", action: { kind: "frame-fault", frame, fault, spanUs } })}
+      @click=${() => command(this, { do: "apply", action })}
     >
       ${frameMessages[this.language].fault[fault].label}
     </button>`;

@@ -27,7 +27,10 @@ function joinArguments(args: string[]): string {
   return args.map((word) => (/^\S+$/.test(word) ? word : `"${word}"`)).join(" ");
 }
 
-/** Lists the names that steplog supplies to the listing, and the code that declares them. */
+/**
+ * Lists the names that steplog supplies to the listing, and the code that declares them. The `customary` names, such as
+ * `producer`, are listed without code.
+ */
 function suppliedView({ customary, supplied }: JavaCheck, language: Language): unknown {
   const text = listingMessages[language];
   const names = [...new Set([...customary, ...supplied.map(({ name }) => name)])];

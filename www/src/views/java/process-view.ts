@@ -1,4 +1,7 @@
-// <step-java>: a Java program at the position, with the line of each thread, the variables of one, and breakpoints.
+// <step-java>: a Java program at the current position of the run. It shows the source with the line of each thread, the
+// variables of the selected thread, and the breakpoints.
+//
+// A process is "killed" after a crash, and "stopped" if the interpreter cannot continue it.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -142,8 +145,8 @@ export class StepJava extends LitElement {
   ];
 
   /**
-   * The threads to list: the first one, and each other that is in the program's code. A Kafka client's thread mostly is
-   * not.
+   * The threads to list: the first one, and each other that is in the program's code. That usually leaves out the
+   * threads of Kafka's clients.
    */
   get #threads(): ThreadState[] {
     return this.process.threads.filter(({ line }, index) => line !== undefined || index === 0);
@@ -174,17 +177,21 @@ export class StepJava extends LitElement {
 
   override render(): TemplateResult {
     const text = javaMessages[this.language];
-    // Without a location, the first file is shown, and line 0 marks none. The listing's indexes count from 0.
-    const { source = 0, line = 0 } = this.#location ?? {};
+    // Without a location, the first file is shown, and no line is marked.
+    const location = this.#location;
+    const source = location?.source ?? 0;
     const file = this.process.files[source];
+    // The listing's indexes count from 0.
+    const current = location && location.line - 1;
+
     const lines = listing({
       label: text.source(file?.name ?? ""),
       lines: file?.text.trimEnd().split("\n") ?? [],
       isJava: true,
-      current: line - 1,
+      current,
       gutter: (index) => this.#gutter({ source, line: index + 1 }),
       note: (index) => {
-        if (this.#hasCrashed && index === line - 1) return text.crashedHere;
+        if (this.#hasCrashed && index === current) return text.crashedHere;
         return this.#threadNote({ source, line: index + 1 });
       },
     });

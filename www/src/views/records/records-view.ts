@@ -1,4 +1,7 @@
 // The Records tab: the newest records of the leaders' logs, and a search that follows one across topics.
+//
+// The table is read from the session: at once for a new query, and at intervals while time runs (`playing`). A row of
+// the table may have a shortened record. A click opens the row, which reads the whole record and shows it below.
 
 import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -57,40 +60,46 @@ export class StepRecords extends LitElement {
 
   static override styles = [shared, recordsStyles];
 
-  /**
-   * Skips updates while the session replays a branch, because it cannot be read then. The search's timer can fire
-   * during a replay. The new position causes another update afterwards.
-   */
-  protected override shouldUpdate(): boolean {
+  /** The session cannot be read while it replays a branch. `work(0)` is called for its status. */
+  get #canRead(): boolean {
     return this.isConnected && this.session.work(0).ready;
+  }
+
+  /** The search's timer can fire during a replay. That update is skipped, and the new position causes another. */
+  protected override shouldUpdate(): boolean {
+    return this.#canRead;
   }
 
   protected override willUpdate(changed: PropertyValues): void {
     if (changed.has("searchText")) this.rowLimit = PAGE_ROWS;
 
-    // The table is read again at once for a new query. For a new position during playback, it waits until a refresh is
-    // due.
-    const { session, topics, searchText, isWholeWord, rowLimit, position, opened } = this;
+    const { session, topics, searchText, isWholeWord, rowLimit, position } = this;
     const query = { topics, text: searchText.trim(), isWholeWord, rows: rowLimit };
-    const start = performance.now();
-    const isDue = !this.playing || start >= this.#lastRead.nextMs;
-    const isStale = position.event !== this.#lastRead.event && isDue;
+    const startMs = performance.now();
     const isSameQuery = JSON.stringify(query) === this.#lastRead.query;
-    if (!isStale && isSameQuery) return;
+    if (isSameQuery && !this.#isRefreshDue(startMs)) return;
 
     this.#table = session.recordTable(query);
-    const reopened = opened && this.#wholeRow(opened);
-    this.opened = reopened;
-
-    // Newer records must not push the opened one out of the table.
-    if (reopened && isSameQuery) {
-      const isListed = this.#table.rows.some((row) => idOf(row) === idOf(reopened));
-      if (!isListed) this.#table.rows.push(reopened);
-    }
+    this.opened &&= this.#wholeRow(this.opened);
+    if (isSameQuery) this.#keepOpenedRow();
     this.#labels = valueLabels(this.#table.rows);
 
-    const nextMs = start + Math.max(REFRESH_MS, (performance.now() - start) / WORK_SHARE);
+    const readMs = performance.now() - startMs;
+    const nextMs = startMs + Math.max(REFRESH_MS, readMs / WORK_SHARE);
     this.#lastRead = { query: JSON.stringify(query), event: position.event, nextMs };
+  }
+
+  /** Whether the run has moved since the last read. While time runs, the interval must have passed too. */
+  #isRefreshDue(nowMs: number): boolean {
+    const hasMoved = this.position.event !== this.#lastRead.event;
+    return hasMoved && (!this.playing || nowMs >= this.#lastRead.nextMs);
+  }
+
+  /** Appends the opened row to the table if newer records have pushed it out. */
+  #keepOpenedRow(): void {
+    const { opened } = this;
+    const { rows } = this.#table;
+    if (opened && !rows.some((row) => idOf(row) === idOf(opened))) rows.push(opened);
   }
 
   /**
@@ -100,6 +109,7 @@ export class StepRecords extends LitElement {
   protected override updated(): void {
     if (!this.#scrollsToOpened || this.playing) return;
     this.#scrollsToOpened = false;
+    // The record comes first and its row last, so that the row stays visible if both do not fit.
     for (const part of [".content", ".row:has(+ .content)"])
       this.renderRoot.querySelector(part)?.scrollIntoView({ block: "nearest" });
   }
@@ -201,7 +211,7 @@ export class StepRecords extends LitElement {
 
   /** Opens a row, or closes the open one. Opening stops time, or new rows would push the record out of view. */
   #toggle(row: RecordRow | undefined): void {
-    if (!this.shouldUpdate()) return;
+    if (!this.#canRead) return;
     this.opened = row && this.#wholeRow(row);
     this.#scrollsToOpened = true;
     if (row && this.playing) command(this, { do: "play-or-pause" });

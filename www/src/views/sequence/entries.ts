@@ -1,5 +1,6 @@
 // Orders frames and marks into the list of entries that the sequence diagram draws from top to bottom.
-// A mark is a note on a lane about a change of state. Similar marks in a row are joined into a run, with one label.
+// A mark is a note on a lane about a change of state. A lane is the vertical line of one client or node. Similar marks
+// in a row are joined into a `MarkRun`, which has one label.
 
 import type { FrameView, SequenceView } from "../../engine/index.js";
 import { extendRun, type MarkRun } from "../../messages/mark-captions.js";
@@ -65,10 +66,12 @@ export function entriesOf(view: SequenceView, isShown: (lane: number) => boolean
         continue;
       }
     } else {
-      // `extendRun` adds the mark to the lane's previous run if the two are similar, and returns whether it has.
       const previous = entries[lastIndex];
-      const isNear = previous?.kind === "marks" && entry.us - previous.us < RUN_US;
-      if (isNear && extendRun(previous.run, entry.run.first)) continue;
+      if (previous?.kind === "marks" && entry.us - previous.us < RUN_US) {
+        // `extendRun` adds the mark to the lane's previous run only if the two are similar.
+        const wasJoined = extendRun(previous.run, entry.run.first);
+        if (wasJoined) continue;
+      }
     }
 
     lastIndexes.set(entry.lane, entries.length);

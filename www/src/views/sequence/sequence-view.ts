@@ -3,6 +3,15 @@
 //
 // The layout is computed in three steps: columns.ts places the lanes, entries.ts orders the frames and marks, and
 // layout.ts gives each its position. shapes.ts draws them.
+//
+// - A lane is identified by its index in `timeline.lanes`. Clients that are never active together may share a column.
+// - A mark is a change of a lane's state. Similar marks in a row (`MarkRun`) are drawn as one note: a labelled dot.
+// - A beat is an instant at which something happens that the diagram shows. A page is a fixed number of beats.
+// - Three frames can stand out: the one that a lesson's step is about (`stepFrame`), the one whose details are open
+//   (`selected`), and the one that the arrow keys are on (`active`).
+//
+// The diagram ends at the present, and the viewport starts there. `scrolledBack` is the only record of the scroll
+// position: a scroll event writes it, and `updated` applies it to the DOM.
 
 import { LitElement, html, nothing, svg, type PropertyValues, type SVGTemplateResult, type TemplateResult } from "lit";
 import { property, query, state } from "lit/decorators.js";
@@ -33,10 +42,16 @@ import { Font, IS_BUILD_TIME } from "./text.js";
 const OVERSCAN_PX = 200;
 const BELOW_NOW_PX = 14;
 const AXIS_PX = 62;
-/** A real client's name is shortened to this length, because frameworks generate long client ids. */
+/** The name of a real client, which runs outside the simulator, is cut to this length. Frameworks generate long ids. */
 const REAL_NAME_CHARACTERS_MAX = 24;
 /** A narrower diagram has no time axis. */
 const AXIS_MIN_WIDTH_PX = 520;
+
+/** Whether the marks name several partitions, or one that is not the first of its topic, so that others must exist. */
+function showsSeveralPartitions({ marks }: SequenceView): boolean {
+  const partitions = new Set(marks.flatMap(({ partition }) => partition ?? []));
+  return partitions.size > 1 || marks.some(({ partitionNumber = 0 }) => partitionNumber > 0);
+}
 
 @customElement("step-sequence")
 export class StepSequence extends LitElement {
@@ -70,6 +85,7 @@ export class StepSequence extends LitElement {
   @state() private active: number | undefined;
   @query(".scroller") private scroller!: HTMLElement | null;
 
+  /** The times of the run's beats, in microseconds. */
   #beats: Float64Array = new Float64Array();
   #columns: Column[] = [];
   #layout: Layout | undefined;
@@ -100,7 +116,7 @@ export class StepSequence extends LitElement {
 
   /**
    * Skips updates while the session replays a branch, because it cannot be read then. A scroll or a resize can happen
-   * during a replay. The new timeline causes another update afterwards.
+   * during a replay. The new timeline causes another update afterwards. `work(0)` is called for its status.
    */
   protected override shouldUpdate(): boolean {
     return this.isConnected && (this.session?.work(0).ready ?? true);
@@ -109,32 +125,40 @@ export class StepSequence extends LitElement {
   protected override willUpdate(changed: PropertyValues): void {
     const anyChanged = (...names: string[]): boolean => names.some((name) => changed.has(name));
     const before = changed.get("position") as Position | undefined;
-    const moved = before !== undefined && (before.us !== this.position.us || before.event !== this.position.event);
+    const hasMoved = before !== undefined && (before.us !== this.position.us || before.event !== this.position.event);
 
+    // Forget whatever the changes have made stale.
     if (anyChanged("session")) this.#hasSeveralPartitions = false;
     if (anyChanged("session", "timeline", "fold")) this.#beats = this.session?.beats(this.fold) ?? new Float64Array();
-    if (moved || anyChanged("session", "fold", "scope")) {
-      this.pages = 1;
-      this.scrolledBack = 0;
-      this.active = undefined;
-    }
+    if (hasMoved || anyChanged("session", "fold", "scope")) this.#returnToPresent();
     if (anyChanged("width", "height")) this.scrolledBack = 0;
 
     // The element has not been measured yet.
     if (this.width === 0) return;
 
-    if (moved || anyChanged("session", "timeline", "fold", "scope", "language", "width", "pages")) this.#layOut();
-    // More of the past is loaded until it reaches well above the viewport.
+    if (hasMoved || anyChanged("session", "timeline", "fold", "scope", "language", "width", "pages")) this.#layOut();
+    this.#loadEarlierPages();
+    if (hasMoved || anyChanged("session", "stepFrame", "fold", "width", "height")) this.#revealStepArrow();
+  }
+
+  #returnToPresent(): void {
+    this.pages = 1;
+    this.scrolledBack = 0;
+    this.active = undefined;
+  }
+
+  /** Loads more of the past until the diagram reaches well above the viewport. */
+  #loadEarlierPages(): void {
     while (this.#hasEarlier && this.#top < OVERSCAN_PX) {
       this.pages *= 2;
       this.#layOut();
     }
+  }
 
-    // The frame that a step is about is brought into view.
-    if (moved || anyChanged("session", "stepFrame", "fold", "width", "height")) {
-      const arrow = this.#stepArrow;
-      if (arrow) this.#scrollTo(Math.min(this.#top, arrow.label.y - LINE_PX));
-    }
+  /** Scrolls up to the frame that a lesson's step is about, if that is above the viewport. */
+  #revealStepArrow(): void {
+    const arrow = this.#stepArrow;
+    if (arrow) this.#scrollTo(Math.min(this.#top, arrow.label.y - LINE_PX));
   }
 
   /** The whole diagram at this width, for a page without script. The element need not be connected. */
@@ -167,6 +191,7 @@ export class StepSequence extends LitElement {
     return Math.max(0, this.#contentHeight - this.height - this.scrolledBack);
   }
 
+  /** Reads the loaded pages from the session, and computes `#columns` and `#layout` for them. */
   #layOut(): void {
     const { timeline, language, fold, scope } = this;
     const family = (): string => (IS_BUILD_TIME ? "" : getComputedStyle(this).fontFamily);
@@ -180,9 +205,7 @@ export class StepSequence extends LitElement {
     const view = this.session?.sequence(fromUs, fold, scope) ?? this.stored;
     if (!view) return;
 
-    const partitions = new Set(view.marks.flatMap(({ partition }) => partition ?? []));
-    this.#hasSeveralPartitions ||=
-      partitions.size > 1 || view.marks.some(({ partitionNumber = 0 }) => partitionNumber > 0);
+    this.#hasSeveralPartitions ||= showsSeveralPartitions(view);
 
     this.#columns = placeColumns(
       timeline.lanes,
@@ -216,7 +239,8 @@ export class StepSequence extends LitElement {
     const { partition } = run.first;
     const label = markText(run, text.mark, "label", this.timeline, this.language);
     const whole = partition && this.#hasSeveralPartitions ? text.inPartition(partition, label) : label;
-    return this.timeline.lanes.some(({ real }) => real) ? shortNamesIn(whole) : whole;
+    const hasRealClient = this.timeline.lanes.some(({ real }) => real);
+    return hasRealClient ? shortNamesIn(whole) : whole;
   }
 
   override render(): TemplateResult {
@@ -255,6 +279,7 @@ export class StepSequence extends LitElement {
     `;
   }
 
+  /** The line below the diagram with the fields that a lesson's step picks from its frame. */
   #stepFields(): TemplateResult | typeof nothing {
     const { stepFrame, timeline, language } = this;
     const frame = this.#stepArrow?.frame;
@@ -265,14 +290,18 @@ export class StepSequence extends LitElement {
     </p>`;
   }
 
+  /** Whether something between the y coordinates `from` and `to` is near enough to the viewport to be rendered. */
   #isNear(from: number, to = from): boolean {
     return to >= this.#top - OVERSCAN_PX && from <= this.#top + this.height + OVERSCAN_PX;
   }
 
   /** The lane that a column's heading names. In a shared column, it is the client at the top of the viewport. */
   #headingLane(lanes: number[], layout: Layout): number {
-    const above = layout.names.findLast(({ lane, label }) => lanes.includes(lane) && label.y <= this.#top);
-    return above?.lane ?? layout.firstLanes.find((lane) => lanes.includes(lane)) ?? lanes[0] ?? 0;
+    const lastNamedAbove = layout.names.findLast(({ lane, label }) => lanes.includes(lane) && label.y <= this.#top);
+    if (lastNamedAbove) return lastNamedAbove.lane;
+
+    const firstDrawn = layout.firstLanes.find((lane) => lanes.includes(lane));
+    return firstDrawn ?? lanes[0] ?? 0;
   }
 
   #headings(layout: Layout): TemplateResult {
@@ -288,6 +317,7 @@ export class StepSequence extends LitElement {
     const height = rows * LINE_PX + 4;
     const texts = headings.map(({ x, row }, index) => {
       const lane = this.#headingLane(this.#columns[index]?.lanes ?? [], layout);
+      // Row 0 is the lowest, next to the lanes.
       const y = (rows - row - 0.5) * LINE_PX + BASELINE_PX + 1;
       return svg`<text x=${x} y=${y} text-anchor="middle">${title(lane)}</text>`;
     });
@@ -345,6 +375,7 @@ export class StepSequence extends LitElement {
     </g>`;
   }
 
+  /** Draws a column's line, with the outages that have begun on it. */
   #lane({ x, lanes }: Column, layout: Layout): SVGTemplateResult {
     const outages = this.timeline.outages.filter(
       ({ lane, dyingUs }) => lanes.includes(lane) && dyingUs <= this.position.us,
@@ -396,26 +427,30 @@ export class StepSequence extends LitElement {
     if (event.key.startsWith("Page") || arrows.length === 0) return;
     event.preventDefault();
 
-    const activeIndex = arrows.findIndex(({ frame, y1 }) => frame.id === this.active && this.#isNear(y1));
-    let arrow: Arrow | undefined;
-    if (activeIndex < 0) {
-      // No arrow near the viewport is active, so the keys start from the last visible one.
-      arrow = arrows.findLast(({ y1 }) => y1 <= this.#top + this.height) ?? arrows[0];
-    } else {
-      // Enter stays on the active arrow, and so does an arrow key at either end.
-      const step = { ArrowUp: -1, ArrowDown: 1 }[event.key] ?? 0;
-      arrow = arrows[activeIndex + step] ?? arrows[activeIndex];
-    }
+    const arrow = this.#arrowAfterKey(event.key, arrows);
     if (!arrow) return;
 
     this.active = arrow.frame.id;
-
-    // Scroll as little as is needed to have the arrow in view, with a margin.
-    const margin = 2 * LINE_PX;
-    const topMin = arrow.y1 + margin - this.height;
-    const topMax = arrow.y1 - margin;
-    this.#scrollTo(Math.min(Math.max(this.#top, topMin), topMax));
-
+    this.#scrollToArrow(arrow);
     if (event.key === "Enter") void this.updateComplete.then(() => this.#inspect(arrow));
+  }
+
+  /** The arrow that becomes active after Up, Down or Enter. */
+  #arrowAfterKey(key: string, arrows: Arrow[]): Arrow | undefined {
+    const activeIndex = arrows.findIndex(({ frame, y1 }) => frame.id === this.active && this.#isNear(y1));
+    // If no arrow near the viewport is active, the keys start from the last visible one.
+    if (activeIndex < 0) return arrows.findLast(({ y1 }) => y1 <= this.#top + this.height) ?? arrows[0];
+
+    // Enter stays on the active arrow, and so does an arrow key at either end.
+    const step = { ArrowUp: -1, ArrowDown: 1 }[key] ?? 0;
+    return arrows[activeIndex + step] ?? arrows[activeIndex];
+  }
+
+  /** Scrolls as little as is needed to have an arrow in view, with a margin. */
+  #scrollToArrow({ y1 }: Arrow): void {
+    const margin = 2 * LINE_PX;
+    const topMin = y1 + margin - this.height;
+    const topMax = y1 - margin;
+    this.#scrollTo(Math.min(Math.max(this.#top, topMin), topMax));
   }
 }

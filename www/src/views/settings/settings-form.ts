@@ -1,5 +1,8 @@
 // <step-settings>: a form that changes any setting of a client, a topic or the brokers. It sends the change as a
 // command. If the engine rejects the setting, the host passes the reason back in `error`.
+//
+// A target is what a setting belongs to. From the top, the form has a menu of targets, buttons for the selected
+// target's settings and for common keys, and the fields for one key and its value.
 
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, query, state } from "lit/decorators.js";
@@ -54,6 +57,7 @@ export class StepSettings extends LitElement {
   @state() private key = "";
   @state() private value = "";
   @query("#value") private valueField!: HTMLInputElement;
+  /** The keys that the engine knows for each kind of target, once they have been read. */
   readonly #keys = new Map<Choice["kind"], SettingKey[]>();
 
   static override styles = [
@@ -308,6 +312,7 @@ export class StepSettings extends LitElement {
   #edit(key: string, value: string, cursor: "select-value" | "after-value"): void {
     this.key = key;
     this.value = value;
+    // An update is needed even if neither property has changed, because the key field may still hold a typed "=".
     this.requestUpdate();
     void this.updateComplete.then(() => {
       this.valueField.focus();

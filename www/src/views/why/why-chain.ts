@@ -104,6 +104,8 @@ export class StepWhy extends LitElement {
 
   override render(): TemplateResult {
     const { cause } = this.why;
+    // The engine lists the steps from the effect back to its cause. Reversing them first keeps steps of one event in
+    // the order of cause and effect.
     const steps = this.why.steps.toReversed().sort((a, b) => a.event - b.event);
     const withoutFrames = steps.filter(({ kind }) => !FRAME_KINDS.includes(kind));
     const hasFrames = withoutFrames.length < steps.length;
