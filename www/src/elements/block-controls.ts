@@ -1,6 +1,14 @@
 // The base class of the controls below a page's code block, for shell commands and for Java listings. It has the
-// buttons Edit, Reset and Run for real, and shows the verdict on a run and the picture of its cluster (the "stage").
-// The "host" is the page that embeds steplog. page-runner.ts runs the blocks.
+// buttons Edit, Reset and Run for real, and shows the verdict on a run and the picture of its cluster.
+// A subclass adds the buttons that start the block, and draws its output. page-runner.ts runs the blocks.
+//
+// - The "host" is the page that embeds steplog. It owns the block's markup, and may replace it at any time.
+// - The "frame" is the host's outermost element of the block. It is hidden while the editor takes its place.
+// - A "job" is one run of a block, and the "stage" is the picture of the cluster on which it runs.
+// - A block is "skipped" if the author's text cannot run here. It then shows the reason instead of Run.
+// - A listing is "stepped" while the reader steps through its lines.
+// - A "scenario" block is a listing that runs as a client of a lab's experiment. Its attribute `as` names the client.
+// - "Run for real" shows the steps that repeat the block outside the browser.
 
 import { LitElement, html, nothing, type CSSResultGroup, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -39,13 +47,20 @@ const HIDDEN = { position: "fixed", visibility: "hidden" };
 const HEADER_PX = 68;
 
 /** The controls of all blocks in the page. */
-const connected = new Set<BlockControls>();
+const allControls = new Set<BlockControls>();
 /** The page's one runner, which loads with the engine. */
 let runner: PageRunner | undefined;
 
+/** A block, and the chapter that the page's blocks form. */
+interface LocatedBlock {
+  chapter: Chapter;
+  block: Block;
+}
+
 export abstract class BlockControls extends LitElement {
+  /** The <step-command> element that wraps the block. */
   @property({ attribute: false }) command!: StepCommand;
-  /** The picture, unless the lab beside the block has it. */
+  /** The picture of the block's cluster. It is undefined if the lab beside the block shows that picture. */
   @state() stage: HTMLElement | undefined;
   @state() protected failure = "";
   /** The result of a listing's last compilation. */
@@ -60,25 +75,31 @@ export abstract class BlockControls extends LitElement {
   #isSkipReasonKnown = false;
   /** Whether the reader has pressed Run. If the block then turns out to be skipped, the reason is shown unfolded. */
   #wasTried = false;
+  /** The block's text, with any edit by the reader. It is undefined while no block is attached. */
   #edit: BlockEdit | undefined;
-  /** The knobs that the reader has chosen in the picture of its scenario. */
+  /** The knobs that the reader has chosen on the stage of a scenario block. */
   #knobs: Knobs | undefined;
   /** Caches the verdict of a block that has ended, because comparing its output is too slow to do in each frame. */
   readonly #verdict = new Memo<Verdict>();
-  /** The host's block, while the editor or the stepped listing takes its place. */
+  /** The block's frame, while the editor or the stepped listing takes its place. */
   #hiddenFrame: HTMLElement | undefined;
   /** The job that ran this element's previous text, if the host has replaced the text. It must not be shown. */
   #staleJob: Job | undefined;
+  /** Whether the job was running at the previous render. */
   #wasRunning = false;
   #cancelPrefetch: (() => void) | undefined;
   readonly #blockChanges = new MutationObserver(() => this.#attachEdit());
-  readonly #engine = new EngineStatus(this);
+  readonly #engineStatus = new EngineStatus(this);
   readonly #buttons = new ChangingButtons(this, ".buttons button");
 
   static override styles: CSSResultGroup = [shared, terminalStyles, outputBoxStyles, blockStyles];
 
+  // ---- what a subclass provides ----
+
+  /** Runs the block. */
   protected abstract start(): Promise<void>;
 
+  /** Draws the buttons that start and stop the block. */
   protected abstract buttons(): TemplateResult;
 
   /** What is drawn below the buttons and the picture, such as the output. */
@@ -89,25 +110,28 @@ export abstract class BlockControls extends LitElement {
     return undefined;
   }
 
-  /** Loads and prepares what the block's first Run needs. */
+  // ---- preparing the first Run ----
+
+  /** Loads and prepares what the block's first Run needs. It is called when the block comes into view. */
   protected async preload(): Promise<void> {
-    const experiment = import("./block-lab.js").then(({ fetchExperimentOf }) => fetchExperimentOf(this.locate()[1]));
-    const [runner] = await Promise.all([BlockControls.#loadRunner(), loadCodecs(), experiment]);
+    const experiment = import("./block-lab.js").then(({ fetchExperimentOf }) => fetchExperimentOf(this.locate().block));
+    const [loadedRunner] = await Promise.all([BlockControls.#loadRunner(), loadCodecs(), experiment]);
 
     // The other blocks are examined too, so that skipped ones are marked before the reader comes to them.
-    const [chapter, block] = this.locate();
-    for (const controls of [this, ...connected]) await controls.#findSkipReason(chapter);
+    const { chapter, block } = this.locate();
+    for (const controls of [this, ...allControls]) await controls.#findSkipReason(chapter);
 
-    const isAnyStarting = [...connected].some(({ starting }) => starting);
-    if (!this.skipReason && !isAnyStarting) await runner.prepare(chapter, block, languageOf(this));
+    const isAnyStarting = [...allControls].some(({ starting }) => starting);
+    if (!this.skipReason && !isAnyStarting) await loadedRunner.prepare(chapter, block, languageOf(this));
   }
 
   static async #loadRunner(): Promise<PageRunner> {
     const { PageRunner } = await loadChunk(import("./page-runner.js"));
-    runner ??= new PageRunner((cluster) => connected.forEach((controls) => controls.#redrawIfAffected(cluster)));
+    runner ??= new PageRunner((cluster) => allControls.forEach((controls) => controls.#redrawIfAffected(cluster)));
     return runner;
   }
 
+  /** Asks the plan why the block cannot run, and stores the answer. Only an optional block can be skipped. */
   async #findSkipReason(chapter: Chapter): Promise<void> {
     const edit = this.#edit;
     const block = chapter.blocks.find((block) => preOf(block) === edit?.block.pre);
@@ -127,27 +151,29 @@ export abstract class BlockControls extends LitElement {
     if (this.#edit?.isOpen) return false;
 
     this.#wasTried = true;
-    if (!this.#isSkipReasonKnown) await this.waitFor(this.#findSkipReason(this.locate()[0]));
+    if (!this.#isSkipReasonKnown) await this.waitFor(this.#findSkipReason(this.locate().chapter));
     return this.skipReason !== undefined;
   }
 
+  // ---- attaching to the host's block ----
+
   override connectedCallback(): void {
     super.connectedCallback();
-    connected.add(this);
+    allControls.add(this);
     this.#cancelPrefetch = prefetchInView(this, () => this.preload());
     this.requestUpdate();
   }
 
   override disconnectedCallback(): void {
     super.disconnectedCallback();
-    connected.delete(this);
+    allControls.delete(this);
     this.#cancelPrefetch?.();
     this.#blockChanges.disconnect();
 
     if (this.isRunning) void this.attempt(() => this.run?.job.interrupt({ reason: "reader" }));
     if (runner?.stage.isOf(this)) void runner.stage.remove();
     this.#edit = undefined;
-    this.#hide(undefined);
+    this.#setHiddenFrame(undefined);
   }
 
   protected override willUpdate(): void {
@@ -175,6 +201,8 @@ export abstract class BlockControls extends LitElement {
     this.requestUpdate();
   }
 
+  // ---- state, also for subclasses ----
+
   protected get text(): ProseMessages {
     return proseMessages[languageOf(this)];
   }
@@ -188,6 +216,7 @@ export abstract class BlockControls extends LitElement {
     return this.#edit?.isChanged ?? false;
   }
 
+  /** The block's latest run, with its job and its cluster. Undefined before the first Run. */
   protected get run(): ShownRun | undefined {
     const run = this.#edit && runner?.runOf(this.#edit.block.pre);
     return run?.job === this.#staleJob ? undefined : run;
@@ -203,12 +232,14 @@ export abstract class BlockControls extends LitElement {
   }
 
   /** The page as it is now, and this block in it. */
-  protected locate(): [Chapter, Block] {
+  protected locate(): LocatedBlock {
     const chapter = pageChapter(this.command.getRootNode() as ParentNode);
     const block = chapter.blocks.find((block) => preOf(block) === this.#edit?.block.pre);
     if (!block) throw new Error(this.text.noBlock);
-    return [chapter, block];
+    return { chapter, block };
   }
+
+  // ---- rendering ----
 
   override render(): TemplateResult {
     const { text, run } = this;
@@ -217,16 +248,20 @@ export abstract class BlockControls extends LitElement {
     if (this.skipReason && !isEditing)
       return skippedView(this.skipReason, html`${editButton} ${this.#editStatus()}`, this.#wasTried, languageOf(this));
 
+    // While a listing is stepped, only the subclass's buttons are shown.
     const stepped = this.stepped();
+    const canEdit = !isEditing && !stepped;
+    const canReset = (isEditing || run) && !stepped;
     const verdict = this.#currentVerdict();
     const failure = this.failure || run?.job.obstacle?.[languageOf(this)];
+
     return html`<div class="scene">
       ${stepped ?? this.#editor()}
       <div class="result" data-status=${this.#status(verdict)}>
         <div class="buttons" lang=${languageOf(this)}>
-          ${this.buttons()} ${isEditing || stepped ? nothing : editButton}
-          ${(isEditing || run) && !stepped ? this.button(text.reset, this.#resetPage, "link") : nothing}
-          ${stepped ? nothing : this.#editStatus()} ${this.#engine.render(languageOf(this), () => undefined)}
+          ${this.buttons()} ${canEdit ? editButton : nothing}
+          ${canReset ? this.button(text.reset, this.#resetPage, "link") : nothing}
+          ${stepped ? nothing : this.#editStatus()} ${this.#engineStatus.render(languageOf(this), () => undefined)}
           ${stepped ? nothing : this.#forRealButton()}
         </div>
         ${this.realRun ? html`<step-real-steps .run=${this.realRun} .language=${languageOf(this)} @keydown=${stopPropagation}></step-real-steps>` : nothing}
@@ -257,29 +292,33 @@ export abstract class BlockControls extends LitElement {
     const { run } = this;
     const args = this.check?.sources[0]?.arguments ?? [];
     const lastRun = { knobs: run && this.#knobs, args, topics: run?.paced.java.topics ?? [] };
-    return realRunOf(...this.locate(), lastRun, languageOf(this));
+    const { chapter, block } = this.locate();
+    return realRunOf(chapter, block, lastRun, languageOf(this));
   }
 
   /** Closes "Run for real" in all blocks after an edit, because their steps may include the edited block's old text. */
   #closeRealRuns(): void {
-    for (const controls of connected) controls.realRun = undefined;
+    for (const controls of allControls) controls.realRun = undefined;
   }
 
+  /** The verdict on the last compilation or run. Undefined if there has been neither. */
   #currentVerdict(): Verdict | undefined {
     const { check, run, isRunning } = this;
     const language = languageOf(this);
     const judge = (block: Runnable, outcome: Outcome): Verdict => {
-      // A block's marks are the author's expectations. They apply only to the unedited text, once its run has ended.
-      const ignoresMarks = isRunning || textOf(block) !== block.text;
-      return verdictOf(ignoresMarks ? { language: block.language } : block, outcome, language);
+      // The author may mark a block with expectations, such as its output. They apply only to the unedited text, and
+      // only once its run has ended. A block that has nothing but a language has no expectations.
+      const ignoresExpectations = isRunning || textOf(block) !== block.text;
+      return verdictOf(ignoresExpectations ? { language: block.language } : block, outcome, language);
     };
 
-    if (check && !check.canRun) return this.#verdict.of([check, language], () => judge(this.locate()[1], { check }));
+    // A listing that cannot run is judged by its compilation alone.
+    if (check && !check.canRun) return this.#verdict.of([check, language], () => judge(this.locate().block, { check }));
     if (!run) return undefined;
 
     const { job } = run;
-    const current = (): Verdict => judge(job.block, job.outcome);
-    return isRunning ? current() : this.#verdict.of([job, job.progressUs, language], current);
+    const judgeJob = (): Verdict => judge(job.block, job.outcome);
+    return isRunning ? judgeJob() : this.#verdict.of([job, job.progressUs, language], judgeJob);
   }
 
   #status(verdict: Verdict | undefined): unknown {
@@ -291,6 +330,7 @@ export abstract class BlockControls extends LitElement {
 
   /** If the result is unexpected, a remark that the cause may be the order in which the reader has run things. */
   #orderRemark(run: ShownRun, { problems, hasOtherOutput, caveats }: Verdict): string | undefined {
+    // If the console refuses the author's own text, the block fails in any order.
     const failsAnyway = isRefused(run.plan) && textOf(run.job.block) === run.job.block.text;
     const isUnexpected = problems.length > 0 || hasOtherOutput || caveats.includes("noData");
     if (failsAnyway || !isUnexpected) return undefined;
@@ -307,14 +347,15 @@ export abstract class BlockControls extends LitElement {
 
   protected override updated(): void {
     const isReplaced = this.renderRoot.querySelector("step-java, step-block-editor") !== null;
-    this.#hide(isReplaced ? (this.#edit?.block.frame as HTMLElement | undefined) : undefined);
+    this.#setHiddenFrame(isReplaced ? (this.#edit?.block.frame as HTMLElement | undefined) : undefined);
 
     const hasJustEnded = this.#wasRunning && !this.isRunning;
     this.#wasRunning = this.isRunning;
     if (hasJustEnded && runner?.stage.isOf(this) && !this.stepped()) this.#revealResult();
   }
 
-  #hide(frame: HTMLElement | undefined): void {
+  /** Hides `frame`, and shows the frame that was hidden before. */
+  #setHiddenFrame(frame: HTMLElement | undefined): void {
     if (frame === this.#hiddenFrame) return;
     for (const name of Object.keys(HIDDEN)) this.#hiddenFrame?.style.removeProperty(name);
     for (const [name, value] of Object.entries(HIDDEN)) frame?.style.setProperty(name, value, "important");
@@ -343,8 +384,9 @@ export abstract class BlockControls extends LitElement {
 
   readonly #editorListener = {
     run: (): void => {
-      // Only a lab's scenario can be started again while it runs.
-      if (!this.isRunning || this.command.as) void this.attempt(() => this.start());
+      // Only a scenario block can be started again while it runs.
+      const isScenarioBlock = Boolean(this.command.as);
+      if (!this.isRunning || isScenarioBlock) void this.attempt(() => this.start());
     },
     changed: (text: string): void => {
       if (this.#edit) this.#edit.text = text;
@@ -360,6 +402,9 @@ export abstract class BlockControls extends LitElement {
     ${edit?.isChanged ? html`<span>${edit.isSaved ? text.edited : text.editNotSaved}</span>` : nothing}`;
   }
 
+  // ---- the reader's actions ----
+
+  /** Draws a button whose click carries out `act` through `attempt`. `style` is its CSS class. */
   protected readonly button = (label: unknown, act: () => unknown, style = ""): TemplateResult =>
     html`<button class=${style} aria-disabled=${this.starting} @click=${this.#buttons.onClick(() => this.attempt(act))}>
       ${label}
@@ -388,30 +433,37 @@ export abstract class BlockControls extends LitElement {
    * Waits for something that needs the engine. Meanwhile the buttons do nothing, and the engine's download is shown.
    */
   protected waitFor<Result>(loading: Promise<Result>): Promise<Result> {
-    return this.#withButtonsDisabled(this.#engine.during(loading));
+    return this.#withButtonsDisabled(this.#engineStatus.during(loading));
   }
 
   /** Starts the block, or `commands` in its place. This does not start the clock; the caller does that. */
   protected async startJob(choices: Choices, commands?: string): Promise<ShownRun> {
-    const [chapter, block] = this.locate();
+    const { chapter, block } = this.locate();
     if (commands !== undefined) block.edited = commands;
     this.realRun = undefined;
+    // The chosen knobs belong to the block's previous run. After a Reset, that run is gone.
     if (!this.run) this.#knobs = undefined;
-
-    const padding = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop) || 0;
-    this.style.setProperty("--header", `${HEADER_PX - padding}px`);
+    this.#leaveRoomForHeader();
 
     // The engine's download takes longest, so it starts first. The runner reports a failure.
     loadEngine().catch(() => undefined);
-    const start = async (): Promise<ShownRun> => {
-      const runner = await BlockControls.#loadRunner();
-      const run = await runner.start(chapter, block, languageOf(this), { ...choices, knobs: this.#knobs });
-      await this.#showStage();
-      return run;
-    };
-    const run = await this.waitFor(start());
+    const run = await this.waitFor(this.#startAndShowStage({ chapter, block }, choices));
+
     // The block may have ended already, so that `updated` never sees it running.
     if (!choices.isStepped) void this.updateComplete.then(() => this.#revealResult());
+    return run;
+  }
+
+  /** Sets the scroll margin that keeps a result below the host's header. */
+  #leaveRoomForHeader(): void {
+    const hostPaddingPx = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop) || 0;
+    this.style.setProperty("--header", `${HEADER_PX - hostPaddingPx}px`);
+  }
+
+  async #startAndShowStage({ chapter, block }: LocatedBlock, choices: Choices): Promise<ShownRun> {
+    const loadedRunner = await BlockControls.#loadRunner();
+    const run = await loadedRunner.start(chapter, block, languageOf(this), { ...choices, knobs: this.#knobs });
+    await this.#showStage();
     return run;
   }
 
@@ -422,6 +474,7 @@ export abstract class BlockControls extends LitElement {
       return;
     }
 
+    // A shell block that has ended stays as it is. A listing shows its process at the cluster's current position.
     const mayChange = this.isRunning || this.#wasRunning || this.run?.job.block.language === "java";
     if (this.run?.cluster === cluster && mayChange) this.requestUpdate();
   }
@@ -431,7 +484,7 @@ export abstract class BlockControls extends LitElement {
       this.#knobs = knobs;
       void this.attempt(() => this.start());
     };
-    if (this.run) await runner?.stage.show(this, this.locate()[1], this.run, rerun);
+    if (this.run) await runner?.stage.show(this, this.locate().block, this.run, rerun);
 
     const { stage } = this;
     if (!stage) return;
@@ -443,8 +496,12 @@ export abstract class BlockControls extends LitElement {
     resizes.observe(stage);
   }
 
+  /** Starts the cluster over, runs the blocks before this one in the page's order, and then runs this block. */
   readonly #runEarlier = async (): Promise<void> => {
-    if (runner) await this.waitFor(runner.runEarlier(...this.locate(), languageOf(this)));
+    if (runner) {
+      const { chapter, block } = this.locate();
+      await this.waitFor(runner.runEarlier(chapter, block, languageOf(this)));
+    }
     await this.start();
   };
 
@@ -455,6 +512,7 @@ export abstract class BlockControls extends LitElement {
     this.isEditorLoaded = true;
   }
 
+  /** Opens and focuses the editor. With `replacement`, the editor gets that text instead of the current one. */
   protected async edit(replacement?: string): Promise<void> {
     const edit = this.#edit;
     if (!edit) throw new Error(this.text.noBlock);
@@ -472,7 +530,7 @@ export abstract class BlockControls extends LitElement {
   /** The blocks depend on each other's results, so all of them start over, with their clusters. */
   readonly #resetPage = async (): Promise<void> => {
     await runner?.startOver();
-    for (const controls of connected) controls.reset();
+    for (const controls of allControls) controls.reset();
   };
 
   protected reset(): void {

@@ -1,5 +1,8 @@
-// Below a Java listing: its buttons, its errors, and the output of its program.
-// While it is stepped, a copy of the listing with the current line takes the place of the page's.
+// The controls below a Java listing: its buttons, its compile errors, and the output of its program.
+//
+// While the reader steps through the program, it is "stepped": a copy of the listing that shows the current line takes
+// the place of the page's own. A "job" is one run of the listing. A listing with the attribute `as` runs as a client of
+// a lab's experiment, which is then called its "scenario".
 
 import { css, html, nothing, type TemplateResult } from "lit";
 import { state } from "lit/decorators.js";
@@ -12,7 +15,7 @@ import { loadJava, type CompileError, type JavaCheck, type JavaProcess, type Sou
 import { positionText } from "../messages/java-position.js";
 import { javaMessages } from "../messages/java.js";
 import { PUNCTUATION, languageOf } from "../messages/language.js";
-import { startButtons, type JavaPrograms } from "../playground/java-programs.js";
+import { startButtons, type JavaPrograms, type StartMode } from "../playground/java-programs.js";
 import { hasFiles, isAlive } from "../run/processes.js";
 import { preparationStyles, preparationView } from "../views/java/preparation.js";
 import "../views/java/process-view.js";
@@ -25,6 +28,7 @@ export class JavaControls extends BlockControls {
   /** The complete files for a JVM, while they are shown. */
   @state() private files: Source[] | undefined;
   #wasStepped = false;
+  /** The program's command-line arguments. The preparation view edits this array in place. */
   readonly #args: string[] = [];
 
   static override styles = [
@@ -64,6 +68,7 @@ export class JavaControls extends BlockControls {
     return job && "check" in job ? (job as ProgramJob) : undefined;
   }
 
+  /** The name of the listing's program on its cluster. It is empty before the first Run. */
   get #name(): string {
     return this.#job?.name ?? "";
   }
@@ -84,19 +89,22 @@ export class JavaControls extends BlockControls {
   /** Compiles the listing. Resolves to undefined if it is skipped or has errors. */
   async #compile(): Promise<JavaCheck | undefined> {
     if (await this.isSkipped()) return undefined;
-    this.check = compileBlock(await this.waitFor(loadJava()), ...this.locate(), this.#args);
+    const compiler = await this.waitFor(loadJava());
+    const { chapter, block } = this.locate();
+    this.check = compileBlock(compiler, chapter, block, this.#args);
     return this.check.errors.length > 0 ? undefined : this.check;
   }
 
-  protected override async start(startsStepped = false): Promise<void> {
+  protected override async start(mode: StartMode = "run"): Promise<void> {
     this.files = undefined;
     const check = await this.#compile();
-    if (check?.canRun) await this.#run(check.sources, startsStepped);
+    if (check?.canRun) await this.#run(check.sources, mode);
   }
 
-  async #run(sources: Source[], startsStepped = false): Promise<void> {
+  async #run(sources: Source[], mode: StartMode = "run"): Promise<void> {
     if (!this.check) return;
 
+    const startsStepped = mode === "step";
     const hasSameSources = hasFiles(this.#programs?.process(this.#name), sources);
     const { cluster, paced } = await this.startJob({
       check: { ...this.check, sources },
@@ -106,8 +114,8 @@ export class JavaControls extends BlockControls {
 
     // Breakpoints stay only while the same text is stepped again.
     if (!startsStepped || !hasSameSources) cluster.run.breakpoints.delete(this.#name);
-    // While another program is paused at a line, a plain Run must not resume time.
-    if (startsStepped || !paced.java.isHeld) await paced.java.begin(this.#name, startsStepped);
+    // `isHeld` means that another program is paused at a line. A plain Run must then not resume time.
+    if (startsStepped || !paced.java.isHeld) await paced.java.proceed(this.#name, mode);
   }
 
   protected override updated(): void {
@@ -148,15 +156,15 @@ export class JavaControls extends BlockControls {
 
   protected override buttons(): TemplateResult {
     const language = languageOf(this);
-    const start = (startsStepped: boolean) => this.start(startsStepped);
-    const hasEditor = false;
+    const start = (mode: StartMode) => this.start(mode);
     const runButtons =
-      this.#programs?.buttons(this.#name, start, this.button, language, hasEditor) ??
+      this.#programs?.buttons(this.#name, start, this.button, language, { hasEditor: false }) ??
       startButtons(start, this.button, language);
     return html`${runButtons}
     ${this.#isStepped ? nothing : this.button(javaMessages[language].completeFile, () => this.#toggleFiles(), "link")}`;
   }
 
+  /** Draws the compile errors, what the compiler has added, the complete files if they are open, and the output. */
   protected override below(): TemplateResult {
     const language = languageOf(this);
     const { check, files } = this;

@@ -35,7 +35,9 @@ export class PacedCluster implements Watcher {
     this.cluster = cluster;
     this.offers = offers;
     this.#draw = draw;
-    this.java = new JavaPrograms(cluster.run, () => cluster.run.redraw(), cluster.kind === "scenario");
+    this.java = new JavaPrograms(cluster.run, () => cluster.run.redraw(), {
+      rerunsDeclared: cluster.kind === "scenario",
+    });
     cluster.run.watchers.add(this);
   }
 

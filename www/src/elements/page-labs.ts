@@ -104,7 +104,7 @@ export class PageLabs implements Host<StepLab> {
     if (!lab || isUnseen(lab)) return (await this.#takeSpare(keyOf(lab, brokers))) ?? openUnseen(lab, brokers);
 
     const source = sourceOf(lab, labMessages[languageOf(lab)]);
-    const shown = await lab.loadShown();
+    const shown = await lab.playgroundOrLessonRun();
     // A lab gives its <step-playground> element if it shows one, and otherwise its lesson's run.
     if (shown instanceof HTMLElement) return { kind: "shown", run: await shown.whenOpen() };
 

@@ -1,5 +1,12 @@
-// Runs a page's code blocks. It wraps the runner in chapter/runner.ts with what only a page needs: pacing, the
-// picture, rehearsals, and reacting when a lesson moves to another step. This module loads with the engine.
+// Runs a page's code blocks. It wraps the runner in chapter/runner.ts with what only a page needs:
+//
+// - Pacing, which decides how fast a cluster's time passes (paced-cluster.ts).
+// - The "stage", which is the picture of the cluster that ran last (stage-placement.ts).
+// - "Rehearsals", which run a block on a throwaway cluster so that its first Run is faster (rehearsal.ts).
+// - Reacting when a lesson moves. A lesson's blocks run on a copy of its cluster at the current step, so the copy is
+//   discarded when the reader goes to another step.
+//
+// A cluster's "owner" is its lab, or else the section of the page that has its blocks. This module loads with the engine.
 
 import { textOf, type Block, type Chapter, type Tag } from "../chapter/blocks.js";
 import type { ChapterCluster } from "../chapter/cluster.js";
@@ -37,6 +44,7 @@ export class PageRunner {
   /** How often each lab's lesson has moved. */
   readonly #moves = new WeakMap<Tag, number>();
   readonly #draw: (cluster?: ChapterCluster) => void;
+  /** The page's path when the last block ran. */
   #path = location.pathname;
   /** The queue of rehearsals (see rehearsal.ts), which run one at a time. A click on Run cancels them. */
   readonly #rehearsals = { last: Promise.resolve(), cancel: new AbortController() };
@@ -46,11 +54,13 @@ export class PageRunner {
     this.#draw = draw;
   }
 
+  /** The latest run of the block whose element is `pre`. */
   runOf(pre: Tag): ShownRun | undefined {
     const run = this.#runner.runOf(pre);
     return run && { ...run, paced: this.#pace(run.cluster) };
   }
 
+  /** Returns the cluster's pacing, and creates it on first use. */
   #pace(cluster: ChapterCluster): PacedCluster {
     const offers = this.#labs.offers.get(cluster.run.session);
     const paced = this.#paced.get(cluster) ?? new PacedCluster(cluster, offers, () => this.#draw(cluster));
@@ -61,15 +71,22 @@ export class PageRunner {
   /** Makes a block's first Run faster, by starting its cluster and rehearsing it. It does nothing while one runs. */
   prepare(chapter: Chapter, block: Block, language: Language): Promise<void> {
     const { last, cancel } = this.#rehearsals;
-    const prepare = async (): Promise<void> => {
+    const prepareInTurn = async (): Promise<void> => {
       const { brokers } = await planOf(this.#labs, chapter, block).of(block);
       const { clusters } = this.#runner;
+      const [pre] = block.tags;
 
-      if (cancel.signal.aborted || this.runOf(block.tags[0]) || clusters.some(({ run }) => run.playing)) return;
-      if (clusters.length === 0 && !block.client) await this.#labs.openAhead(this.#labs.labOf(block), brokers);
+      const isNoLongerUseful = cancel.signal.aborted || this.runOf(pre) !== undefined;
+      if (isNoLongerUseful || clusters.some(({ run }) => run.playing)) return;
+
+      // A listing that is a client of a lab opens that lab's scenario, and would not use a cluster that is started now.
+      const usesSpareCluster = clusters.length === 0 && !block.client;
+      if (usesSpareCluster) await this.#labs.openAhead(this.#labs.labOf(block), brokers);
       await rehearse(chapter, block, language, cancel.signal);
     };
-    this.#rehearsals.last = last.then(prepare).catch(() => undefined);
+
+    // An error is ignored here, because the reader's Run will show it.
+    this.#rehearsals.last = last.then(prepareInTurn).catch(() => undefined);
     return this.#rehearsals.last;
   }
 
@@ -118,8 +135,10 @@ export class PageRunner {
     // Reports the first block that has failed. A block that is still running, or that is a lab's client, is left out.
     for (const result of results.filter(({ block, job }) => !block.client && !job?.isRunning)) {
       // A command that the console refuses is no failure, because the plan prepares its effects for the later blocks.
-      const plan = runner.runOf(result.block.tags[0])?.plan;
-      if (plan && isRefused(plan) && result.block.edited === undefined) continue;
+      const [pre] = result.block.tags;
+      const plan = runner.runOf(pre)?.plan;
+      const isRefusedAsWritten = plan && isRefused(plan) && result.block.edited === undefined;
+      if (isRefusedAsWritten) continue;
 
       const { problems } = verdictOf(result.block, outcomeOf(result), language);
       if (problems.length === 0) continue;
@@ -130,18 +149,20 @@ export class PageRunner {
     }
   }
 
-  /** Discards clusters, and restarts those that a playground shows. `isMeant` selects them by their lab or section. */
-  async startOver(isMeant: (owner: Tag | undefined) => boolean = () => true): Promise<void> {
-    const onScreen = new Set<StepLab>();
+  /** Discards clusters, and restarts those that a playground shows. `isSelected` chooses them by their owner. */
+  async startOver(isSelected: (owner: Tag | undefined) => boolean = () => true): Promise<void> {
+    // The runner tells a cluster's owner only to this callback, so the callback also collects the playgrounds.
+    const labsWithPlayground = new Set<StepLab>();
     this.#runner.discard(({ kind, run }, owner) => {
-      if (!isMeant(owner)) return false;
-      if (kind === "shown" && !run.isClosed && owner instanceof StepLab) onScreen.add(owner);
+      if (!isSelected(owner)) return false;
+      if (kind === "shown" && !run.isClosed && owner instanceof StepLab) labsWithPlayground.add(owner);
       return true;
     });
 
-    for (const lab of onScreen) {
-      const shown = await lab.loadShown();
-      if (shown instanceof HTMLElement) await shown.startOver();
+    for (const lab of labsWithPlayground) {
+      // A lab gives its <step-playground> element if it still shows one, and otherwise its lesson's run.
+      const content = await lab.playgroundOrLessonRun();
+      if (content instanceof HTMLElement) await content.startOver();
     }
     this.#draw();
   }

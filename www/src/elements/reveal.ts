@@ -9,7 +9,7 @@ import type { StepLab } from "./step-lab.js";
 
 /** The space that is left between the page's header and the lab. */
 const GAP_PX = 8;
-/** Scrolling has ended after this many frames without movement. A smooth scroll can take that long to begin. */
+/** Scrolling has ended after this many animation frames without movement. A smooth scroll may begin that late. */
 const STILL_FRAMES = 4;
 /** Ends the wait on a page that never comes to rest. */
 const FRAMES_MAX = 120;
@@ -46,7 +46,7 @@ function isLinked(lab: StepLab): boolean {
 export async function reveal(lab: Element, behavior: ScrollBehavior): Promise<void> {
   const { top, bottom } = lab.getBoundingClientRect();
   latest = lab;
-  // In a frame, `scrollIntoView` would also scroll the parent page.
+  // A lab that is in view already is left alone, because inside an iframe `scrollIntoView` also scrolls the parent page.
   if (top < 0 || bottom > innerHeight + 1) lab.scrollIntoView({ block: "nearest", behavior });
 
   // Some headers appear only once the page has scrolled.

@@ -1,4 +1,5 @@
-// Below a block of shell commands: Run, and their output.
+// The controls below a block of shell commands: Run or Stop, the commands' output, and a field for a producer's input.
+// A "job" is one run of the block. A "correction" is a command that the console suggests in place of one that failed.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 
@@ -102,6 +103,7 @@ export class ShellControls extends BlockControls {
     </form>`;
   }
 
+  /** Runs a command that the output offers. If that command has a correction, the correction runs instead. */
   readonly #runOffer = (line: string): void =>
     void this.attempt(() => this.start(this.#job?.corrections.get(line) ?? line));
 

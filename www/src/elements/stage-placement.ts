@@ -62,7 +62,9 @@ export class StagePlacement {
 
     const watching = new AbortController();
     this.#shown = { controls, holder, watching };
-    if (lab) void reveal(lab, "instant").then(() => followReading(controls, preOf(block), lab, stage, watching.signal));
+    if (lab) {
+      void reveal(lab, "instant").then(() => followReading(controls, preOf(block), lab, stage, watching.signal));
+    }
   }
 
   async remove(): Promise<void> {

@@ -1,5 +1,15 @@
-// <step-stage>: the picture of the cluster on which a code block runs, with the menus of its cards, its timeline,
-// Sequence and Files. A page has one at a time: below the block, or over the lab beside it.
+// <step-stage>: the picture of the cluster on which a page's code block runs, with the menus of its cards, a time
+// slider, and the tabs Sequence and Files. A page has one stage at a time (see stage-placement.ts).
+//
+// The base class, `Viewer`, draws the run and carries out commands. This class limits the picture to the block's own
+// topics and clients, and makes it as tall as its cards need. It uses these terms:
+//
+// - The "job" is the current run of the block. It is either a Java program or a list of shell commands.
+// - A "scenario" block is a listing that runs as a client of a lab's experiment. It shows that experiment's knobs.
+// - The "present" is the latest instant of the cluster. The reader can rewind the picture to an earlier one.
+//
+// The styles depend on three attributes: `covers` (the stage lies over the lab beside the block), `stepped` (the
+// reader steps through the program), and `acted` (the reader has applied an action in the picture).
 
 import { css, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -40,15 +50,19 @@ const RECORDS_FOR_TOPICS = 8;
 const SLIDER_STEPS = 200;
 const VIEWS = ["cluster", "sequence", "files"] as const;
 
+type View = (typeof VIEWS)[number];
+
 export interface StageListener {
   close(): void;
   /** Runs a lab's scenario again with other knobs. Undefined for any other block. */
   rerun: ((knobs: Knobs) => void) | undefined;
 }
 
+/** Whether a client was created by a Java program. Such a client is named `PROGRAM` or `PROGRAM/…`. */
 const belongsTo = ({ name }: ClientView, program: string): boolean =>
   name === program || name.startsWith(`${program}/`);
 
+/** The topics that a client has assigned, or of which its card lists a record. */
 function topicsOf(client: ClientView): string[] {
   const items = LIST_NAMES.flatMap((name) => client[name]?.items ?? []);
   const partitions = items.filter((item) => "record" in item).flatMap(({ record }) => record.partition ?? []);
@@ -57,20 +71,23 @@ function topicsOf(client: ClientView): string[] {
 
 @customElement("step-stage")
 export class Stage extends Viewer<LiveRun> {
+  /** The block's cluster, with its Java programs and the control of its speed. */
   @property({ attribute: false }) paced!: PacedCluster;
   @property({ attribute: false }) listener!: StageListener;
   @property({ attribute: false }) job!: Job;
-  @state() private view: (typeof VIEWS)[number] = "cluster";
+  @state() private view: View = "cluster";
   /** The programs of other blocks that had ended when this one started. */
   #endedPrograms: string[] = [];
   protected override readonly ownsRun = false;
-  readonly #part = new Memo<ShownPart>();
+  readonly #cachedPart = new Memo<ShownPart>();
   /** After an action in the picture, time keeps running until this instant, even if the block has ended. */
   #runsUntilUs = -1;
+  /** Keeps time running until `#runsUntilUs`, redraws after each move, and closes the stage when its run is closed. */
   readonly #watcher: Watcher = {
     isRunning: () => (this.run?.state.position.us ?? 0) < this.#runsUntilUs,
     changed: () => {
-      if (this.run) this.moved(true);
+      const isContinuous = true;
+      if (this.run) this.moved(isContinuous);
       else this.listener.close();
     },
   };
@@ -148,6 +165,10 @@ export class Stage extends Viewer<LiveRun> {
     return this.job instanceof ProgramJob ? this.job.name : "";
   }
 
+  get #isScenario(): boolean {
+    return this.listener.rerun !== undefined;
+  }
+
   /** A program that is being stepped stays at its line. */
   protected override get playsAfterAction(): boolean {
     return !this.paced.java.isHeld;
@@ -156,6 +177,7 @@ export class Stage extends Viewer<LiveRun> {
   override connectedCallback(): void {
     super.connectedCallback();
     const journal = this.run?.journal ?? [];
+    // The errors of earlier blocks are not shown again.
     this.reportedErrors = journal.filter(({ error }) => error).length;
 
     const programs = journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : []));
@@ -169,43 +191,48 @@ export class Stage extends Viewer<LiveRun> {
   }
 
   protected override async handle(command: Command | PlaygroundCommand, run: LiveRun): Promise<void> {
+    // A knob is not applied to this run. The block starts its scenario again, with the new value.
     if (command.do === "apply" && command.action.kind === "knob")
       return this.listener.rerun?.({ ...knobsOf(run.state.lesson), [command.action.name]: command.action.value });
 
     const { cluster, java } = this.paced;
-    const isMove = command.do === "seek" || command.do === "seek-event";
-    if (isMove) cluster.rememberPresent();
+    const isSeek = command.do === "seek" || command.do === "seek-event";
+    if (isSeek) cluster.rememberPresent();
     if (command.do === "apply") {
-      // An action in the past would discard the block's later commands.
-      if (!this.#program) await cluster.returnToPresent();
+      // An action in the past would discard the later commands of a shell block.
+      const isShellBlock = this.#program === "";
+      if (isShellBlock) await cluster.returnToPresent();
       this.#runsUntilUs = run.state.position.us + AFTER_ACTION_US;
-      // The caption says what the action has caused.
+      // This attribute reveals the caption, which says what the action has caused.
       this.toggleAttribute("acted", true);
     }
 
     await super.handle(command, run);
-    if (isMove && !cluster.isRewound && !java.isHeld) java.resume();
+
+    // A seek pauses the run. Time resumes once the reader is back at the present, unless a program is being stepped.
+    const isBackAtPresent = isSeek && !cluster.isRewound;
+    if (isBackAtPresent && !java.isHeld) java.resume();
     run.redraw();
   }
 
-  async #showView(view: (typeof VIEWS)[number]): Promise<void> {
+  async #showView(view: View): Promise<void> {
     if (view !== "cluster") await PANEL_MODULES[view]?.();
     this.view = view;
     this.style.removeProperty("--_needed");
 
-    // A measurement may ask for another render.
+    // After a render, the stage measures itself and may render again. `updateComplete` is false in that case.
     let isSettled = false;
     while (!isSettled) isSettled = await this.updateComplete;
     if (!this.hasAttribute("covers")) this.scrollIntoView({ block: "nearest" });
   }
 
   protected override shownPart(run: LiveRun): ShownPart {
-    return this.#part.of([run.state, this.#endedPrograms], () => this.#selectPart(run));
+    return this.#cachedPart.of([run.state, this.#endedPrograms], () => this.#selectPart(run));
   }
 
   /** The words of the block that may name topics and groups. A scenario gets none, so that all of it is drawn. */
   #blockWords(): string[] {
-    if (this.listener.rerun) return [];
+    if (this.#isScenario) return [];
 
     // A listing's set-up or another class may name a topic too.
     const { job } = this;
@@ -221,26 +248,32 @@ export class Stage extends Viewer<LiveRun> {
    */
   #selectPart({ controls, session }: LiveRun): ShownPart {
     const words = this.#blockWords();
-    const topics = controls.topics.map(({ name }) => name).filter((name) => words.includes(name));
-    const scope = { topics, groups: words, toolsSinceUs: this.job.beginUs };
-    const omitsTopics = topics.length > 0 && topics.length < controls.topics.length;
-    if (this.#endedPrograms.length === 0 && !omitsTopics) return scope;
+    const namedTopics = controls.topics.map(({ name }) => name).filter((name) => words.includes(name));
+    // Any word of the block may be a group's id. A console tool that has ended is drawn only if it began in this job.
+    const filter = { topics: namedTopics, groups: words, toolsSinceUs: this.job.beginUs };
+    const omitsTopics = namedTopics.length > 0 && namedTopics.length < controls.topics.length;
+    const mayOmitClients = omitsTopics || this.#endedPrograms.length > 0;
+    if (!mayOmitClients) return filter;
 
     const usesOnlyOtherTopics = (client: ClientView): boolean => {
-      const isNamed = belongsTo(client, this.#program) || words.includes(client.group ?? "");
-      if (!omitsTopics || isNamed) return false;
+      const isOfThisBlock = belongsTo(client, this.#program) || words.includes(client.group ?? "");
+      if (!omitsTopics || isOfThisBlock) return false;
 
-      const used = topicsOf(client);
-      return used.length > 0 && !used.some((topic) => topics.includes(topic));
+      const usedTopics = topicsOf(client);
+      return usedTopics.length > 0 && !usedTopics.some((topic) => namedTopics.includes(topic));
     };
     const hasEnded = (client: ClientView): boolean => this.#endedPrograms.some((program) => belongsTo(client, program));
 
-    const { clients } = session.scene({ columns: 1, chips: RECORDS_FOR_TOPICS, ...scope });
+    // This scene is read only for its clients, so its logs get a single column.
+    const { clients } = session.scene({ columns: 1, chips: RECORDS_FOR_TOPICS, ...filter });
     const drawn = clients.filter((client) => !usesOnlyOtherTopics(client) && !hasEnded(client));
-    return drawn.length < clients.length ? { ...scope, cards: drawn.map(({ name }) => name) } : scope;
+    return drawn.length < clients.length ? { ...filter, cards: drawn.map(({ name }) => name) } : filter;
   }
 
-  /** Why the block's program has failed. Its client's card cannot say, since it may have thrown before creating one. */
+  /**
+   * Says why the block's program has failed, in the row below the picture. A client's card cannot say that, because the
+   * program may have thrown before it created a client.
+   */
   #failure(): Parts["reason"] {
     const hasEndedByItself = this.#program && !this.job.isRunning && !this.job.stop;
     if (!hasEndedByItself || this.paced.cluster.isRewound) return undefined;
@@ -258,21 +291,25 @@ export class Stage extends Viewer<LiveRun> {
     return this.run ? this.renderRun(this.run) : nothing;
   }
 
-  /**
-   * The picture grows until no card is cut off, and no label is left out.
-   * It does not shrink with the cards, which would move the output below it.
-   */
   protected override updated(): void {
     this.toggleAttribute("stepped", this.paced.java.isStepped(this.#program));
     super.updated();
 
-    // `--_needed` is the height that the picture asks for. Another view, or a compacted cluster, takes all it can get.
-    const cluster = this.renderRoot.querySelector(".cluster");
-    const isLarge = !cluster || cluster.matches(".compact, .dense");
-    if (isLarge && !this.isUpdatePending) this.style.setProperty("--_needed", "100svh");
+    // `super.updated` measures the picture. The picture has its final size once that asks for no further update.
+    if (!this.isUpdatePending) this.#growToFit();
+  }
 
-    // The picture has its final size once measuring it asks for no further update.
-    if (!cluster || this.isUpdatePending) return;
+  /**
+   * Raises `--_needed`, the height that the stage asks for, until no card is cut off and no label is left out.
+   * The stage does not shrink with its cards, because that would move the output below it.
+   */
+  #growToFit(): void {
+    // Another view than the cluster, or a cluster that had to be compacted, takes all the height that it can get.
+    const cluster = this.renderRoot.querySelector(".cluster");
+    const needsFullHeight = !cluster || cluster.matches(".compact, .dense");
+    if (needsFullHeight) this.style.setProperty("--_needed", "100svh");
+    if (!cluster) return;
+
     const overflowPx = cluster.scrollHeight - cluster.clientHeight;
     if (overflowPx > 0) this.style.setProperty("--_needed", `${this.offsetHeight + overflowPx}px`);
   }
@@ -287,7 +324,7 @@ export class Stage extends Viewer<LiveRun> {
     // The slider needs a range that is not empty.
     const toUs = Math.max(fromUs + 1, presentUs);
 
-    const show = (view: (typeof VIEWS)[number]) => (): void =>
+    const show = (view: View) => (): void =>
       void this.#showView(view).catch((error: unknown) => this.showError(messageOf(error, language)));
     return html`<div class="transport clock">
       ${tabs([...VIEWS], this.view, labMessages[language], show, "picture")}
@@ -300,11 +337,13 @@ export class Stage extends Viewer<LiveRun> {
   #excerpt(scene: Scene): Parts["excerpt"] {
     const { java } = this.paced;
     const name = this.#program;
-    if (application(scene)?.name !== name || java.isStepped(name)) return undefined;
+    const isDrawnWithCode = application(scene)?.name === name;
+    if (!isDrawnWithCode || java.isStepped(name)) return undefined;
 
     const process = java.process(name);
-    const program = process?.files[0]?.text.split("\n");
-    return program && process?.crashLine ? { program, crashLine: process.crashLine - 1 } : undefined;
+    const lines = process?.files[0]?.text.split("\n");
+    // The process counts lines from 1, and the excerpt from 0.
+    return lines && process?.crashLine ? { program: lines, crashLine: process.crashLine - 1 } : undefined;
   }
 
   protected override parts(run: LiveRun, scene: Scene): Parts {
@@ -313,7 +352,8 @@ export class Stage extends Viewer<LiveRun> {
     const { language, listener } = this;
     const { lesson, timeline } = state;
     const text = proseMessages[language];
-    const isScenario = listener.rerun !== undefined;
+    const isScenario = this.#isScenario;
+    // A knob is fixed if it changes a program that a listing has replaced.
     const offered = lesson.knobs.filter(({ name }) => !this.paced.offers?.fixedKnobs.includes(name));
     const hasPanels = false;
 

@@ -1,5 +1,13 @@
-// What a reader has chosen in an open lab, and what each command does. It touches no DOM, so it also runs at build
-// time.
+// What a reader has chosen in an open lesson, and what each command does. It touches no DOM, so it also runs at build
+// time. playback.ts plays the animations, and the run (run.ts or stored-run.ts) moves between positions.
+//
+// - A lesson is normally at one of its steps, and Next and Back move by steps. In "event mode" it is at no step:
+//   `state.step` is undefined, and Next and Back move by events. An experiment without steps is always like that.
+// - A step's animation is a list of shots, of which the last is the step's own scene. The earlier ones are its
+//   "lead-in". A lesson opens "at the start": on the first shot of its first step, which has not been played yet.
+// - A "replay" plays a range of steps: one after Next, or several after a knob has changed.
+// - A "gap" is a cell that stands for several records of a log. The reader can open it to see those records.
+// - A "stored run" has only storyboards, and no session of the engine.
 
 import { Memo } from "../basics/memo.js";
 import type { Scene, Shot, StepKind, StepView, Tab } from "../engine/index.js";
@@ -37,6 +45,7 @@ export class Player {
   /** A stored run is replaced once the engine has caught up with it. */
   run: Run | StoredRun;
   readonly playback: Playback;
+  /** How far Next and Back move in event mode. */
   stepBy: StepKind = "moment";
   /** Whether background traffic is hidden. */
   fold = true;
@@ -53,7 +62,7 @@ export class Player {
   shownProgram: string | undefined;
   /** The topics that are drawn where no step names any. Empty means all. */
   topics: string[] = [];
-  /** Whether the first step waits for the reader to play it. */
+  /** Whether the first step waits at its first shot, until the reader plays it. */
   holdsFirstStep = false;
   #hasExplored = false;
   readonly #sceneFitter = new SceneFitter();
@@ -210,10 +219,13 @@ export class Player {
     }
   }
 
+  /** Stops any playback, and then carries out a command that changes the position or the branch. */
   async #stopAndNavigate(command: Command): Promise<void> {
     // Next and Back count from the step that is shown, not from the end of a replay.
     if (command.do === "move") this.playback.pause();
 
+    // Stopping a replay moves the run to the replay's last step, and the command must wait for that move.
+    // Otherwise nothing is awaited, so the command takes effect before the next render.
     const { shotInterval, isReplaying } = this.playback;
     const stopped = this.playback.stop();
     this.#sceneFitter.closeGap();
@@ -297,6 +309,7 @@ export class Player {
     return undefined;
   }
 
+  /** Switches from event mode to the latest step before the position, or from a step to event mode. */
   #toggleEventMode(wasAtStart: boolean): Promise<boolean> {
     const { step, timeline, position } = this.run.state;
     if (step === undefined) {
@@ -320,17 +333,20 @@ export class Player {
    */
   #replayDifference(previous: StepView[], stepsThrough = false): void {
     const { step, timeline } = this.run.state;
-    if (step === undefined || this.run.replaying || this.isAtStart) return;
+    const hasStepsToReplay = step !== undefined && !this.run.replaying && !this.isAtStart;
+    if (!hasStepsToReplay) return;
+    // Without an animation, a replay would show nothing but its last step, which is the current one.
     if (!stepsThrough && !this.#animatedView()) return;
 
-    const isNew = (index: number): boolean => timeline.steps[index]?.text.en !== previous[index]?.text.en;
+    const hasNewText = (index: number): boolean => timeline.steps[index]?.text.en !== previous[index]?.text.en;
     const differs = ({ us }: StepView, index: number): boolean =>
-      isNew(index) || Math.abs(us - (previous[index]?.us ?? 0)) > SAME_STEP_US;
+      hasNewText(index) || Math.abs(us - (previous[index]?.us ?? 0)) > SAME_STEP_US;
     const firstDifferent = timeline.steps.findIndex(differs);
     const first = firstDifferent < 0 ? step : Math.min(firstDifferent, step);
+    const last = stepsThrough ? first : step;
 
     if (stepsThrough) this.#followViewOf(first);
-    this.playback.replay(first, stepsThrough ? first : step, isNew);
+    this.playback.replay(first, last, hasNewText);
   }
 
   async #goToStep(step: number): Promise<void> {

@@ -1,5 +1,6 @@
-// Selects the counters below the picture. An experiment can define its own. Otherwise they are chosen from the run's
-// totals, such as the number of acknowledged or lost records.
+// Selects the counters below the picture. A counter is a label with a value; the engine's type for it is `Reading`.
+// An experiment can define its own counters. Otherwise they are chosen from the run's "totals", which the engine always
+// keeps, such as the number of acknowledged or lost records.
 
 import type { Outcome as EngineOutcome, Reading, Totals } from "../engine/index.js";
 import { clusterMessages } from "../messages/cluster.js";
@@ -56,9 +57,9 @@ export function readingsOf(
     hasAcksZero && label === text.totals.acknowledged ? clusterMessages[language].reportedAsSent : label;
 
   if (counters.length > 0)
-    return counters.map(({ label, value, labeled, alarm }) => ({
+    return counters.map(({ label, value, labeled: valueInWords, alarm }) => ({
       label: corrected(label[language]),
-      value: labeled?.[language] ?? value,
+      value: valueInWords?.[language] ?? value,
       alarm: alarm && typeof value === "number" && value > 0,
     }));
 

@@ -1,10 +1,19 @@
 // Measures the space that the page gives a lab's picture, and switches the lab to full screen and back.
+// The "host" is the element that draws the lab.
 //
-// Fitting takes several renders. The lab renders with `space`, then calls `measure` or `measureLesson`. If the measured
-// space differs, that call requests another render, until the two agree and the space is settled.
+// The picture has the brokers in the middle, and a "side" of client cards on their left and right: the producers and
+// the consumers. In a narrow lab the layout is "stacked": the sides are above and below the brokers. A side whose cards
+// do not fit is "tight", and is drawn compact. A picture at its smallest size has the class "dense".
 //
-// A lesson also keeps its picture still from step to step. For that, samples of all its steps are measured
-// (lesson-samples.ts), and the greatest heights are reserved (part-heights.ts).
+// Fitting takes several renders. The host renders with `space`, then calls `measure` or `measureLesson`. If the
+// measured space differs, that call requests another render, until the two agree and the space is "settled".
+//
+// A lesson also keeps its picture still from step to step, so `measureLesson` does more:
+//
+// 1. It finds the height that the tallest caption leaves for the picture.
+// 2. Once the space has settled, it measures "samples", which are unseen renders of the other steps
+//    (lesson-samples.ts), and reserves for each card the greatest height that it will need (part-heights.ts).
+// 3. It centres the picture, marks the sides that are too tall as tight, and updates `space`.
 
 import type { ReactiveController, ReactiveElement } from "lit";
 
@@ -39,6 +48,11 @@ interface PictureElements {
   brokers: Element;
 }
 
+/** One attempt to fit a lesson into a lab of one size. It is replaced when the lesson or that size changes. */
+interface LessonFit {
+  tightSides: Side[];
+}
+
 /** The height that the picture of a lesson has, without its padding. */
 interface LessonHeights {
   /** The height that is left at the step with the tallest caption and counters. */
@@ -71,16 +85,16 @@ function isTooTall(side: Side, { cluster, brokers }: PictureElements, height: nu
 export class Room implements ReactiveController {
   space: Space = DEFAULT_SPACE;
   readonly #host: ReactiveElement;
-  readonly #kept = new KeptHeights();
-  readonly #reserved = new ReservedHeights();
+  readonly #keptHeights = new KeptHeights();
+  readonly #reservedHeights = new ReservedHeights();
   readonly #rowHeights = new Memo<number[]>();
-  /**
-   * The sides (producers, consumers) whose cards were too tall for this lesson in this space, and are drawn compact.
-   */
-  readonly #lessonFit = new Memo<{ tight: Side[] }>();
+  readonly #lessonFit = new Memo<LessonFit>();
   #observer: ResizeObserver | undefined;
-  /** Identifies the content for which `space` was last computed. It is cleared to force a fresh measurement. */
-  #measuredKey: unknown;
+  /**
+   * Identifies the content for which `space` was last computed: the `contentKey` of `measure`, or a lesson's
+   * `LessonFit`. It is cleared to force a fresh measurement.
+   */
+  #measuredContent: unknown;
   /** The picture, once its first layout is complete. */
   #laidOutCluster: Element | undefined;
   /** While this is set, no sample is measured before the next frame. */
@@ -99,6 +113,7 @@ export class Room implements ReactiveController {
     this.#host.toggleAttribute("full-screen", on);
   }
 
+  /** Whether the lab shows two views side by side. */
   get split(): boolean {
     return this.fullScreen && innerWidth >= SPLIT_WIDTH_MIN;
   }
@@ -131,9 +146,11 @@ export class Room implements ReactiveController {
     this.#laidOutCluster = cluster;
     // In a stacked layout, only the producers keep their heights. They are above the logs, which would move otherwise.
     // The other clients are below the logs, where shrinking moves nothing and saves space.
-    this.#kept.keep(cluster, isStacked(brokers) ? ".producer" : ".client", heightKeys);
+    this.#keptHeights.keep(cluster, isStacked(brokers) ? ".producer" : ".client", heightKeys);
     cluster.style.removeProperty("--top");
-    this.#fit(contentKey, picture, cluster.clientHeight - PADDING - LEGEND_HEIGHT, []);
+
+    const height = cluster.clientHeight - PADDING - LEGEND_HEIGHT;
+    this.#updateSpace(contentKey, picture, { height, tightSides: [] });
   }
 
   /**
@@ -148,47 +165,55 @@ export class Room implements ReactiveController {
 
     const { cluster, brokers } = picture;
     const heights = this.#lessonHeights(lab, cluster, samples);
-    const fit = this.#lessonFit.of([...samples.inputs, cluster.offsetWidth, heights.least], () => ({ tight: [] }));
+    const fitInputs = [...samples.inputs, cluster.offsetWidth, heights.least];
+    const fit = this.#lessonFit.of(fitInputs, () => ({ tightSides: [] }));
 
-    // The samples depend on the layout, so they are measured only once the space has settled.
-    const isSettled = fit === this.#measuredKey && brokers.clientWidth >= this.space.width;
+    // The space has settled if the previous render has measured this same fit, and the brokers have the width that
+    // was measured then. The samples depend on the layout, so they are measured only from then on.
+    const isSettled = fit === this.#measuredContent && brokers.clientWidth >= this.space.width;
 
     // The first render is a long task already, so measuring is then spread over later frames. That is not possible
     // during playback, nor in a stacked layout, where a card that gets its height late would move the logs.
     const isFirstLayout = cluster !== this.#laidOutCluster;
-    const canWait = isFirstLayout && !isPlaying && !isStacked(brokers);
+    const measuresInSlices = isFirstLayout && !isPlaying && !isStacked(brokers);
 
     if (isSettled) {
-      const isReserved = this.#reserve(cluster, samples, canWait);
-      if (!isReserved) {
+      if (measuresInSlices) this.#measureSlice(cluster, samples);
+      else this.#reservedHeights.measure(cluster, samples);
+
+      // If samples remain, a later render continues. Until then only the lines between the cards are kept in place.
+      const hasAllHeights = this.#reservedHeights.apply(cluster, samples);
+      if (!hasAllHeights) {
         placeLines(cluster);
         return;
       }
-    } else if (canWait) {
+    } else if (measuresInSlices) {
       this.#waitForFrame(cluster);
     }
 
-    const partHeight = (selector: string): number => heightOf(cluster.querySelector(selector));
-    const legendHeight = partHeight(".legend");
-    setTopOffset(cluster, heights, partHeight(".space"), partHeight(".drawing"));
+    const legendHeight = heightOf(cluster.querySelector(".legend"));
+    const estimatedHeight = heightOf(cluster.querySelector(".space"));
+    const actualHeight = heightOf(cluster.querySelector(".drawing"));
+    setTopOffset(cluster, heights, estimatedHeight, actualHeight);
 
     if (isSettled) {
       const overflowing = SIDES.filter((side) => isTooTall(side, picture, heights.least));
       this.#addTightSides(fit, overflowing);
     }
 
-    this.#fit(fit, picture, heights.least - legendHeight, fit.tight);
+    this.#updateSpace(fit, picture, { height: heights.least - legendHeight, tightSides: fit.tightSides });
+    // The samples are still to be measured, which takes another render even if the space has not changed.
     if (!isSettled) this.#host.requestUpdate();
     if (!this.#host.isUpdatePending) this.#laidOutCluster = cluster;
   }
 
   /** Marks sides as tight. A tight side stays tight, and the space is measured afresh with its cards compact. */
-  #addTightSides(fit: { tight: Side[] }, sides: Side[]): void {
-    const tight = SIDES.filter((side) => fit.tight.includes(side) || sides.includes(side));
-    if (tight.length === fit.tight.length) return;
+  #addTightSides(fit: LessonFit, sides: Side[]): void {
+    const tightSides = SIDES.filter((side) => fit.tightSides.includes(side) || sides.includes(side));
+    if (tightSides.length === fit.tightSides.length) return;
 
-    fit.tight = tight;
-    this.#measuredKey = undefined;
+    fit.tightSides = tightSides;
+    this.#measuredContent = undefined;
   }
 
   /**
@@ -213,18 +238,12 @@ export class Room implements ReactiveController {
     };
   }
 
-  /**
-   * Measures the samples, and reserves the heights that they need. That takes tens of milliseconds, so with `canWait`
-   * it is done in slices. Returns false while some are left for a later render.
-   */
-  #reserve(cluster: Element, samples: Samples, canWait: boolean): boolean {
-    if (!canWait) {
-      this.#reserved.measure(cluster, samples);
-    } else if (!this.#awaitsFrame) {
-      const hasMeasured = this.#reserved.measure(cluster, samples, MEASURING_SLICE_MS);
-      if (hasMeasured) this.#waitForFrame(cluster);
-    }
-    return this.#reserved.apply(cluster, samples);
+  /** Measures some of the samples, at most once in each frame. Measuring all of them takes tens of milliseconds. */
+  #measureSlice(cluster: Element, samples: Samples): void {
+    if (this.#awaitsFrame) return;
+
+    const hasMeasured = this.#reservedHeights.measure(cluster, samples, MEASURING_SLICE_MS);
+    if (hasMeasured) this.#waitForFrame(cluster);
   }
 
   /** Marks the picture as busy until the browser has painted a frame, and then renders again. */
@@ -243,6 +262,7 @@ export class Room implements ReactiveController {
     });
   }
 
+  /** The cluster view's elements. Undefined while another view is shown, or while the picture has no width. */
   get #picture(): PictureElements | undefined {
     const cluster = this.#host.renderRoot.querySelector<HTMLElement>(".cluster");
     const brokers = cluster?.querySelector(".brokers");
@@ -250,28 +270,33 @@ export class Room implements ReactiveController {
   }
 
   /**
-   * Updates `space`, and renders again if it has changed. While `contentKey` stays the same, the space only shrinks.
-   * Otherwise wrapped text or a scrollbar could make the layout oscillate.
+   * Updates `space`, and renders again if it has changed. `height` is what the brokers and the clients have together.
+   * While `content` stays the same, the space only shrinks. Otherwise wrapped text or a scrollbar could make the layout
+   * oscillate.
    */
-  #fit(contentKey: unknown, { cluster, brokers }: PictureElements, height: number, tight: Side[]): void {
+  #updateSpace(
+    content: unknown,
+    { cluster, brokers }: PictureElements,
+    { height, tightSides }: { height: number; tightSides: Side[] },
+  ): void {
     placeLines(cluster);
 
     const clientsHeight = isStacked(brokers) ? heightOf(brokers.parentElement) - heightOf(brokers) : 0;
-    const space = { width: brokers.clientWidth, height: Math.round(height - clientsHeight), tight };
-    const excess = brokers.clientHeight - space.height;
+    const space = { width: brokers.clientWidth, height: Math.round(height - clientsHeight), tight: tightSides };
+    const excessHeight = brokers.clientHeight - space.height;
 
-    if (contentKey === this.#measuredKey) {
+    if (content === this.#measuredContent) {
       space.width = Math.min(space.width, this.space.width);
       space.height = Math.min(space.height, this.space.height);
       // The layout only estimates its height. If wrapped labels have made it taller, it gets that much less space,
-      // unless it is at its smallest size ("dense") already.
-      if (excess > 0 && !cluster.matches(".dense")) space.height -= excess;
-    } else if (excess > 0) {
-      // The next render has the same key, and takes the branch above.
+      // unless it is at its smallest size already.
+      if (excessHeight > 0 && !cluster.matches(".dense")) space.height -= excessHeight;
+    } else if (excessHeight > 0) {
+      // The next render has the same content, and takes the branch above.
       this.#host.requestUpdate();
     }
 
-    this.#measuredKey = contentKey;
+    this.#measuredContent = content;
     if (JSON.stringify(space) === JSON.stringify(this.space)) return;
     this.space = space;
     this.#host.requestUpdate();
@@ -280,14 +305,14 @@ export class Room implements ReactiveController {
   /** Where the Fullscreen API is missing or refused, as on an iPhone, the lab still covers the viewport. */
   toggleFullScreen(): void {
     this.fullScreen = !this.fullScreen;
-    this.#measuredKey = undefined;
+    this.#measuredContent = undefined;
     const ignore = (): void => undefined;
     if (this.fullScreen) this.#host.requestFullscreen?.().catch(ignore);
     else if (document.fullscreenElement) document.exitFullscreen().catch(ignore);
   }
 
   readonly #resized = (): void => {
-    this.#measuredKey = undefined;
+    this.#measuredContent = undefined;
     this.#host.requestUpdate();
   };
 

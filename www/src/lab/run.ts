@@ -1,8 +1,17 @@
 // One experiment that is open in the engine. `Run` moves the engine's session to the position that the reader asks for,
 // and keeps the state that is drawn there.
 //
-// A move waits only until the simulation has reached its target. The rest of the run is then simulated in the
-// background. A later move cancels an earlier one. After a change of branch, the engine first replays the run.
+// A "move" has these steps (see `#moveTo`), and a later move cancels an earlier one:
+//
+// 1. If the branch has changed, the engine replays the run. A "branch" is one variant of the run, which each change by
+//    the reader starts.
+// 2. The `Destination`, which may be "first" or "last", is resolved to a `Target`: a step, a time, an event, or "here",
+//    which is the session's current position.
+// 3. If the target is a step, the lesson's storyboard is computed, unless the build has stored one.
+// 4. The engine simulates as far as the target, and the session seeks there.
+// 5. The rest of the run is simulated in the background.
+//
+// An experiment without steps has an "opening" instead of a first step: the instant at which it is first shown.
 
 import {
   loadPartsFor,
@@ -33,6 +42,7 @@ export class Run implements OpenRun {
   /** The storyboards that the build has computed, which the engine then need not compute. */
   readonly #storyboards: Storyboards | undefined;
   #state: RunState | undefined;
+  /** Aborting this cancels the current move. */
   #move = new AbortController();
   /** Whether the current branch has been simulated to its end. */
   #isComplete = false;
@@ -87,14 +97,15 @@ export class Run implements OpenRun {
   /** Resolves to false if the move was cancelled or failed. `arrived` is called before the new state is reported. */
   async go(destination: Destination, arrived?: () => void): Promise<boolean> {
     try {
-      return await this.#go(destination, arrived);
+      return await this.#moveTo(destination, arrived);
     } catch (error) {
       this.#listener.failed(error);
       return false;
     }
   }
 
-  async #go(destination: Destination, arrived?: () => void): Promise<boolean> {
+  /** Like `go`, but rejects instead of reporting a failure. */
+  async #moveTo(destination: Destination, arrived?: () => void): Promise<boolean> {
     if (this.#closed) return false;
     const { session } = this;
     const signal = this.#beginMove();
@@ -114,7 +125,7 @@ export class Run implements OpenRun {
     const progress = await workUntil(session, ({ computedUs }) => this.#hasSimulated(target, computedUs), signal);
     if (!progress || signal.aborted) return false;
 
-    this.#state = this.#seekState(lesson, target, isOpening(destination));
+    this.#state = this.#seekState(lesson, target, { isOpening: leadsToOpening(destination) });
     this.unapplied = progress.unapplied;
     this.replaying = false;
     this.#isComplete = progress.done;
@@ -126,7 +137,7 @@ export class Run implements OpenRun {
   }
 
   /** Moves the session to a target that has been simulated, and returns the state there. */
-  #seekState(lesson: LessonInfo, target: Target, isOpening: boolean): RunState {
+  #seekState(lesson: LessonInfo, target: Target, { isOpening }: { isOpening: boolean }): RunState {
     // The timeline and the branches no longer change once the branch has been simulated to its end.
     const isUnchanged = this.#isComplete && !this.replaying;
     const timeline = isUnchanged ? this.state.timeline : this.session.timeline();
@@ -152,7 +163,10 @@ export class Run implements OpenRun {
     return { lesson, timeline, branches, step, shots, storyboard, opening: false, position: this.session.position() };
   }
 
-  /** Moves to the next or previous event of a kind. If there is none, it moves to the end or to the start. */
+  /**
+   * Moves to the next (1) or previous (-1) event of a kind. If there is none, it moves to the end or to the start.
+   * With `fold`, background traffic is passed over.
+   */
   async stepBy(kind: StepKind, direction: 1 | -1, fold: boolean): Promise<void> {
     if (this.replaying) return;
     const signal = this.#beginMove();
@@ -181,15 +195,15 @@ export class Run implements OpenRun {
     if ("value" in action && action.value) await loadPartsFor([action.value]);
     if (this.#closed) return;
 
-    const here = counterpart(this.state);
+    const samePlace = counterpart(this.state);
     this.session.apply(action);
     this.replaying = true;
 
     try {
-      await this.#go(destinationAfter(action, here));
+      await this.#moveTo(destinationAfter(action, samePlace));
     } catch (error) {
       // The cluster did not start with this setting, and the session has returned to the previous branch.
-      await this.go(here);
+      await this.go(samePlace);
       throw error;
     }
   }
@@ -286,7 +300,7 @@ function isStep(destination: Destination): destination is Extract<Destination, {
 }
 
 /** Whether a destination leads to the opening if the experiment has no steps. "first" and any step number do. */
-function isOpening(destination: Destination): boolean {
+function leadsToOpening(destination: Destination): boolean {
   return destination === "first" || isStep(destination);
 }
 
@@ -300,7 +314,7 @@ function destinationAfter(action: UserAction, samePlace: Destination): Destinati
 }
 
 function resolve(destination: Destination, { stepCount, opening }: LessonInfo): Target {
-  if (stepCount === 0 && isOpening(destination)) return opening?.us ? { us: opening.us } : START;
+  if (stepCount === 0 && leadsToOpening(destination)) return opening?.us ? { us: opening.us } : START;
   if (destination === "first") return { step: 0 };
   if (destination === "last") return stepCount > 0 ? { step: stepCount - 1 } : { us: Infinity };
   return isStep(destination) ? { step: Math.min(destination.step, stepCount - 1) } : destination;

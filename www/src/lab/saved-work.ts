@@ -1,10 +1,11 @@
 // Keeps a playground's scenario in the browser, as a share link, so that it survives a reload.
 //
-// All storage keys of one experiment have the same prefix, and these suffixes:
+// The "origin" is the share link that the page was opened with, if any. Work on a shared run is kept apart from the
+// reader's own work: its storage keys have `:link` after the experiment's prefix. Then come these suffixes:
 //
 // - none: the scenario.
-// - `:origin`: the link that the page was opened with when the scenario was saved.
-// - `:java` and `:files`, followed by the text of that link: what the reader has typed in the editors.
+// - `:origin`: the origin with which the scenario was saved.
+// - `:java` and `:files`, followed by the text of the origin: what the reader has typed in the editors.
 
 import { readStored, savedWorkKey, store } from "../dom/storage.js";
 import { parseLink, type Link } from "../run/parse-link.js";

@@ -1,5 +1,12 @@
 // <step-console>: the playground's terminals. The engine runs the commands and holds their output, so a rewind also
 // rewinds the terminals. This element adds the input field, with history and completion, and queues the entered lines.
+//
+// An entered line passes through three states:
+//
+// 1. It is "queued" until its terminal can read it (run/line-queue.ts). If it cannot be sent, for example because a
+//    command is still running, the console shows it as "held", with buttons that let the reader decide.
+// 2. It is "in flight": the console has raised it as an `apply` command. Only one line is in flight at a time.
+// 3. It has "arrived": the run has applied it, which changes the property `actions`.
 
 import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, query, state } from "lit/decorators.js";
@@ -57,16 +64,19 @@ export class StepConsole extends LitElement {
   @state() private skipped = 0;
   @query(".entry textarea") private field!: HTMLTextAreaElement;
   @query(".screen") private screen!: HTMLElement | null;
+  /** What each of the engine's terminals shows, by its index. */
   #views: TerminalView[] = [];
-  #waiting = new LineQueue();
+  #queue = new LineQueue();
   /** The line in flight to the engine: its terminal, and the value of `actions` when it was sent. */
   #inFlight: { terminal: number; actions: number } | undefined;
+  /** The lines that the reader has entered, oldest first. */
   readonly #history: string[] = [];
-  /** The index of the history's entry that is in the field. */
-  #recalled = 0;
+  /** The index of the history's entry that is in the field. One past the last entry stands for an empty field. */
+  #historyIndex = 0;
+  /** Whether the screen stays scrolled to its end. It does until the reader scrolls up. */
   #followsOutput = true;
-  /** The open file editor, which takes the focus once, when it opens. */
-  #editor: HTMLElement | null = null;
+  /** The file editor that the previous render showed. An editor takes the focus only once, when it opens. */
+  #previousEditor: HTMLElement | null = null;
 
   static override styles = [shared, terminalStyles, consoleStyles, fileEditorStyles];
 
@@ -78,9 +88,11 @@ export class StepConsole extends LitElement {
     }
     if (!changed.has("position") && !changed.has("session")) return;
 
+    // Every terminal with output gets a tab, also after a link has been opened.
     this.#views = Array.from({ length: TERMINALS_MAX }, (_, id) => this.session.terminal(id));
     const lastUsed = this.#views.findLastIndex(({ lines }) => lines.length > 0);
     this.tabCount = Math.max(this.tabCount, lastUsed + 1);
+
     const hasLineArrived = this.#inFlight?.actions !== this.actions;
     if (hasLineArrived) this.#inFlight = undefined;
   }
@@ -90,22 +102,22 @@ export class StepConsole extends LitElement {
 
     const editor = this.renderRoot.querySelector<HTMLElement>(".file-editor textarea");
     const hasFieldFocus = this.shadowRoot?.activeElement === this.field;
-    if (editor !== this.#editor && hasFieldFocus) editor?.focus({ preventScroll: true });
-    this.#editor = editor;
+    if (editor !== this.#previousEditor && hasFieldFocus) editor?.focus({ preventScroll: true });
+    this.#previousEditor = editor;
 
-    this.#sendWaiting();
+    this.#sendNextLine();
   }
 
-  /** Whether a line for this terminal waits, or may be on its way to the engine. */
+  /** Whether a line for this terminal is queued or in flight. */
   #hasPending(terminal: number): boolean {
-    return this.#inFlight?.terminal === terminal || this.#waiting.of(terminal).length > 0;
+    return this.#inFlight?.terminal === terminal || this.#queue.of(terminal).length > 0;
   }
 
   /** Queues the lines of a text. Each is sent once the terminal reads. */
-  #send(terminal: number, text: string, origin: Origin): void {
+  #enqueue(terminal: number, text: string, origin: Origin): void {
     const view = this.#views[terminal];
-    if (view) this.#waiting.add(terminal, view, text, origin);
-    this.#sendWaiting();
+    if (view) this.#queue.add(terminal, view, text, origin);
+    this.#sendNextLine();
     this.requestUpdate();
   }
 
@@ -117,7 +129,7 @@ export class StepConsole extends LitElement {
     this.selected = terminal;
     this.tabCount = Math.max(this.tabCount, terminal + 1);
     this.#followsOutput = true;
-    this.#send(terminal, commands, "reader");
+    this.#enqueue(terminal, commands, "reader");
     return true;
   }
 
@@ -127,23 +139,20 @@ export class StepConsole extends LitElement {
     return view?.state === "ready" && !view.editing;
   }
 
+  /** An idle terminal without pending lines. The selected one is preferred. */
   get #freeTerminal(): number | undefined {
-    const candidates = [this.selected, ...this.#views.keys()];
-    return candidates.find((terminal) => this.#isIdle(terminal) && !this.#hasPending(terminal));
+    const terminals = [this.selected, ...this.#views.keys()];
+    return terminals.find((terminal) => this.#isIdle(terminal) && !this.#hasPending(terminal));
   }
 
-  #discard(terminal: number): void {
-    this.#waiting.take(terminal);
+  #discardQueued(terminal: number): void {
+    this.#queue.take(terminal);
     this.requestUpdate();
   }
 
-  #signal(terminal: number, signal: Signal): void {
-    if (!this.#isIdle(terminal)) command(this, { do: "apply", action: { kind: "signal", terminal, signal } });
-  }
-
-  /** Drops all waiting lines. The playground calls this when the engine has refused a line. */
+  /** Drops all queued lines. The playground calls this when the engine has refused a line. */
   discardWaiting(): void {
-    this.#waiting = new LineQueue();
+    this.#queue = new LineQueue();
     this.#inFlight = undefined;
   }
 
@@ -178,7 +187,7 @@ export class StepConsole extends LitElement {
           ${terminalLines(lines, this.language, this.#runOffer)}
         </div>
         ${editing && !this.readOnly ? fileEditor(editing, this.language, this.#closeEditor) : nothing}
-        ${editing ? nothing : this.#waitingLines()}
+        ${editing ? nothing : this.#heldLines()}
         <label class="entry">
           <span aria-hidden="true">${prompt.trim()}</span>
           <textarea
@@ -197,43 +206,48 @@ export class StepConsole extends LitElement {
       </div>`;
   }
 
-  /** The lines that cannot be sent yet, with the reason and what the reader can do about it. */
-  #waitingLines(): unknown {
+  /** Draws the lines that cannot be sent yet, with the reason and what the reader can do about it. */
+  #heldLines(): unknown {
     const text = playgroundMessages[this.language].console;
     const terminal = this.selected;
     const view = this.#views[this.selected];
-    const lines = this.#waiting.of(terminal);
-    const obstacle = view && this.#waiting.obstacle(terminal, view);
+    const lines = this.#queue.of(terminal);
+    const obstacle = view && this.#queue.obstacle(terminal, view);
     if (!obstacle || lines.every((line) => line.trim() === "")) return nothing;
 
     const button = (label: string, act: () => void): TemplateResult => html`<button @click=${act}>${label}</button>`;
+    // A record without a producer would be held in another terminal too.
     const canMove = obstacle !== "no-producer" && this.#freeTerminal !== undefined;
     const move = (): void => {
-      this.runInFreeTerminal(this.#waiting.take(terminal).join("\n"));
+      this.runInFreeTerminal(this.#queue.take(terminal).join("\n"));
     };
-    const release = (): void => {
-      this.#waiting.release(terminal);
-      this.#sendWaiting();
+    const sendAsRecord = (): void => {
+      this.#queue.release(terminal);
+      this.#sendNextLine();
     };
 
     return html`<div class="held" role="status">
       <pre>${lines.join("\n")}</pre>
       <p>${text.held[obstacle]}</p>
       ${canMove ? button(text.runInNew, move) : nothing}
-      ${obstacle === "producer" ? button(text.sendAsRecord, release) : nothing}
-      ${button(text.discard, () => this.#discard(terminal))}
+      ${obstacle === "producer" ? button(text.sendAsRecord, sendAsRecord) : nothing}
+      ${button(text.discard, () => this.#discardQueued(terminal))}
     </div>`;
   }
 
   /** Runs a command that the output has offered. If this terminal is busy, a free one is preferred. */
   readonly #runOffer = (line: string): void => {
     this.#remember(line);
-    if (this.#views[this.selected]?.running && this.runInFreeTerminal(line)) return;
-    this.#send(this.selected, line, "reader");
+    if (this.#views[this.selected]?.running) {
+      const hasStartedElsewhere = this.runInFreeTerminal(line);
+      if (hasStartedElsewhere) return;
+    }
+    this.#enqueue(this.selected, line, "reader");
   };
 
+  /** Closes the file editor with the line that saves its text, or with an empty line. The field gets the focus back. */
   readonly #closeEditor = (line: string): void => {
-    this.#send(this.selected, line, "urgent");
+    this.#enqueue(this.selected, line, "urgent");
     this.#select(this.selected);
   };
 
@@ -275,6 +289,7 @@ export class StepConsole extends LitElement {
     this.#followsOutput = scrollHeight - scrollTop - clientHeight < FOLLOW_PX;
   };
 
+  /** Fits the field's height to its text, and hides the completions. */
   readonly #edited = (): void => {
     const { style } = this.field;
     style.height = "auto";
@@ -312,9 +327,10 @@ export class StepConsole extends LitElement {
     event.preventDefault();
   };
 
+  /** Puts the previous (-1) or next (1) entry of the history into the field. */
   #recall(direction: number): void {
-    this.#recalled = Math.max(0, Math.min(this.#history.length, this.#recalled + direction));
-    this.#setField(this.#history[this.#recalled] ?? "");
+    this.#historyIndex = Math.max(0, Math.min(this.#history.length, this.#historyIndex + direction));
+    this.#setField(this.#history[this.#historyIndex] ?? "");
   }
 
   /** Completes the line's last word as far as all candidates agree, and lists them if there are several. */
@@ -324,36 +340,41 @@ export class StepConsole extends LitElement {
 
     const prefix = commonPrefix(candidates);
     const wordStart = line.search(/\S*$/);
-    const isComplete = candidates.length === 1 && !prefix.endsWith("/");
-    if (prefix.length >= line.length - wordStart) {
-      this.#setField(line.slice(0, wordStart) + prefix + (isComplete ? " " : ""));
-    }
+    const typedLength = line.length - wordStart;
+    // A directory gets no space after it, because its path can continue.
+    const isWordComplete = candidates.length === 1 && !prefix.endsWith("/");
+    if (prefix.length >= typedLength) this.#setField(line.slice(0, wordStart) + prefix + (isWordComplete ? " " : ""));
+
+    // This comes last, because `#setField` clears the candidates.
     if (candidates.length > 1) this.candidates = candidates;
   }
 
   #remember(text: string): void {
     if (text.trim() !== "" && this.#history.at(-1) !== text) this.#history.push(text);
-    this.#recalled = this.#history.length;
+    this.#historyIndex = this.#history.length;
   }
 
   #enter(text: string): void {
     this.#remember(text);
     this.#setField("");
-    this.#send(this.selected, text, "reader");
+    this.#enqueue(this.selected, text, "reader");
   }
 
   /** Sends the next queued line that a terminal can take. Only one line is in flight at a time. */
-  #sendWaiting(): void {
-    const action = this.#inFlight ? undefined : this.#waiting.next(this.#views);
-    this.skipped = this.#waiting.skipped;
+  #sendNextLine(): void {
+    const action = this.#inFlight ? undefined : this.#queue.next(this.#views);
+    this.skipped = this.#queue.skipped;
     if (!action) return;
     this.#inFlight = { terminal: action.terminal, actions: this.actions };
     command(this, { do: "apply", action });
   }
 
+  /** Handles Ctrl-C or Ctrl-D. At a prompt, the key only clears the field. */
   #pressKey(signal: Signal): void {
     this.#setField("");
     this.field.focus({ preventScroll: true });
-    this.#signal(this.selected, signal);
+
+    const terminal = this.selected;
+    if (!this.#isIdle(terminal)) command(this, { do: "apply", action: { kind: "signal", terminal, signal } });
   }
 }

@@ -1,7 +1,11 @@
 // A playground's exercise: its banner with the task and the hints, and the check of the reader's code.
 //
-// A check runs the code many times, with different faults. Its verdict is a pass, or one run that fails. That run is
-// then opened in the picture. A run is identified by its journal, which is the list of its actions, as JSON.
+// A "check" runs the code many times, with different faults. Its verdict is a pass, or one run that fails. That run is
+// then opened in the picture. The reader can change the picture's run afterwards, so a result remembers its own run by
+// a "journal key": the run's list of actions, as JSON.
+//
+// A share link can claim that its run fails, and under which kinds of fault. When such a link is opened, its code is
+// checked again (`checkLink`), and the failing run that this check finds replaces the link's run.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -27,6 +31,14 @@ interface Listener {
   /** The run has been replaced, or is now known to fail. */
   linkChanged(): void;
   showCode(): void;
+}
+
+interface CheckRequest {
+  code: string;
+  /** The kinds of fault to try first. */
+  firstFaults: string[];
+  /** Called with the verdict. It may open the verdict's run in the picture, and then resolves to its journal key. */
+  openRun(verdict: Verdict): Promise<string | undefined>;
 }
 
 /** The URL of the next exercise in the book's order. An author's own exercise has none. */
@@ -81,16 +93,19 @@ export class Exercise {
   readonly view: ExerciseView;
   /** The progress of the check that is running. */
   progress: CheckProgress | undefined;
-  /** The verdict of the last check that has ended, with the code that it checked and the journal of its run. */
-  result: { verdict: Verdict; code: string; journal: string | undefined } | undefined;
+  /**
+   * The verdict of the last check that has ended, and the code that it checked. `journalKey` identifies the run that
+   * was opened for the verdict, and is undefined if none was.
+   */
+  result: { verdict: Verdict; code: string; journalKey: string | undefined } | undefined;
   showsSolution = false;
   /** The actions of the opened link, if checking it has replaced its run with another. The reader can replay them. */
   replacedActions: string[] | undefined;
   readonly #run: LiveRun;
   readonly #programs: JavaPrograms;
   readonly #listener: Listener;
-  /** The failure that an opened link claims, with the journal of the link's run. It is cleared by the verdict. */
-  #claimedFailure: { faults: string[]; journal: string } | undefined;
+  /** The failure that an opened link claims, and the link's run. It is cleared by the verdict. */
+  #claimedFailure: { faults: string[]; journalKey: string } | undefined;
   /** The number of the hint that is shown, from 1. Zero means none. */
   #hintNumber = 0;
   /** Whether the reader has unfolded the task. A failure folds it, to make room for the failure's history. */
@@ -106,25 +121,28 @@ export class Exercise {
 
   /** Whether the picture shows the result's run: the failing one, or after a pass the one without faults. */
   get showsResult(): boolean {
-    return this.result?.journal === this.#journal;
+    return this.result?.journalKey === this.#journalKey;
   }
 
-  get #journal(): string {
+  /** Identifies the run that is in the picture. */
+  get #journalKey(): string {
     return JSON.stringify(this.#run.journal.map(({ us, action }) => [us, action]));
   }
 
   /** The kinds of fault under which the picture's run fails, for a link. Undefined if that run does not fail. */
   get failingFaults(): string[] | undefined {
     if (this.showsResult) return this.result?.verdict.failure?.faults;
-    return this.#claimedFailure?.journal === this.#journal ? this.#claimedFailure.faults : undefined;
+    return this.#claimedFailure?.journalKey === this.#journalKey ? this.#claimedFailure.faults : undefined;
   }
 
-  /** Checks the reader's code, and then opens the result's run. Rejects if the text does not compile. */
-  async check(text: string): Promise<void> {
-    const verdict = await this.#runChecker(text, [], async ({ failure }) => {
-      await this.#programs.load(this.view.program, text, failure?.actions, failure?.us);
-      return this.#journal;
-    });
+  /** Checks the reader's code, and then opens the result's run. Rejects if the code does not compile. */
+  async check(code: string): Promise<void> {
+    const openRun = async ({ failure }: Verdict): Promise<string> => {
+      await this.#programs.load(this.view.program, code, failure?.actions, failure?.us);
+      return this.#journalKey;
+    };
+
+    const verdict = await this.#runChecker({ code, firstFaults: [], openRun });
     if (verdict) this.#listener.checked(verdict);
   }
 
@@ -139,20 +157,23 @@ export class Exercise {
     const { program } = this.view;
     const faults = this.#linkedFailure(link, origin);
     // The run of a check always has the program's code in its journal, even if that is the unchanged starter.
-    const [text] = run.journal.flatMap(({ action }) =>
+    const [code] = run.journal.flatMap(({ action }) =>
       action.kind === "program" && action.client === program ? action.text : [],
     );
-    if (!faults || text === undefined || link.truncated) return;
+    if (!faults || code === undefined || link.truncated) return;
 
-    this.#claimedFailure = { faults, journal: this.#journal };
-    await this.#runChecker(text, faults, async ({ failure }) => {
+    const openRun = async ({ failure }: Verdict): Promise<string | undefined> => {
       this.#claimedFailure = undefined;
+      // If the code passes, the link's own run stays in the picture.
       if (!failure) return undefined;
 
-      await this.#programs.load(program, text, failure.actions, run.state.position.us);
-      this.#offerReplacedRun(link, origin, text);
-      return this.#journal;
-    });
+      await this.#programs.load(program, code, failure.actions, run.state.position.us);
+      this.#offerReplacedRun(link, origin, code);
+      return this.#journalKey;
+    };
+
+    this.#claimedFailure = { faults, journalKey: this.#journalKey };
+    await this.#runChecker({ code, firstFaults: faults, openRun });
   }
 
   /**
@@ -161,9 +182,10 @@ export class Exercise {
    */
   #offerReplacedRun(link: Link, origin: Link | undefined, code: string): void {
     const { session } = this.#run;
-    const programAction = session.programActions(this.view.program, code).at(-1) ?? "";
+    const actionWithCode = session.programActions(this.view.program, code).at(-1) ?? "";
+    // `failure` is false if a link says that its run does not fail. An old link says nothing.
     const mayOriginFail = origin !== undefined && origin.failure !== false;
-    const { actions } = mayOriginFail && origin.actions.includes(programAction) ? origin : link;
+    const { actions } = mayOriginFail && origin.actions.includes(actionWithCode) ? origin : link;
 
     const isSameRun = JSON.stringify(actions) === JSON.stringify(session.linkActions());
     if (!isSameRun) this.replacedActions = actions;
@@ -187,16 +209,8 @@ export class Exercise {
     this.#listener.linkChanged();
   }
 
-  /**
-   * Checks `code` in slices, and resolves to the verdict, or to undefined after `cancel`.
-   * `firstFaults` are the kinds of fault to try first. `open` is called with the verdict. It may open the verdict's
-   * run, and then resolves to that run's journal.
-   */
-  async #runChecker(
-    code: string,
-    firstFaults: string[],
-    open: (verdict: Verdict) => Promise<string | undefined>,
-  ): Promise<Verdict | undefined> {
+  /** Checks the code in slices, and resolves to the verdict, or to undefined after `cancel`. */
+  async #runChecker({ code, firstFaults, openRun }: CheckRequest): Promise<Verdict | undefined> {
     this.cancel();
     this.#checking = new AbortController();
     const { signal } = this.#checking;
@@ -218,9 +232,9 @@ export class Exercise {
       while (!isCancelled()) {
         const progress = checker.work(SLICE_MS);
         if (progress.verdict) {
-          const journal = await open(progress.verdict);
+          const journalKey = await openRun(progress.verdict);
           if (isCancelled()) break;
-          this.result = { verdict: progress.verdict, code, journal };
+          this.result = { verdict: progress.verdict, code, journalKey };
           this.#listener.linkChanged();
           return progress.verdict;
         }
@@ -231,6 +245,7 @@ export class Exercise {
       return undefined;
     } finally {
       checker?.free();
+      // After `cancel`, the progress is cleared already, or belongs to a later check.
       if (!signal.aborted) this.#setProgress(undefined);
     }
   }

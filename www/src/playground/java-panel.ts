@@ -1,10 +1,21 @@
 // <step-java-panel>: the playground's Java tab, in which the reader writes, runs and steps through programs.
 // In an exercise it also has the Check button, which grades the program against faults (see exercise.ts).
+//
+// A program's code can be in four places:
+//
+// - In the editor.
+// - In the browser's storage (`saved.java`), which follows each edit.
+// - In a "backup" in that storage, once a button has replaced the reader's code. The reader can restore it.
+// - In the run, once the program has been started or checked. Only that code is part of a share link.
+//
+// A program is "declared" if the lesson or the exercise brings it along; starting it replaces the run with a new one
+// (`JavaPrograms.reruns`). A program is "stepped" while a listing with its current line takes the editor's place.
+// The "complete files" are the code with everything that the compiler has added, as a JVM could run it.
 
 import type { CompletionContext, CompletionResult } from "@codemirror/autocomplete";
 import { java } from "@codemirror/legacy-modes/mode/clike";
 import type { Diagnostic } from "@codemirror/lint";
-import { LitElement, css, html, nothing, type TemplateResult } from "lit";
+import { LitElement, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import type { Button } from "../dom/button.js";
@@ -31,7 +42,8 @@ import { ChangingButtons } from "./changing-buttons.js";
 import { CodeEditor, editorStyles, errorList, type ListedError } from "./code-editor.js";
 import { exerciseStyles, solutionView, verdictView } from "./exercise-results.js";
 import type { Exercise } from "./exercise.js";
-import type { JavaPrograms } from "./java-programs.js";
+import { javaPanelStyles } from "./java-panel.css.js";
+import type { JavaPrograms, StartMode } from "./java-programs.js";
 import { outputBoxStyles, terminalStyles } from "./terminal-lines.js";
 
 /** The code with which a new program starts. */
@@ -75,88 +87,7 @@ export class StepJavaPanel extends LitElement {
     preparationStyles,
     editorStyles,
     exerciseStyles,
-    css`
-      :host {
-        overflow: auto;
-      }
-      .text,
-      step-java {
-        flex: 1;
-        min-height: 150px;
-        --state-height: 100px;
-      }
-      step-java,
-      .complete,
-      .interpreter {
-        padding: 4px 10px;
-      }
-      /* The listing needs the room while it is stepped. */
-      .verdicts:has(~ step-java) {
-        max-height: 24%;
-      }
-      :where(.verdicts) ~ step-java ~ .screen .lines {
-        max-height: 2lh;
-      }
-      .actions {
-        align-items: center;
-      }
-      .actions button:has(.icon) {
-        display: flex;
-        align-items: center;
-        gap: 4px;
-      }
-      .icon {
-        width: 14px;
-        fill: currentColor;
-      }
-      .preparation {
-        flex: none;
-        max-height: 30%;
-        padding-inline: 10px;
-        overflow: auto;
-      }
-      ul {
-        flex: none;
-      }
-      .screen {
-        position: sticky;
-        bottom: 0;
-        flex: none;
-        margin: 0;
-        border-radius: 0;
-      }
-      .screen .lines {
-        max-height: 80px;
-      }
-      .interpreter {
-        margin: 0;
-      }
-      /* As on a phone. */
-      @container view (max-height: 340px) {
-        .actions {
-          flex: none;
-          flex-wrap: nowrap;
-          overflow-x: auto;
-          white-space: nowrap;
-        }
-        .text {
-          min-height: 60px;
-        }
-        step-java {
-          min-height: 128px;
-          --state-height: 54px;
-        }
-        .screen {
-          padding-block: 4px;
-        }
-        .screen .lines {
-          max-height: 3lh;
-        }
-        step-java ~ .screen .lines {
-          max-height: 1lh;
-        }
-      }
-    `,
+    javaPanelStyles,
   ];
 
   override disconnectedCallback(): void {
@@ -170,6 +101,7 @@ export class StepJavaPanel extends LitElement {
     await super.scheduleUpdate();
   }
 
+  /** Creates the editor, and creates it again when the panel shows another program or another run. */
   protected override updated(): void {
     const { programs, name, shadowRoot: root } = this;
     const parent = root?.querySelector(".text");
@@ -182,13 +114,13 @@ export class StepJavaPanel extends LitElement {
     this.#editor = new CodeEditor({
       root,
       parent,
-      text: this.saved.java.get(name) ?? this.#runText ?? starter(programs.topics[0] ?? "orders"),
+      text: this.saved.java.get(name) ?? this.#codeInRun ?? starter(programs.topics[0] ?? "orders"),
       label: name,
       syntax: java,
       complete: (context) => this.#completions(context),
       check: () => this.#showErrors(this.#compileSources()),
       run: () => void this.#attempt(() => this.#runMainAction()),
-      changed: () => this.#saveText(),
+      changed: () => this.#saveCode(),
     });
 
     // The verdict and the buttons depend on the editor's text.
@@ -197,10 +129,10 @@ export class StepJavaPanel extends LitElement {
 
   /** Handles Ctrl-Enter: grades the program in an exercise, and otherwise runs it. */
   #runMainAction(): Promise<void> {
-    return this.exercise ? this.#gradeExercise(this.exercise) : this.#start(false);
+    return this.exercise ? this.#gradeExercise(this.exercise) : this.#start("run");
   }
 
-  /** The edited text, and the files whose classes its last start used. */
+  /** What is compiled: the editor's code first, and then any further files that the program's last start had. */
   get #sources(): Source[] {
     const [main, ...others] = this.programs.process(this.name)?.files ?? [];
     const edited = { name: `${this.name}.java`, ...main, text: this.#editor?.text ?? "", arguments: this.#args };
@@ -208,11 +140,11 @@ export class StepJavaPanel extends LitElement {
   }
 
   /** The code that the run has for this program at its current position. The editor may have other code. */
-  get #runText(): string | undefined {
+  get #codeInRun(): string | undefined {
     return this.programs.process(this.name)?.files[0]?.text;
   }
 
-  #saveText(): void {
+  #saveCode(): void {
     this.saved.java.set(this.name, this.#editor?.text ?? "");
     this.files = undefined;
     this.requestUpdate();
@@ -221,17 +153,18 @@ export class StepJavaPanel extends LitElement {
   /**
    * Compiles the editor's code.
    *
-   * The compiler supplies names that the code uses without declaring them. An experiment's own program gets only the
-   * customary ones, such as `props`. Any other program is compiled like the first listing of a chapter.
+   * The compiler supplies names that the code uses without declaring them. A declared program gets only the
+   * "customary" ones, such as `props`. Any other program is compiled like the first listing of a chapter, and also gets
+   * made-up values for other names. `checkJava` selects that second way by a count of earlier listings.
    */
   #compileSources(): JavaCheck {
-    const isExperimentProgram = this.programs.reruns(this.name);
-    const earlierListingCount = isExperimentProgram ? undefined : 0;
+    const isDeclared = this.programs.reruns(this.name);
+    const earlierListingCount = isDeclared ? undefined : 0;
     this.compilation = checkJava(this.#sources, earlierListingCount);
     return this.compilation;
   }
 
-  /** Draws what the compiler has added to the code. For an experiment's own program, only its notes are drawn. */
+  /** Draws what the compiler has added to the code. For a declared program, only the compiler's notes are drawn. */
   #preparation(button: Button): unknown {
     const { compilation, programs, name, language } = this;
     if (!compilation) return nothing;
@@ -239,7 +172,7 @@ export class StepJavaPanel extends LitElement {
     const actions = {
       button,
       compile: () => this.#compileForAction(),
-      start: (sources: Source[]) => programs.start(name, sources, false),
+      start: (sources: Source[]) => programs.start(name, sources, "run"),
       args: this.#args,
     };
     const onlyNotes = { ...compilation, customary: [], demos: [], takesArguments: false };
@@ -288,44 +221,45 @@ export class StepJavaPanel extends LitElement {
     return undefined;
   }
 
-  /** Compiles and starts the program. With `isStepped`, it pauses before its first line. */
-  async #start(isStepped: boolean): Promise<void> {
+  /** Compiles and starts the program. */
+  async #start(mode: StartMode): Promise<void> {
     const compilation = this.#compileForAction();
     if (!compilation) return;
-    await this.programs.start(this.name, compilation.sources, isStepped);
+    await this.programs.start(this.name, compilation.sources, mode);
     this.files = undefined;
   }
 
-  /** Puts the editor's text into the run, and so into its link. Resolves to the text, or undefined if it has errors. */
+  /** Puts the editor's code into the run, and so into its link. Resolves to the code, or undefined if it has errors. */
   async #loadIntoRun(): Promise<string | undefined> {
-    const text = this.#compileForAction()?.sources[0]?.text;
-    if (text !== undefined) await this.programs.load(this.name, text);
+    const code = this.#compileForAction()?.sources[0]?.text;
+    if (code !== undefined) await this.programs.load(this.name, code);
     this.files = undefined;
-    return text;
+    return code;
   }
 
   async #gradeExercise(exercise: Exercise): Promise<void> {
-    const text = await this.#loadIntoRun();
-    if (text !== undefined) await exercise.check(text);
+    const code = await this.#loadIntoRun();
+    if (code !== undefined) await exercise.check(code);
   }
 
-  async #showFailure(text: string, failure: Failure): Promise<void> {
-    await this.programs.showFailure(this.name, text, failure);
+  /** Opens the run in which a check has found `code` to fail. */
+  async #showFailure(code: string, failure: Failure): Promise<void> {
+    await this.programs.showFailure(this.name, code, failure);
     this.files = undefined;
     this.scrollIntoView({ block: "nearest" });
   }
 
   async #share(): Promise<void> {
     // The link must have the editor's code. Code with errors cannot be put into the run, so it is not shared.
-    if (this.#editor?.text !== this.#runText) {
-      const loadedText = await this.#loadIntoRun();
-      if (loadedText === undefined) return;
+    if (this.#editor?.text !== this.#codeInRun) {
+      const loadedCode = await this.#loadIntoRun();
+      if (loadedCode === undefined) return;
     }
 
     request(this, { do: "menu", menu: { menu: "share" }, anchor: this });
   }
 
-  #toggleFiles(): void {
+  #toggleCompleteFiles(): void {
     if (this.files) {
       this.files = undefined;
       return;
@@ -334,6 +268,7 @@ export class StepJavaPanel extends LitElement {
     const sources = this.#compileForAction()?.sources;
     if (!sources) return;
 
+    // A declared program's settings are in the experiment, so only the run can write its complete files.
     const { programs, name } = this;
     this.files = programs.reruns(name)
       ? programs.jvmFiles(name, sources[0]?.text ?? "")
@@ -362,6 +297,7 @@ export class StepJavaPanel extends LitElement {
     const view = this.exercise?.view;
     const code = this.#editor?.text ?? "";
     const needsBackup = ![replacement, view?.starter, view?.solution].includes(code);
+    // Storing an empty text removes the stored code.
     this.saved.java.set(this.name, needsBackup ? code : "");
   }
 
@@ -371,7 +307,7 @@ export class StepJavaPanel extends LitElement {
     this.saved.java.set(this.name, code);
 
     if (exercise) exercise.showsSolution = false;
-    for (const shown of this.#shownNames) this.programs.leaveSteps(shown);
+    for (const program of this.#steppablePrograms) this.programs.leaveSteps(program);
     if (this.#editor) this.#editor.text = code;
     request(this, { do: "panel", panel: "java" });
   }
@@ -383,7 +319,7 @@ export class StepJavaPanel extends LitElement {
   #exerciseActions(exercise: Exercise, stepped: string | undefined, button: Button): TemplateResult {
     const { programs, name, language } = this;
     const messages = exerciseMessages[language];
-    const start = (isStepped: boolean): Promise<void> => this.#start(isStepped);
+    const start = (mode: StartMode): Promise<void> => this.#start(mode);
     if (stepped !== undefined) return programs.buttons(stepped, start, button, language);
 
     const checkButton = exercise.progress
@@ -408,7 +344,7 @@ export class StepJavaPanel extends LitElement {
     return html`<select aria-label=${javaMessages[language].program} @change=${choose}>
         ${names.map((other) => html`<option .selected=${other === name}>${other}</option>`)}
       </select>
-      ${programs.buttons(name, (isStepped) => this.#start(isStepped), button, language)}`;
+      ${programs.buttons(name, (mode) => this.#start(mode), button, language)}`;
   }
 
   #actions(stepped: string | undefined, button: Button): TemplateResult {
@@ -419,12 +355,13 @@ export class StepJavaPanel extends LitElement {
     return html`<div class="actions">
       ${exercise ? this.#exerciseActions(exercise, stepped, button) : this.#programActions(button)}
       ${canRestore ? button(restoreLabel, () => this.#restoreBackup(), "link") : nothing}
-      ${button(javaMessages[language].completeFile, () => this.#toggleFiles(), "link")}
+      ${button(javaMessages[language].completeFile, () => this.#toggleCompleteFiles(), "link")}
     </div>`;
   }
 
   #verdicts(exercise: Exercise, button: Button): TemplateResult {
-    const editing = { code: this.#editor?.text, runCode: this.#runText, button, showRun: this.#showFailure.bind(this) };
+    const showRun = this.#showFailure.bind(this);
+    const editing = { code: this.#editor?.text, runCode: this.#codeInRun, button, showRun };
     const verdict = exercise.showsSolution ? nothing : verdictView(exercise, editing, this.language);
     return html`<div class="verdicts" role="status">${verdict}</div>`;
   }
@@ -439,19 +376,19 @@ export class StepJavaPanel extends LitElement {
   }
 
   /** The programs that can be stepped here. A failing run may be about a second instance of the exercise's program. */
-  get #shownNames(): string[] {
+  get #steppablePrograms(): string[] {
     return this.exercise ? this.programs.names : [this.name];
   }
 
   /** A note that the editor's code has not been run. It is empty if the run has exactly this code. */
   #draftNote(button: Button): TemplateResult | typeof nothing {
     const messages = javaMessages[this.language];
-    const runText = this.#runText;
-    const hasRun = runText !== undefined;
-    if (hasRun && (!this.#editor || this.#editor.text === runText)) return nothing;
+    const codeInRun = this.#codeInRun;
+    const hasRun = codeInRun !== undefined;
+    if (hasRun && (!this.#editor || this.#editor.text === codeInRun)) return nothing;
 
     return html`<p class="interpreter">
-      ${messages.draft} ${hasRun ? button(messages.showRunText, () => this.#replaceCode(runText), "link") : nothing}
+      ${messages.draft} ${hasRun ? button(messages.showRunText, () => this.#replaceCode(codeInRun), "link") : nothing}
     </p>`;
   }
 
@@ -466,7 +403,7 @@ export class StepJavaPanel extends LitElement {
 
   override render(): TemplateResult {
     const { programs, name, language, exercise } = this;
-    const stepped = this.#shownNames.find((shown) => programs.isStepped(shown) && programs.process(shown));
+    const stepped = this.#steppablePrograms.find((program) => programs.isStepped(program) && programs.process(program));
     const isStepping = stepped !== undefined;
     const process = programs.process(stepped ?? name);
     const button: Button = (label, act, style = "") =>
@@ -480,6 +417,7 @@ export class StepJavaPanel extends LitElement {
         .language=${language}
       ></step-java>`;
 
+    // While an exercise's program runs without printing, no empty output box is drawn.
     const isSilentExercise = exercise && process?.output.length === 0 && isAlive(process);
     const output =
       process && !isSilentExercise

@@ -1,8 +1,15 @@
-// Starts, stops and steps the Java programs of a playground's run, for its panel and for a page's code blocks.
+// Starts, stops and steps the Java programs of a live run, and draws the buttons that do so. The playground's Java
+// panel and a page's code blocks both use it.
 //
-// A program is either declared by the experiment, or added by the reader. Starting an added program is an action at
-// the current time. In a lesson or an exercise, starting a declared program replaces the run (see `reruns`).
+// A program has one of three origins:
+//
+// - It is "declared" by a lesson or an exercise. Starting it replaces the run with a new one from t = 0 (`reruns`).
+// - It is a further instance of a declared program. These and the declared programs are the "scenario's" programs.
+// - It is added by the reader. Starting it is an action at the current time.
+//
 // A program is "stepped" while its listing shows the current line. The keys of `run.breakpoints` are those programs.
+// Time is "held" while it is paused at a line of a stepped program. "Samples" are made-up records for a consumer that
+// has nothing to read.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -28,8 +35,22 @@ const ASSIGNMENT_US_MAX = 320e6;
 /** During that wait, time is skipped in steps of at least this length. */
 const ASSIGNMENT_STEP_US_MIN = 0.5e6;
 
-/** Compiles a program and starts it. With `startsStepped`, it pauses before its first line. */
-type Start = (startsStepped: boolean) => unknown;
+/** The argument of `LiveRun.apply` with which time stays exactly at the action. By default it moves on a little. */
+const WITHOUT_SETTLING = false;
+
+/** How a program starts: "run" lets it run freely, and "step" pauses it before its first line. */
+export type StartMode = "run" | "step";
+
+/** Compiles a program and starts it. */
+type Start = (mode: StartMode) => unknown;
+
+interface ButtonOptions {
+  start: Start;
+  button: Button;
+  language: Language;
+  /** Whether the buttons are in the playground's panel. A page's code block has no editor beside them. */
+  hasEditor: boolean;
+}
 
 /** A program's process, as read from the session for one state of the run. */
 interface CachedProcess {
@@ -41,12 +62,12 @@ interface CachedProcess {
 export class JavaPrograms {
   readonly #run: LiveRun;
   readonly #changed: () => void;
-  /** Whether the experiment's own programs are run from t = 0. See `reruns`. */
+  /** Whether the run is that of a lesson or an exercise, whose own programs are run from t = 0. See `reruns`. */
   readonly #rerunsDeclared: boolean;
   readonly #processes = new Map<string, CachedProcess>();
   #isSendingSamples = false;
 
-  constructor(run: LiveRun, changed: () => void, rerunsDeclared: boolean) {
+  constructor(run: LiveRun, changed: () => void, { rerunsDeclared }: { rerunsDeclared: boolean }) {
     this.#run = run;
     this.#rerunsDeclared = rerunsDeclared;
     this.#changed = changed;
@@ -67,6 +88,7 @@ export class JavaPrograms {
   /** A program's process as it is drawn, or undefined before its first start. */
   process(name: string): JavaProcess | undefined {
     const { state, session, progress, playing, isClosed } = this.#run;
+    // The threads, with their stacks and variables, are drawn only for a stepped program that is paused.
     const withThreads = this.isStepped(name) && !playing;
 
     const cached = this.#processes.get(name);
@@ -87,7 +109,7 @@ export class JavaPrograms {
     return this.#isOfScenario(name) && !this.#isAddedBy("add-instance", name);
   }
 
-  /** Whether a program is one of the experiment's own, or another instance of one. */
+  /** Whether a program is declared, or is a further instance of a declared program. */
   #isOfScenario(name: string): boolean {
     return this.#rerunsDeclared && this.names.includes(name) && !this.#isAddedBy("run-java", name);
   }
@@ -97,77 +119,70 @@ export class JavaPrograms {
   }
 
   /**
-   * Opens a new branch in which the declared program `name` has the code `text`. `faults` are further actions, in the
+   * Opens a new branch in which the declared program `name` has this code. `faults` are further actions, in the
    * syntax of a link. The run pauses at `us`, which by default is the time at which the experiment opens.
    */
-  load(name: string, text: string, faults: string[] = [], us = this.#run.state.lesson.opening?.us): Promise<void> {
+  load(name: string, code: string, faults: string[] = [], us = this.#run.state.lesson.opening?.us): Promise<void> {
     const run = this.#run;
     run.breakpoints.clear();
-    return run.openLink([...run.session.programActions(name, text), ...faults], us);
+    return run.openLink([...run.session.programActions(name, code), ...faults], us);
   }
 
   /** Pauses right before the last fault of a run that a check has found. */
-  async showFailure(name: string, text: string, { actions, program, us, event }: Failure): Promise<void> {
-    await this.load(name, text, actions, us);
+  async showFailure(name: string, code: string, { actions, program, us, event }: Failure): Promise<void> {
+    await this.load(name, code, actions, us);
     if (event !== undefined) await this.#run.seekEvent(event);
     this.showSteps(program);
   }
 
   /** The files with which a JVM can run the declared program `name`, given its code. They include its settings. */
-  jvmFiles(name: string, text: string): Source[] {
-    return this.#run.session.jvmFiles(name, text);
+  jvmFiles(name: string, code: string): Source[] {
+    return this.#run.session.jvmFiles(name, code);
   }
 
-  /** Starts a program, replacing any of that name. With `startsStepped`, it pauses before its first line. */
-  async start(name: string, files: Source[], startsStepped: boolean): Promise<void> {
+  // ---- starting and stopping ----
+
+  /** Starts a program, replacing any of that name. */
+  async start(name: string, files: Source[], mode: StartMode): Promise<void> {
     const run = this.#run;
     if (this.reruns(name)) {
       await this.load(name, files[0]?.text ?? "");
-      return this.begin(name, startsStepped);
+      return this.proceed(name, mode);
     }
 
-    const earlier = this.process(name);
-    const keepsBreakpoints = startsStepped && hasFiles(earlier, files);
+    // Breakpoints are line numbers, so they stay only while the same code is stepped again.
+    const startsStepped = mode === "step";
+    const previousProcess = this.process(name);
+    const keepsBreakpoints = startsStepped && hasFiles(previousProcess, files);
     if (!keepsBreakpoints) run.breakpoints.delete(name);
 
-    const plays = !startsStepped && !this.isHeld;
+    // While time is held at another program's line, this program is started but time does not move.
+    const letsTimeRun = !startsStepped && !this.isHeld;
     if (startsStepped) this.showSteps(name);
     run.pause();
-    await run.apply(startAction(name, files, earlier), plays);
-    if (startsStepped || plays) await this.begin(name, startsStepped);
+    await run.apply(startAction(name, files, previousProcess), letsTimeRun);
+    if (startsStepped || letsTimeRun) await this.proceed(name, mode);
   }
 
-  /** Lets a started program proceed. With `startsStepped` it goes to its first line; otherwise time runs. */
-  async begin(name: string, startsStepped: boolean): Promise<void> {
-    if (!startsStepped) return this.resume();
+  /** Lets a program proceed that has just been started: to its first line, or with time running. */
+  async proceed(name: string, mode: StartMode): Promise<void> {
+    if (mode === "run") return this.resume();
     this.showSteps(name);
     await this.#run.stepProgram(name, "first");
   }
 
-  /** The button that starts a killed program again, and steps to its first line. */
-  #restartButton(name: string, button: Button, language: Language): TemplateResult {
-    const text = javaMessages[language];
-    const run = this.#run;
-    // A restarted consumer polls nothing until its group has removed the crashed member, so that time is skipped.
-    const waits = hasConsumer(run.controls, name);
-    const restart = async (): Promise<void> => {
-      if (waits) await run.skip(SKIP_S * 1e6);
-      await run.apply({ kind: "client", name, command: "restart" }, false);
-      await this.begin(name, true);
-    };
-    return button(waits ? text.startLater(SKIP_S) : text.startAgain, restart, "primary");
-  }
-
   /** Sends Ctrl-C to a program, or kills it if it has had one already. */
   async stop(name: string): Promise<void> {
-    const plays = !this.isHeld;
-    // The program may have ended since it was drawn.
+    const letsTimeRun = !this.isHeld;
+    // Pausing brings the state up to date, since the program may have ended after it was drawn.
     this.#run.pause();
     const process = this.process(name);
     const command = process?.state.kind === "stopping" ? "crash" : "close";
-    if (isAlive(process)) await this.#run.apply({ kind: "client", name, command }, plays);
-    if (plays) this.resume();
+    if (isAlive(process)) await this.#run.apply({ kind: "client", name, command }, letsTimeRun);
+    if (letsTimeRun) this.resume();
   }
+
+  // ---- sample records ----
 
   /** The consumer for which sample records can be sent. In a group, it is the member that has the partitions. */
   #consumerForSamples(name: string): WaitingConsumer | undefined {
@@ -192,6 +207,7 @@ export class JavaPrograms {
     return consumer;
   }
 
+  /** Creates the topics that the program's consumer lacks, and starts a second program that sends samples to them. */
   async #sendSamples(name: string): Promise<void> {
     const run = this.#run;
     const waiting = this.#consumerForSamples(name);
@@ -201,13 +217,16 @@ export class JavaPrograms {
     try {
       for (const action of topicActions(waiting.subscription, run.controls.topics)) await run.apply(action);
       const consumer = await this.#skipUntilPositioned(name, waiting);
-      await this.start(SAMPLES_PROGRAM, [samplesProgram(consumer)], false);
+      await this.start(SAMPLES_PROGRAM, [samplesProgram(consumer)], "run");
 
+      // If time is held at the consumer's line, one step lets it move on.
       if (this.isStepped(name) && !run.playing) await run.stepProgram(name, "next");
     } finally {
       this.#isSendingSamples = false;
     }
   }
+
+  // ---- stepping ----
 
   /** Whether time is paused at a line of a stepped program. Starting or stopping another program must not resume it. */
   get isHeld(): boolean {
@@ -223,13 +242,14 @@ export class JavaPrograms {
     return this.#run.breakpoints.has(name);
   }
 
+  /** Begins to step a program, and pauses time. */
   showSteps(name: string): void {
     if (!this.isStepped(name)) this.#run.breakpoints.set(name, []);
     this.#run.pause();
     this.#changed();
   }
 
-  /** Stops stepping a program. Time then runs again, unless the program is one of the experiment's own. */
+  /** Stops stepping a program. Time then runs again, unless the program is one of the scenario's. */
   leaveSteps(name: string): void {
     if (!this.#run.breakpoints.delete(name)) return;
     if (this.#isOfScenario(name)) this.#changed();
@@ -250,8 +270,10 @@ export class JavaPrograms {
     };
   }
 
-  /** The buttons for a program's current state. A page's code block has no editor. */
-  buttons(name: string, start: Start, button: Button, language: Language, hasEditor = true): TemplateResult {
+  // ---- buttons ----
+
+  /** The buttons for a program's current state: stepped, running, or neither. */
+  buttons(name: string, start: Start, button: Button, language: Language, { hasEditor = true } = {}): TemplateResult {
     const process = this.process(name);
     const options = { start, button, language, hasEditor };
     if (process && this.isStepped(name)) return this.#steppingButtons(name, process, options);
@@ -269,13 +291,14 @@ export class JavaPrograms {
     const text = javaMessages[language];
     const run = this.#run;
     const stopLabel = process.state.kind === "stopping" ? text.kill : text.stop;
+    // A program is idle if one of its consumers polls without getting records.
     const isIdle = process.idle.length > 0;
 
     const stepThrough = (): unknown => {
       // A code block's consumer may have read all its records, so stepping on would show only empty polls.
       // It is therefore started again.
       const startsAgain = !hasEditor && !isIdle && hasConsumer(run.controls, name);
-      return startsAgain ? start(true) : this.showSteps(name);
+      return startsAgain ? start("step") : this.showSteps(name);
     };
 
     return html`${button(stopLabel, () => this.stop(name), "primary")} ${this.#samplesButton(name, options)}
@@ -284,48 +307,64 @@ export class JavaPrograms {
   }
 
   #steppingButtons(name: string, process: JavaProcess, options: ButtonOptions): TemplateResult {
-    const { start, button, language, hasEditor } = options;
+    const { button, language, hasEditor } = options;
     const text = javaMessages[language];
     const run = this.#run;
-    const { isExercise } = run.state.lesson;
-    const isOfScenario = this.#isOfScenario(name);
-    const hasSteps = isAlive(process) || process.willRestart;
-    const canCrash = !isExercise && isAlive(process) && !run.playing;
 
-    const togglePlay = (): void => (run.playing ? this.showSteps(name) : this.resume());
-    const playButton = (style?: string): TemplateResult =>
-      button(run.playing ? text.pause : text.resume, togglePlay, style);
-    const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, false);
+    const canCrash = !run.state.lesson.isExercise && isAlive(process) && !run.playing;
+    const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, WITHOUT_SETTLING);
+    const leaveLabel = this.#isOfScenario(name) && hasEditor ? text.edit : text.leave;
 
-    let mainButton: TemplateResult;
-    if (hasSteps) {
-      mainButton = button(text.step, () => run.stepProgram(name, "next"), "primary");
-    } else if (process.state.kind === "killed" && !isExercise) {
-      mainButton = this.#restartButton(name, button, language);
-    } else if (isOfScenario) {
-      // Starting a scenario's program again would replace the run, and with it the faults that the reader is following.
-      mainButton = playButton("primary");
-    } else {
-      mainButton = button(text.stepThrough, () => start(true), "primary");
-    }
-
-    const leaveLabel = isOfScenario && hasEditor ? text.edit : text.leave;
+    const mainButton = this.#mainSteppingButton(name, process, options);
     return html`${mainButton} ${button(text.stepBack, () => run.stepProgram(name, "previous"))}
-    ${hasSteps ? playButton() : nothing} ${canCrash ? button(text.crash, crash) : nothing}
-    ${button(leaveLabel, () => this.leaveSteps(name), "link")} ${this.#samplesButton(name, options)}`;
+    ${hasStepsLeft(process) ? this.#playButton(name, options) : nothing}
+    ${canCrash ? button(text.crash, crash) : nothing} ${button(leaveLabel, () => this.leaveSteps(name), "link")}
+    ${this.#samplesButton(name, options)}`;
+  }
+
+  /** Step, or after the program's end a button with which the reader can go on. */
+  #mainSteppingButton(name: string, process: JavaProcess, options: ButtonOptions): TemplateResult {
+    const { start, button, language } = options;
+    const text = javaMessages[language];
+    const run = this.#run;
+
+    if (hasStepsLeft(process)) return button(text.step, () => run.stepProgram(name, "next"), "primary");
+    if (process.state.kind === "killed" && !run.state.lesson.isExercise) return this.#restartButton(name, options);
+    // Starting a scenario's program again would replace the run, and with it the faults that the reader is following.
+    if (this.#isOfScenario(name)) return this.#playButton(name, options, "primary");
+    return button(text.stepThrough, () => start("step"), "primary");
+  }
+
+  /** The button that pauses or resumes time while a program is stepped. */
+  #playButton(name: string, { button, language }: ButtonOptions, style?: string): TemplateResult {
+    const text = javaMessages[language];
+    const togglePlay = (): void => (this.isPlaying ? this.showSteps(name) : this.resume());
+    return button(this.isPlaying ? text.pause : text.resume, togglePlay, style);
+  }
+
+  /** The button that starts a killed program again, and steps to its first line. */
+  #restartButton(name: string, { button, language }: ButtonOptions): TemplateResult {
+    const text = javaMessages[language];
+    const run = this.#run;
+
+    // A restarted consumer polls nothing until its group has removed the crashed member, so that time is skipped.
+    const skipsTime = hasConsumer(run.controls, name);
+    const restart = async (): Promise<void> => {
+      if (skipsTime) await run.skip(SKIP_S * 1e6);
+      await run.apply({ kind: "client", name, command: "restart" }, WITHOUT_SETTLING);
+      await this.proceed(name, "step");
+    };
+    return button(skipsTime ? text.startLater(SKIP_S) : text.startAgain, restart, "primary");
   }
 }
 
-interface ButtonOptions {
-  start: Start;
-  button: Button;
-  language: Language;
-  hasEditor: boolean;
+function hasStepsLeft(process: JavaProcess): boolean {
+  return isAlive(process) || process.willRestart;
 }
 
 /** The buttons of a program that is not running. */
 export function startButtons(start: Start, button: Button, language: Language): TemplateResult {
   const text = javaMessages[language];
-  return html`${button(html`${icon("play")}${text.run}`, () => start(false), "primary")}
-  ${button(text.stepThrough, () => start(true))}`;
+  return html`${button(html`${icon("play")}${text.run}`, () => start("run"), "primary")}
+  ${button(text.stepThrough, () => start("step"))}`;
 }

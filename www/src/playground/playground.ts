@@ -1,5 +1,15 @@
 // <step-playground>: the playground mode of <step-lab>. It owns a live run, and turns commands into actions on it.
 // Its base class in viewer.ts draws the run. This file loads and replaces scenarios, and saves the reader's work.
+//
+// - The property `opening` is what <step-lab> asks for: an experiment, and perhaps a link or saved work to restore.
+// - A "scenario" is an experiment that has been opened as a session of the engine.
+// - A "replacement" is a scenario that the reader has chosen since: a built-in one ("preset"), an edited file, or the
+//   lab's own experiment after Start over. A replacement ignores the link in `opening`.
+// - A "challenge" is a task that the reader solves with actions, and an "exercise" one that is solved with Java code.
+//   Each has a banner above the picture.
+//
+// The engine takes a while to download. Meanwhile an "opening picture" is shown: either one in the site's index.html
+// (the "static" picture), or one that is drawn from stored data. Clicks on either are repeated once the run is live.
 
 import { html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -27,7 +37,7 @@ import type { Language } from "../messages/language.js";
 import { caption } from "../messages/mark-captions.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { LiveRun } from "../run/live-run.js";
-import { parseLink } from "../run/parse-link.js";
+import { parseLink, type Link } from "../run/parse-link.js";
 import { prefersReducedMotion } from "../views/cluster/motion.js";
 import { raises, type Command } from "../views/commands.js";
 import type { PlaygroundCommand } from "../views/playground-commands.js";
@@ -57,26 +67,38 @@ interface OpenPlayground {
   exercise: Exercise | undefined;
 }
 
+/** A scenario that a load has opened, and that is about to be shown. */
+interface LoadedScenario {
+  run: LiveRun;
+  scenario: Scenario;
+  isReplacement: boolean;
+}
+
 @customElement("step-playground")
 export class StepPlayground extends Viewer<LiveRun> {
   @property({ attribute: false }) opening!: Opening;
+  /** The run that is shown. It is undefined until the first load has succeeded. */
   @state() private open: OpenPlayground | undefined;
-  /** The picture that is shown until the first run has opened. */
+  /** The data of the opening picture. */
   @state() private storedOpening: StoredOpening | undefined;
-  /** The Java program in the panel. */
+  /** The name of the program in the Java panel. */
   @state() private shownJava: string | undefined;
   @state() private failure = "";
   @state() private catalog: Catalog | undefined;
+  /** Slows time while replicas are reassigned, so that the reader can follow that. */
   readonly #slowMotion = new SlowMotion();
-  readonly #engine = new EngineStatus(this);
+  readonly #engineStatus = new EngineStatus(this);
   /** The buttons that the reader has clicked in the opening picture. They are clicked again once the run is live. */
   readonly #earlyClicks: Element[] = [];
   #challenge = new ChallengeBanner();
   /** What Undo has removed. It is offered back until the journal changes in another way. */
   #undone: UndoneWork | undefined;
-  #loading = new AbortController();
-  #loaded: Promise<void> | undefined;
-  #connection = new AbortController();
+  /** Aborting this cancels the current load. */
+  #abortLoad = new AbortController();
+  /** Resolves when the latest load has ended, whether or not it has succeeded. */
+  #whenLoaded: Promise<void> | undefined;
+  /** Aborting this removes the listeners that `connectedCallback` has added. */
+  #abortListeners = new AbortController();
   #isVisible = true;
   /** Whether time stopped only because the playground left the screen. */
   #suspended = false;
@@ -93,8 +115,8 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   override connectedCallback(): void {
     super.connectedCallback();
-    this.#connection = new AbortController();
-    const { signal } = this.#connection;
+    this.#abortListeners = new AbortController();
+    const { signal } = this.#abortListeners;
 
     const visibility = new IntersectionObserver((entries) => {
       this.#isVisible = entries.at(-1)?.isIntersecting ?? true;
@@ -111,8 +133,8 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   override disconnectedCallback(): void {
     super.disconnectedCallback();
-    this.#connection.abort();
-    this.#loading.abort();
+    this.#abortListeners.abort();
+    this.#abortLoad.abort();
     this.open = undefined;
   }
 
@@ -133,20 +155,22 @@ export class StepPlayground extends Viewer<LiveRun> {
   /** Resolves once commands can run. Rejects with the reason if they cannot. */
   async whenOpen(): Promise<LiveRun> {
     await this.updateComplete;
-    await this.#loaded;
+    await this.#whenLoaded;
     if (!this.open) throw new Error(this.failure);
     return this.open.run;
   }
 
+  /** Replaces the run with a new one of the lab's own experiment. */
   startOver(): Promise<void> {
-    return this.#replace({});
+    const neitherPresetNorFile: Base = {};
+    return this.#replace(neitherPresetNorFile);
   }
 
   // ---- loading ----
 
   protected override shouldUpdate(changed: PropertyValues): boolean {
     if (changed.has("opening")) {
-      this.#loaded = this.#engine.during(this.#load());
+      this.#whenLoaded = this.#engineStatus.during(this.#load());
       void this.#showOpeningPicture(this.opening);
     }
     return super.shouldUpdate(changed);
@@ -154,66 +178,72 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   async #showOpeningPicture(opening: Opening): Promise<void> {
     const stored = await loadStoredOpening(opening);
-    // If index.html shows its own picture and the engine has arrived, the start is nearly over, so that picture stays.
+    // If the static picture is shown and the engine has arrived, the run will soon be live, so that picture stays.
     const keepsStaticPicture = globalThis.steplogOpening?.picture.isConnected && engineDownload.percent === 100;
     if (stored && keepsStaticPicture) return;
 
+    // Meanwhile the lab may have asked for another opening.
     if (this.opening === opening) this.storedOpening = stored;
-    this.#earlyClicks.push(...removeStaticOpening());
+    const clicksOnStaticPicture = removeStaticOpening();
+    this.#earlyClicks.push(...clicksOnStaticPicture);
   }
 
   /**
-   * Opens the scenario of `opening`. If the reader has chosen another since, such as a preset or an edited file, `base`
-   * describes it. The current scenario stays on the screen until the new one has started.
+   * Opens the scenario of `opening`, or else the `replacement` that the reader has chosen. The current scenario stays
+   * on the screen until the new one has started.
    */
-  async #load(base?: Base): Promise<void> {
+  async #load(replacement?: Base): Promise<void> {
     // Lit also updates an element that was removed while the update was pending.
     if (!this.isConnected) return;
 
-    this.#loading.abort();
-    this.#loading = new AbortController();
-    const { signal } = this.#loading;
+    this.#abortLoad.abort();
+    this.#abortLoad = new AbortController();
+    const { signal } = this.#abortLoad;
     const { opening, language } = this;
-    const isReplacement = base !== undefined;
+    const isReplacement = replacement !== undefined;
 
-    // Until the run is shown, a later load or a failure must close it.
+    // Until the new run is shown, a later load or a failure must close it.
     let run: LiveRun | undefined;
-    const cancel = (): void => run?.close();
-    signal.addEventListener("abort", cancel);
+    const closeNewRun = (): void => run?.close();
+    signal.addEventListener("abort", closeNewRun);
 
     try {
-      const [scenario] = await Promise.all([openScenario(opening, language, base), PANEL_MODULES.console?.()]);
-      run = new LiveRun(scenario.session, {
-        moved: (continuous) => this.moved(continuous),
-        beforeAction: loadCodecs,
-        acted: () => this.#acted(),
-        progressed: (fraction) => this.showProgress(fraction),
-      });
+      const [scenario] = await Promise.all([openScenario(opening, language, replacement), PANEL_MODULES.console?.()]);
+      run = this.#createRun(scenario);
       if (!signal.aborted) await run.seek(startUs(run.session, isReplacement ? undefined : opening));
-      if (signal.aborted) return cancel();
+      // If the load was aborted before the run existed, the listener above had nothing to close.
+      if (signal.aborted) return closeNewRun();
 
-      await this.#prepareFirstRender(run, isReplacement, language, signal);
-      if (signal.aborted) return cancel();
+      const loaded = { run, scenario, isReplacement };
+      await this.#prepareFirstRender(loaded, language, signal);
+      if (signal.aborted) return closeNewRun();
 
       await this.#loadCatalogForBanner(run);
-      if (signal.aborted) return;
+      if (signal.aborted) return closeNewRun();
 
-      signal.removeEventListener("abort", cancel);
-      this.#show(run, scenario, isReplacement);
+      signal.removeEventListener("abort", closeNewRun);
+      this.#show(loaded);
     } catch (error) {
-      cancel();
+      closeNewRun();
       if (!signal.aborted) this.#showLoadFailure(messageOf(error, language));
     }
   }
 
-  /** Loads what the run's first render needs. If no run is shown yet, it also renders a trial picture. */
-  async #prepareFirstRender(
-    run: LiveRun,
-    isReplacement: boolean,
-    language: Language,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const showsJava = this.#programToShow(run, isReplacement) !== undefined;
+  #createRun({ session }: Scenario): LiveRun {
+    return new LiveRun(session, {
+      moved: (continuous) => this.moved(continuous),
+      beforeAction: loadCodecs,
+      acted: () => this.#journalChanged(),
+      progressed: (fraction) => this.showProgress(fraction),
+    });
+  }
+
+  /**
+   * Loads what the run's first render needs. If no run is shown yet, it also renders a trial picture off the page, so
+   * that the templates are compiled in a task of their own.
+   */
+  async #prepareFirstRender(loaded: LoadedScenario, language: Language, signal: AbortSignal): Promise<void> {
+    const showsJava = this.#programToShow(loaded) !== undefined;
     if (showsJava) {
       // An exercise's check may need the codecs. It is not an action, so `beforeAction` would not load them for it.
       await Promise.all([loadCodecs(), nextTask(), PANEL_MODULES.java?.()]);
@@ -221,7 +251,7 @@ export class StepPlayground extends Viewer<LiveRun> {
       await nextTask();
     }
 
-    if (!signal.aborted && !this.open) renderTrial(run, language);
+    if (!signal.aborted && !this.open) renderTrial(loaded.run, language);
     await nextTask();
   }
 
@@ -232,6 +262,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     if (hasBanner) this.catalog = await loadCatalog().catch(() => undefined);
   }
 
+  /** A run that is shown already stays, with a notice. Without one, the message takes the playground's place. */
   #showLoadFailure(message: string): void {
     if (this.open) return this.showError(message);
     this.failure = message;
@@ -242,51 +273,62 @@ export class StepPlayground extends Viewer<LiveRun> {
    * The program that the Java panel opens with, if any. In order of preference: the exercise's, a declared program that
    * the reader has edited, the one that `opening` requests, or the first that the reader has added.
    */
-  #programToShow({ session, journal }: LiveRun, isReplacement: boolean): string | undefined {
+  #programToShow({ run: { session, journal }, isReplacement }: LoadedScenario): string | undefined {
     const [edited] = journal.flatMap(({ action }) => (action.kind === "program" ? action.client : []));
     const [added] = journal.flatMap(({ action }) => (action.kind === "run-java" ? action.name : []));
     const requested = isReplacement ? undefined : (this.opening.program ?? added);
     return session.exercise()?.program ?? edited ?? requested;
   }
 
-  /** Replaces the current run. `isReplacement` says that the scenario is not that of `opening`, but one chosen since. */
-  #show(run: LiveRun, scenario: Scenario, isReplacement: boolean): void {
+  /** Closes the current run, and shows the loaded one in its place. */
+  #show(loaded: LoadedScenario): void {
+    const { run, scenario, isReplacement } = loaded;
     const { saved } = this.opening;
     const link = isReplacement ? undefined : this.opening.link;
-    const isFirst = !this.open;
+    const isFirstRun = !this.open;
     this.dialog.close();
     this.open?.run.close();
 
-    this.open = this.#openPlayground(run, scenario, isReplacement);
+    this.open = this.#withJavaAndExercise(loaded);
     const { exercise } = this.open;
-    this.shownJava = this.#programToShow(run, isReplacement);
+    this.shownJava = this.#programToShow(loaded);
     this.#choosePanel(run);
     this.toggleAttribute("exercise", exercise !== undefined);
     this.#resetView(run);
     this.notice = openingNotice(run, link, scenario.unread, this.language);
+    if (!this.#opensPaused(this.open, link)) run.play();
 
-    // The run opens paused if it shows one instant of a link or a lesson, or an exercise. So does a timed challenge,
-    // which would otherwise fail before the reader has read it.
-    const showsLinkedInstant = link !== undefined && saved.link?.text !== link.text;
-    const opensPaused = showsLinkedInstant || exercise !== undefined || run.session.challenge()?.timed;
-    if (!opensPaused && !prefersReducedMotion()) run.play();
-
+    // A replacement is saved at once. A draft in the file editor belongs to the old scenario, and becomes a backup.
     if (isReplacement) {
       saved.files.discard(FILE_NAME);
-      this.#acted();
+      this.#journalChanged();
     }
+    // If a link claims that the exercise's code fails, that code is checked again.
     if (link && exercise) {
       exercise.checkLink(link, saved.origin).catch((error: unknown) => this.showError(messageOf(error, this.language)));
     }
-    if (isFirst) this.#emit("step-ready", this.#status(run));
+
+    if (isFirstRun) this.#emit("step-ready", this.#status(run));
     void this.#repeatEarlyClicks();
   }
 
-  #openPlayground(run: LiveRun, scenario: Scenario, isReplacement: boolean): OpenPlayground {
+  /** Whether a new run waits for Play. `link` is the link that it was opened from. */
+  #opensPaused({ run, exercise }: OpenPlayground, link: Link | undefined): boolean {
+    // Saved work is a link too, but it continues. Any other link, also one from a lesson, is about one instant.
+    const showsLinkedInstant = link !== undefined && this.opening.saved.link?.text !== link.text;
+    if (showsLinkedInstant || exercise) return true;
+
+    // A timed challenge would otherwise fail before the reader has read it.
+    return Boolean(run.session.challenge()?.timed) || prefersReducedMotion();
+  }
+
+  /** Creates the controller of the run's Java programs, and that of its exercise if it has one. */
+  #withJavaAndExercise({ run, scenario, isReplacement }: LoadedScenario): OpenPlayground {
     const changed = (): void => this.requestUpdate();
     const view = run.session.exercise();
+    // The programs of an exercise or of a lesson must run from the start, to meet its records and faults.
     const rerunsDeclared = view !== undefined || (this.opening.isLesson && !isReplacement);
-    const java = new JavaPrograms(run, changed, rerunsDeclared);
+    const java = new JavaPrograms(run, changed, { rerunsDeclared });
     if (!view) return { run, scenario, java, exercise: undefined };
 
     const exercise = new Exercise(view, run, java, {
@@ -295,8 +337,9 @@ export class StepPlayground extends Viewer<LiveRun> {
         this.#emit("step-verdict", { experiment: run.state.lesson.name, passed: failure === undefined });
       },
       linkChanged: () => {
+        // The opened link no longer describes the run, so the notice loses what it has said about that link.
         this.notice = openingNotice(run, undefined, [], this.language);
-        this.#acted();
+        this.#journalChanged();
       },
       showCode: () => this.showPanel("java"),
     });
@@ -305,6 +348,7 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   #choosePanel(run: LiveRun): void {
     if (this.shownJava !== undefined) return this.showPanel("java");
+    // A reader who has run an edited file stays in the editor.
     if (this.panel === "editor") return;
 
     // A challenge's banner already takes room from the picture.
@@ -320,6 +364,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.sceneFitter = new SceneFitter({ isLive: true });
     this.#challenge = new ChallengeBanner();
     this.#undone = undefined;
+    // Errors that the journal has from the start get no notice.
     this.reportedErrors = run.journal.filter(({ error }) => error).length;
   }
 
@@ -330,13 +375,14 @@ export class StepPlayground extends Viewer<LiveRun> {
   }
 
   /** Saves the work and notifies the host page, after the run's actions have changed. */
-  #acted(): void {
+  #journalChanged(): void {
     if (!this.open) return;
     this.#undone = undefined;
     this.#save();
     this.#emit("step-change", this.#status(this.open.run));
   }
 
+  /** The parameters of a share link to the current run. The work is saved in the same form. */
   #link(): string {
     if (!this.open) return "";
     const { run, scenario, exercise } = this.open;
@@ -346,7 +392,8 @@ export class StepPlayground extends Viewer<LiveRun> {
   #save(): void {
     // A page that the browser is prerendering must not overwrite work that the reader has saved since.
     if (isPrerendering()) return;
-    if (!this.opening.saved.save(this.#link())) this.notice = playgroundMessages[this.language].notSaved;
+    const isSaved = this.opening.saved.save(this.#link());
+    if (!isSaved) this.notice = playgroundMessages[this.language].notSaved;
   }
 
   #status({ state: { lesson, position }, journal }: LiveRun): LabStatus {
@@ -374,10 +421,7 @@ export class StepPlayground extends Viewer<LiveRun> {
       case "start-over":
         return this.startOver();
       case "try-again":
-        // The failed attempt stays in the history, and an edited file stays as it is.
-        await run.openLink([], startUs(run.session, undefined));
-        if (!run.session.challenge()?.timed && !prefersReducedMotion()) run.play();
-        return;
+        return this.#retryChallenge(run);
       case "open-preset":
         return this.#replace({ preset: command.preset });
       case "run-file":
@@ -397,7 +441,8 @@ export class StepPlayground extends Viewer<LiveRun> {
         return this.#playSolution(run, command.actions);
       // The remaining cases only prepare for the command, which the base class then carries out.
       case "panel":
-        // The name may come from a saved draft. It is remembered, so that the panel stays if the draft is emptied.
+        // `#javaName` may be the name of saved code that has never run. That name would vanish, and the panel with it,
+        // if the reader emptied the editor. So it is remembered.
         if (command.panel === "java") this.shownJava = this.#javaName;
         break;
       case "dismiss":
@@ -431,6 +476,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   }
 
   async #undo(run: LiveRun): Promise<void> {
+    // An Undo that removes only one action keeps any earlier offer to restore several.
     const undone = UndoneWork.of(run) ?? this.#undone;
     keepUndoneJava(run, this.opening.saved.java);
     await run.undo();
@@ -456,8 +502,15 @@ export class StepPlayground extends Viewer<LiveRun> {
     return freeName("App", [...state.lesson.clients, ...drafts]);
   }
 
+  /** Starts a branch without actions. The failed attempt stays in the history, and an edited file stays as it is. */
+  async #retryChallenge(run: LiveRun): Promise<void> {
+    await run.openLink([], startUs(run.session, undefined));
+    if (!run.session.challenge()?.timed && !prefersReducedMotion()) run.play();
+  }
+
   /** Plays a challenge's solution as a new branch, so that the reader's own attempt stays in the history. */
   async #playSolution(run: LiveRun, actions: string[]): Promise<void> {
+    // The run is still computing an earlier move.
     if (run.progress !== undefined) return;
     this.sceneFitter.closeGap();
     await run.openLink(actions);
@@ -468,11 +521,12 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   async #replace(base: Base): Promise<void> {
     this.dialog.close();
-    this.#loaded = this.#load(base);
-    await this.#loaded;
+    this.#whenLoaded = this.#load(base);
+    await this.#whenLoaded;
   }
 
-  readonly #shared = (): Subject => {
+  /** What the Share menu shares or exports. */
+  readonly #sharedRun = (): Subject => {
     const link = this.#link();
     const topics = this.shownTopic ? [this.shownTopic] : [];
     return { source: this.opening.source, link: parseLink(link), url: shareUrl(link), topics };
@@ -510,7 +564,7 @@ export class StepPlayground extends Viewer<LiveRun> {
         .stored=${stored}
         .language=${language}
       ></step-opening-picture>`;
-    return this.renderWaiting(text.loading, html`${picture} ${this.#engine.render(language, () => undefined)}`);
+    return this.renderWaiting(text.loading, html`${picture} ${this.#engineStatus.render(language, () => undefined)}`);
   }
 
   protected override parts(run: LiveRun, scene: Scene): Parts {
@@ -525,13 +579,14 @@ export class StepPlayground extends Viewer<LiveRun> {
     const bars =
       exercise?.banner(catalog, language) ??
       html`${toolbar(run, this.shownTopic, language)} ${this.#challenge.render(run, catalog, language)}`;
-    const menuContext = { language, catalog, subject: this.#shared, currentFile: this.#currentFile };
+    const menuContext = { language, catalog, subject: this.#sharedRun, currentFile: this.#currentFile };
 
     return {
       heading: html`<h2 id="title">${run.state.lesson.title[language]}</h2>
         ${canLeave ? leaveButton : nothing}`,
       bars,
-      // A lesson's counters describe its script, and leave out what the reader sends.
+      // Only a challenge shows the experiment's own counters. A lesson's counters describe its script, and would leave
+      // out what the reader sends.
       counters: scene.counters.length > 0 && run.session.challenge() ? scene.counters : [],
       activity: this.#activity(run),
       panels: this.#panels(run),
@@ -584,9 +639,11 @@ export class StepPlayground extends Viewer<LiveRun> {
   }
 
   protected override updated(): void {
+    // A code block of the page may have started or ended on this run, which decides whether time runs off screen.
     if (this.run?.watchers.size) this.#suspendIfUnseen();
-    const { target } = this.#slowMotion;
-    if (target !== undefined) this.revealCard(target);
+
+    const reassignmentTarget = this.#slowMotion.target;
+    if (reassignmentTarget !== undefined) this.revealCard(reassignmentTarget);
     super.updated();
   }
 }

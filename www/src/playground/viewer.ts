@@ -1,5 +1,16 @@
-// What the playground and the live view share: a run's picture, panel, popover and commands.
-// A subclass opens the run, and adds its own controls.
+// The base class of the elements that show a live run: the playground, the live view of real clients, and the picture
+// below a page's code block. It draws the run, and carries out the commands that they share. A subclass opens the run,
+// and supplies its own controls through `parts`. From top to bottom, `renderRun` draws:
+//
+// - The heading, and the subclass's "bars", such as a toolbar.
+// - The picture, in which each node and client is a "card". Below it are the "reasons", which say why a client is
+//   waiting, the counters, and one sentence about the latest "activity".
+// - Beside the picture, the "panel" with tabs such as Console. It can be "folded" to its tabs.
+// - A "notice" with an error, and the clock.
+// - The popover (`dialog`), with a menu, a form or the details of a record.
+//
+// While `run.progress` is set, the run is computing a long move, and its session cannot be read. Nothing is rendered
+// then, and only the progress bar changes.
 
 import { LitElement, html, nothing, type CSSResultGroup, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
@@ -63,6 +74,7 @@ export interface Parts {
 
 /** What the cluster view and the sequence diagram are limited to. */
 export interface ShownPart extends SceneFilter {
+  /** What the sequence diagram is limited to. The other fields limit the cluster view. */
   scope?: Scope;
 }
 
@@ -70,6 +82,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @property() language: Language = "en";
   @state() protected notice = "";
   @state() protected panel: Panel = "console";
+  /** The topic to which the reader has limited the picture. Empty means all. */
   @state() protected shownTopic = "";
   /** Whether the sequence diagram hides background traffic. */
   @state() protected fold = true;
@@ -85,9 +98,11 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   protected readonly rendersFromSession: boolean = false;
   /** Whether the run is this element's own, and is closed with it. A code block's picture only borrows its run. */
   protected readonly ownsRun: boolean = true;
-  readonly #room = new Room(this);
+  /** Measures the space for the picture, and switches to full screen. */
+  readonly #layout = new Room(this);
   readonly #motion = new Motion();
-  readonly #rate = new RecordRate();
+  /** Tells whether records arrive too fast for animations, and for redrawing the panel each time. */
+  readonly #recordRate = new RecordRate();
   readonly #reasons = new LastingReasons();
   /** Whether the panel was unfolded only for the details of a record. */
   #foldsAfterDetails = false;
@@ -95,8 +110,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   #continuous = false;
   /** The card that was added last. It is kept in view until the reader's next input, since the cards above it grow. */
   #addedCard: string | number | undefined;
-  /** What the last render showed. */
-  #shown: ShownPart | undefined;
+  /** The part of the cluster that the last render showed. */
+  #renderedPart: ShownPart | undefined;
 
   static override styles: CSSResultGroup = [
     shared,
@@ -140,6 +155,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     this.panelSize.setFolded(false);
   }
 
+  /** Shows the progress of a long move, or hides the bar. It changes the DOM directly, since nothing is rendered then. */
   protected showProgress(fraction: number | undefined): void {
     const bar = this.renderRoot.querySelector<HTMLProgressElement>(":is(.lab, .waiting) > progress");
     if (!bar) return;
@@ -152,11 +168,13 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const { run } = this;
     this.#continuous = continuous;
     if (run) this.#reportFailedAction(run);
-    if (this.rendersFromSession || !continuous || !run?.playing) return this.requestUpdate();
 
-    // Reading a large scene and laying it out each take most of a frame. So the scene is read and cached now, and
-    // rendered in the next frame.
-    this.#fit(run, this.shownPart(run));
+    const canRenderLater = !this.rendersFromSession && continuous && run?.playing;
+    if (!canRenderLater) return this.requestUpdate();
+
+    // Reading a large scene and laying it out each take most of a frame. So the scene is read now, which caches it, and
+    // is rendered in the next frame.
+    this.#fittedScene(run, this.shownPart(run));
     requestAnimationFrame(() => this.requestUpdate());
   }
 
@@ -173,13 +191,14 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     this.reportedErrors = failed.length;
   }
 
+  /** Limits the picture to the chosen topic, if the run has that topic at this position. */
   protected shownPart(run: Run): ShownPart {
     const exists = run.controls.topics.some(({ name }) => name === this.shownTopic);
     return { topics: exists ? [this.shownTopic] : [] };
   }
 
-  #fit(run: Run, { topics, cards, toolsSinceUs, groups }: ShownPart): FittedScene {
-    return this.sceneFitter.fit(run, this.#room.space, { topics, cards, toolsSinceUs, groups });
+  #fittedScene(run: Run, { topics, cards, toolsSinceUs, groups }: ShownPart): FittedScene {
+    return this.sceneFitter.fit(run, this.#layout.space, { topics, cards, toolsSinceUs, groups });
   }
 
   // ---- commands ----
@@ -201,6 +220,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     );
   }
 
+  /** Shows an error in the open popover, or else as a notice. Console lines that are still queued are dropped. */
   protected showError(message: string): void {
     const { content } = this.dialog;
     if (content) content.error = message;
@@ -225,9 +245,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         await PANEL_MODULES[command.panel]?.();
         return this.showPanel(command.panel);
       case "reassign":
-        if (!this.console?.runInFreeTerminal(command.commands))
-          throw new Error(playgroundMessages[this.language].console.noTerminal);
-        return this.showPanel("console");
+        return this.#runInConsole(command.commands);
       case "fold":
         this.fold = command.fold;
         return;
@@ -239,7 +257,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         run.problem = undefined;
         return;
       case "toggle-full-screen":
-        return this.#room.toggleFullScreen();
+        return this.#layout.toggleFullScreen();
       case "open-gap":
         run.pause();
         return this.sceneFitter.openGap(command);
@@ -249,6 +267,13 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     }
   }
 
+  #runInConsole(commands: string): void {
+    const hasStarted = this.console?.runInFreeTerminal(commands);
+    if (!hasStarted) throw new Error(playgroundMessages[this.language].console.noTerminal);
+    this.showPanel("console");
+  }
+
+  /** Carries out the commands that change the position or the speed. */
   protected async moveInTime(command: Command | PlaygroundCommand, run: Run): Promise<void> {
     switch (command.do) {
       case "play-or-pause":
@@ -277,13 +302,13 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     this.sceneFitter.closeGap();
     this.notice = "";
 
-    const before = cardsOf(run);
+    const cardsBefore = cardsOf(run);
     const { playsAfterAction } = this;
     await run.apply(action, playsAfterAction);
 
     this.dialog.close();
     if (playsAfterAction && !run.problem) run.play();
-    this.#addedCard = cardsOf(run).find((card) => !before.includes(card));
+    this.#addedCard = cardsOf(run).find((card) => !cardsBefore.includes(card));
   }
 
   /** Scrolls a card into view. Only the picture scrolls, never the page. */
@@ -292,14 +317,16 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const picture = card?.closest(".cluster");
     if (!card || !picture || picture.scrollHeight === picture.clientHeight) return;
 
-    const inner = card.getBoundingClientRect();
-    const outer = picture.getBoundingClientRect();
     // Scrolls down until the card's bottom is visible, but never so far that its top is hidden.
-    picture.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
+    const cardBounds = card.getBoundingClientRect();
+    const pictureBounds = picture.getBoundingClientRect();
+    const hiddenBelowPx = Math.max(0, cardBounds.bottom - pictureBounds.bottom);
+    picture.scrollTop += Math.min(cardBounds.top - pictureBounds.top, hiddenBelowPx);
   }
 
   async #openDetails(run: Run, details: Details, anchor: Element | undefined): Promise<void> {
     if (run.progress !== undefined) return;
+    // Details describe one instant, so time stops. Settings can be changed while it runs.
     if (details.show !== "settings") run.pause();
 
     // A record's details are shown over the panel, so a folded panel is unfolded until they are closed.
@@ -327,7 +354,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const isOnControl = isTyping || (target instanceof Element && target.matches("button, a"));
 
     if (event.key === "Escape" && this.dialog.content) return { do: "close" };
-    if (event.key === "Escape" && this.#room.fullScreen && !isTyping) return { do: "toggle-full-screen" };
+    if (event.key === "Escape" && this.#layout.fullScreen && !isTyping) return { do: "toggle-full-screen" };
     if (event.key === " " && !isOnControl) return { do: "play-or-pause" };
     if (event.key === "z" && (event.ctrlKey || event.metaKey) && !isTyping) return { do: "undo" };
     return undefined;
@@ -339,33 +366,32 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     return super.shouldUpdate(changed) && this.run?.progress === undefined;
   }
 
-  protected renderWaiting(label: string, above: unknown = nothing): TemplateResult {
+  /** Draws the placeholder until the run has opened. `overlay` lies over it. */
+  protected renderWaiting(label: string, overlay: unknown = nothing): TemplateResult {
     return html`<div class="waiting" lang=${this.language} aria-busy="true">
-      ${label} <progress aria-label=${playgroundMessages[this.language].computing} hidden></progress> ${above}
+      ${label} <progress aria-label=${playgroundMessages[this.language].computing} hidden></progress> ${overlay}
     </div>`;
   }
 
   protected renderRun(run: Run): TemplateResult {
     const { language, panel, panelSize: size, fold } = this;
-    const shown = this.shownPart(run);
-    this.#shown = shown;
-    const fitted = this.#fit(run, shown);
+    const shownPart = this.shownPart(run);
+    this.#renderedPart = shownPart;
+    const fitted = this.#fittedScene(run, shownPart);
     const { scene, layout } = fitted;
 
-    if (run.playing) this.#rate.sample(scene.totals);
-    else this.#rate.reset();
-    const isBusy = this.#rate.isHigh;
+    if (run.playing) this.#recordRate.sample(scene.totals);
+    else this.#recordRate.reset();
+    const isBusy = this.#recordRate.isHigh;
 
-    const parts = this.parts(run, scene, shown);
-    const controls = run.hasCurrentControls ? run.controls : undefined;
-    const picture =
-      parts.picture ??
-      liveCluster({ ...fitted, ...parts.excerpt }, run.state.lesson, controls, language, parts.clientBody);
+    const parts = this.parts(run, scene, shownPart);
+    const picture = parts.picture ?? this.#clusterView(run, fitted, parts);
     const reasons = this.#reasonsView(run, fitted, parts);
     // Where the picture is at its smallest, the reasons share the counters' row, so that they take none of its height.
     const isCrowded = layout.followerTiles && layout.density === "dense";
     const activity = noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity;
-    const panelState = { panel, size, fold, isBusy, scope: shown.scope };
+
+    const panelState = { panel, size, fold, isBusy, scope: shownPart.scope };
     const popover = this.dialog.render(labMessages[language], (content) =>
       popoverContent(content, parts.popover, { run, scene, language }),
     );
@@ -378,7 +404,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
           <div id="picture" class="view ${run.canAct ? "" : "read-only"} ${isBusy ? "busy" : ""}">${picture}</div>
           ${isCrowded ? nothing : reasons}
           <div class="readout">
-            ${this.#counters(run, scene, shown, parts)}
+            ${this.#counters(run, scene, shownPart, parts)}
             <p class="activity">${activity}</p>
             ${isCrowded ? reasons : nothing}
           </div>
@@ -389,23 +415,33 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
       <progress aria-label=${playgroundMessages[language].computing} hidden></progress>
       ${parts.clock} ${popover}
     `;
-    return labFrame(parts.heading, body, language, this.#room.fullScreen);
+    return labFrame(parts.heading, body, language, this.#layout.fullScreen);
+  }
+
+  #clusterView(run: Run, fitted: FittedScene, { excerpt, clientBody }: Parts): ReturnType<typeof liveCluster> {
+    // The cards get controls only if those describe the instant to which an action would apply.
+    const controls = run.hasCurrentControls ? run.controls : undefined;
+    return liveCluster({ ...fitted, ...excerpt }, run.state.lesson, controls, this.language, clientBody);
   }
 
   #reasonsView(run: Run, { scene, us }: FittedScene, parts: Parts): unknown {
-    // A reader who has done nothing yet is not waiting for anything.
-    const hasReasons = !parts.picture && (run.journal.length > 0 || !this.ownsRun);
-    const lasting = hasReasons ? this.#reasons.lasting(scene, us, run.playing) : [];
+    // A reader who has done nothing yet is not waiting for anything. A borrowed run is that of a code block, which the
+    // reader has started.
+    const hasReaderActed = run.journal.length > 0 || !this.ownsRun;
+    const showsCluster = !parts.picture;
+    const lasting = showsCluster && hasReaderActed ? this.#reasons.lasting(scene, us, run.playing) : [];
     const labelOf = clientLabels(run.state.lesson.clients, this.language, scene.clients);
     return reasonsView(parts.reason ? [parts.reason] : lasting, labelOf, this.language);
   }
 
-  #counters(run: Run, { totals }: Scene, shown: ShownPart, parts: Parts): unknown {
-    // The totals cover the whole cluster, so they are left out while only a part of it is shown.
-    if (shown.scope) return nothing;
+  #counters(run: Run, { totals }: Scene, { scope, topics }: ShownPart, parts: Parts): unknown {
+    // The totals cover the whole cluster, so they are left out while the views are limited to a scope.
+    if (scope) return nothing;
 
-    const omitsTopics = shown.topics.length > 0 && shown.topics.length < run.controls.topics.length;
-    const countsHiddenTopics = omitsTopics && !parts.counters?.length && totals.sent > 0;
+    // If only the picture's topics are limited, the totals stay, with a note that they count all topics.
+    const omitsTopics = topics.length > 0 && topics.length < run.controls.topics.length;
+    const showsTotals = !parts.counters?.length;
+    const countsHiddenTopics = omitsTopics && showsTotals && totals.sent > 0;
     const note = countsHiddenTopics ? html`<p><span>${labMessages[this.language].inAllTopics}</span></p>` : undefined;
 
     const hasRealClients = run.state.timeline.lanes.some(({ real }) => real);
@@ -431,19 +467,21 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
       this.panelSize.setFolded(true);
     }
 
-    const shownKey = JSON.stringify(this.#shown);
-    this.#room.measure(this.#layoutKey(run, shownKey), this.sceneFitter, shownKey);
+    // The cards keep their heights until another part is shown, or until a new run brings a new scene fitter.
+    const partKey = JSON.stringify(this.#renderedPart);
+    const heightKeys = [this.sceneFitter, partKey];
+    this.#layout.measure(this.#layoutKey(run, partKey), ...heightKeys);
     if (this.#addedCard !== undefined) this.revealCard(this.#addedCard);
 
-    const animates = this.#continuous && run.speed <= 1 && !this.#rate.isHigh;
+    const animates = this.#continuous && run.speed <= 1 && !this.#recordRate.isHigh;
     this.#motion.follow(this.renderRoot, animates);
   }
 
   /**
-   * A key that changes whenever the room must be measured again. The cards' content changes with every refresh, so the
+   * A key that changes whenever the space must be measured again. The cards' content changes with every refresh, so the
    * key has only their number, the shown part of the cluster, and the panel's size.
    */
-  #layoutKey(run: Run, shownKey: string): string {
+  #layoutKey(run: Run, partKey: string): string {
     const { nodes, clients, topics } = run.controls;
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);
     const drawn = this.renderRoot.querySelectorAll(".card, .reason");
@@ -451,10 +489,11 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const partitions = topics.map((topic) => topic.partitions);
 
     const { mode, share } = this.panelSize;
-    return [...counts, shownKey, mode, share, ...partitions].join();
+    return [...counts, partKey, mode, share, ...partitions].join();
   }
 }
 
+/** The names of the cards in the picture: a node's id, or a client's name. */
 function cardsOf({ controls: { nodes, clients } }: LiveRun): (string | number)[] {
   return [...nodes.map(({ id }) => id), ...clients.map(({ name }) => name)];
 }

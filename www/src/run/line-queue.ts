@@ -1,4 +1,8 @@
 // Queues the lines that are typed or pasted into the console, until their terminal is ready to read them.
+//
+// Each line has a `kind`, such as "command", "record" or "output" (see transcript.ts). A terminal has a `state`: it is
+// at its prompt ("ready"), runs a command ("busy"), runs a console producer that reads records ("producing"), or waits
+// for the rest of a command whose line has ended in `\` ("continuing"). Terminals are identified by their index.
 
 import type { TerminalView, UserAction } from "../engine/index.js";
 import { endsInput, looksLikeCommand, readTranscript, withoutInputPrompt, type PastedLine } from "./transcript.js";

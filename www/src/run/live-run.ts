@@ -1,7 +1,17 @@
 // A simulation that runs without an end, as in a playground: its clock, the reader's actions, and the state to draw.
 //
-// The engine's session computes ahead in short slices, and then seeks to a position. A "move" is any change of the
-// position or of the actions. Moves are queued, so that an action is never applied while the session is replaying.
+// Time changes in two ways:
+//
+// - While the run is playing, each animation frame simulates a little further (`play`, `advance`, `approach`).
+// - A "move" changes the position or the actions on request: a seek, a skip, an action, an undo or a change of branch.
+//   Moves are queued, so that an action is never applied while the session is replaying. A move first simulates up to
+//   its target in short slices (`#simulateUntil`), and then seeks there (`#moveTo`).
+//
+// Both end in `#refresh`, which copies the session's state into this object, and tells the listener to draw it.
+//
+// A "mark" is one thing that happened at an event, such as an election. The caption below the picture is written from
+// marks. A Java program is "stepped" while the reader steps through its lines, and a "stop" is an instant at which it
+// is about to execute a line. Times that end in `Us` are simulated microseconds, and those in `Ms` are real time.
 
 import type {
   Controls,
@@ -39,6 +49,12 @@ const SLIDER_STEP_US = 100_000;
 /** How far one step waits for a blocked Java program: as long as a record may take to be delivered. */
 const STEP_US_MAX = 130_000_000;
 
+/** The caption never describes background traffic, such as heartbeats, so the engine leaves its marks out. */
+const WITHOUT_BACKGROUND_TRAFFIC = true;
+
+/** How the position has changed: by time passing, which is animated, or by a jump, which is not. */
+type Transition = "continuous" | "jump";
+
 /** The instants that the reader can go to. */
 export interface TimeRange {
   fromUs: number;
@@ -66,9 +82,11 @@ export interface Watcher {
 
 export class LiveRun implements OpenRun {
   readonly session: Session;
-  /** `state`, `controls` and `journal` are valid once the first `seek` has resolved. */
+  /** The state at the position that the picture shows. Like `controls`, it is set once the first `seek` resolves. */
   state!: RunState;
+  /** The nodes, clients and topics, with the commands that each accepts. */
   controls!: Controls;
+  /** The actions of the current branch. */
   journal: JournalEntry[] = [];
   /** The marks of the latest notable event, from which the caption is written. */
   marks: MarkView[] = [];
@@ -86,6 +104,7 @@ export class LiveRun implements OpenRun {
   readonly breakpoints = new Map<string, Location[]>();
   readonly watchers = new Set<Watcher>();
   readonly #listener: Listener | undefined;
+  /** Resolves when the last queued move has ended. */
   #queue: Promise<unknown> = Promise.resolve();
   /** The target of the latest `seek`, until a move has taken it. */
   #wantedUs: number | undefined;
@@ -94,7 +113,7 @@ export class LiveRun implements OpenRun {
   /** The position that the picture shows. */
   #drawnUs: number | undefined;
   /** The id of the requested animation frame. */
-  #frame = 0;
+  #frameRequest = 0;
   /** When `skipUnseen` last let the page respond, by `performance.now()`. */
   #yieldedAt = 0;
   protected closed = false;
@@ -121,6 +140,7 @@ export class LiveRun implements OpenRun {
     return this.us;
   }
 
+  /** Whether the reader can apply an action now. A subclass for real clients overrides this and the next getter. */
   get canAct(): boolean {
     return true;
   }
@@ -149,7 +169,8 @@ export class LiveRun implements OpenRun {
 
   /** Draws the run again after a change that is no move, such as a breakpoint. */
   redraw(): void {
-    if (this.isReadable) this.#listener?.moved(true);
+    const isContinuous = true;
+    if (this.isReadable) this.#listener?.moved(isContinuous);
     this.#notifyWatchers();
   }
 
@@ -165,37 +186,42 @@ export class LiveRun implements OpenRun {
     let advancedAt = performance.now();
     let refreshedAt = advancedAt;
     const frame = (now: number): void => {
-      this.#frame = requestAnimationFrame(frame);
+      this.#frameRequest = requestAnimationFrame(frame);
+      // A frame's timestamp can be earlier than the call of `play`. During a long move, the session is not usable.
       if (now <= advancedAt || this.progress !== undefined) return;
 
       this.advance(Math.min(now - advancedAt, ELAPSED_MS_MAX));
       advancedAt = now;
 
-      // If time has just stopped, the picture must show that at once.
-      if (this.playing && now - refreshedAt < this.refreshMs) return;
+      // The picture is refreshed only now and then. If `advance` has just stopped time, it must show that at once.
+      const isRefreshDue = !this.playing || now - refreshedAt >= this.refreshMs;
+      if (!isRefreshDue) return;
       refreshedAt = now;
-      this.#refresh(true);
+      this.#refresh("continuous");
     };
-    this.#frame = requestAnimationFrame(frame);
+    this.#frameRequest = requestAnimationFrame(frame);
   }
 
   /** Stops time, and brings the picture up to the session's position. */
   pause(): void {
     if (!this.playing) return;
     this.halt();
-    if (this.us === this.#drawnUs || this.progress !== undefined) {
+
+    // A long move refreshes the picture itself when it ends.
+    const needsRefresh = this.us !== this.#drawnUs && this.progress === undefined;
+    if (!needsRefresh) {
       this.#notifyWatchers();
       return;
     }
 
-    this.#refresh(true);
+    this.#refresh("continuous");
     // The views read the session when they render, and a move can make it unreadable. So the next move waits one task.
     void this.#enqueue(nextTask);
   }
 
   /** Stops time, without drawing. */
   protected halt(): void {
-    if (this.playing) cancelAnimationFrame(this.#frame);
+    if (this.playing) cancelAnimationFrame(this.#frameRequest);
     this.playing = false;
   }
 
@@ -204,7 +230,7 @@ export class LiveRun implements OpenRun {
     this.#wantedUs = us;
     return this.#enqueue(async () => {
       const targetUs = this.#takeWantedUs();
-      if (targetUs !== undefined) await this.#reach(targetUs, false, () => this.#takeWantedUs());
+      if (targetUs !== undefined) await this.#moveTo(targetUs, "jump", () => this.#takeWantedUs());
     });
   }
 
@@ -218,12 +244,12 @@ export class LiveRun implements OpenRun {
   seekEvent(event: number): Promise<void> {
     return this.#enqueue(() => {
       this.session.seekEvent(event);
-      this.#refresh(false);
+      this.#refresh("jump");
     });
   }
 
   skip(spanUs: number): Promise<void> {
-    return this.#enqueue(() => this.#reach(this.us + spanUs, false));
+    return this.#enqueue(() => this.#moveTo(this.us + spanUs, "jump"));
   }
 
   /** Skips ahead without drawing, for many short moves in a row. `state` stays as it is until the next other move. */
@@ -234,9 +260,9 @@ export class LiveRun implements OpenRun {
         this.#yieldedAt = performance.now();
       }
 
-      const reached = this.closed ? undefined : await this.#compute(this.us + spanUs);
-      if (reached === undefined) return;
-      this.session.seek(reached);
+      const reachedUs = this.closed ? undefined : await this.#simulateUntil(this.us + spanUs);
+      if (reachedUs === undefined) return;
+      this.session.seek(reachedUs);
       this.us = this.session.position().us;
     });
   }
@@ -246,7 +272,7 @@ export class LiveRun implements OpenRun {
    * the engine refuses the action.
    */
   apply(action: UserAction, settles = true): Promise<void> {
-    return this.#act(async () => {
+    return this.#enqueueAction(async () => {
       // A Java program is prepared in slices first, so that the page stays responsive.
       while (action.kind === "run-java" && !this.session.prepare(action, SLICE_MS)) {
         await nextTask();
@@ -257,63 +283,77 @@ export class LiveRun implements OpenRun {
       this.session.apply(action);
       this.actionCount++;
       this.problem = undefined;
-      await this.#reach(settles ? us + SETTLE_US : us, true);
-      if (!this.closed) this.#listener?.acted?.();
+      await this.#moveTo(settles ? us + SETTLE_US : us, "continuous");
+      this.#reportJournalChange();
     });
   }
 
   /**
-   * Moves to the next or previous "stop" of a Java program, which is an instant at which it is about to execute a line.
-   * "first" is like "next", but stays if the program, which has just been started, is at a line already.
+   * Moves to the next or previous stop of a Java program. "first" is like "next", but stays if the program, which has
+   * just been started, is at a line already.
    */
   stepProgram(program: string, direction: "first" | "next" | "previous"): Promise<void> {
     this.pause();
     return this.#enqueue(async () => {
-      const { session, us } = this;
-      const isBackward = direction === "previous";
-      const find = (): FoundStop | undefined => session.findStop({ program, isBackward });
-
-      const isAtLine =
-        direction === "first" && session.javaProcess(program, true)?.threads.some(({ isCurrent }) => isCurrent);
-      if (isAtLine) {
-        this.#refresh(false);
-        return;
-      }
-
-      // Simulates ahead in doubling spans, until the program has come to another stop.
-      let spanUs = 0;
-      while (!isBackward && !find() && spanUs < STEP_US_MAX && !this.problem) {
-        spanUs = Math.max(SETTLE_US, 2 * spanUs);
-        const reachedUs = await this.#compute(us + spanUs);
-        if (reachedUs === undefined) return;
-      }
-
-      const stop = find();
-      if (stop) session.seekEvent(stop.event);
-      else if (spanUs > 0) session.seek(us + spanUs);
-      this.#refresh(false);
+      if (direction === "first" && this.#isAtLine(program)) this.#refresh("jump");
+      else if (direction === "previous") this.#moveToPreviousStop(program);
+      else await this.#moveToNextStop(program);
     });
+  }
+
+  #isAtLine(program: string): boolean {
+    const withThreads = true;
+    const threads = this.session.javaProcess(program, withThreads)?.threads ?? [];
+    return threads.some(({ isCurrent }) => isCurrent);
+  }
+
+  #moveToPreviousStop(program: string): void {
+    const stop = this.session.findStop({ program, isBackward: true });
+    if (stop) this.session.seekEvent(stop.event);
+    this.#refresh("jump");
+  }
+
+  /** If the program stays blocked, this moves to the end of the time that it has waited for a stop. */
+  async #moveToNextStop(program: string): Promise<void> {
+    const { session, us: startUs } = this;
+    const findNextStop = (): FoundStop | undefined => session.findStop({ program, isBackward: false });
+
+    // Simulates ahead in doubling spans, until the program has come to another stop.
+    let spanUs = 0;
+    while (!findNextStop() && spanUs < STEP_US_MAX && !this.problem) {
+      spanUs = Math.max(SETTLE_US, 2 * spanUs);
+      const reachedUs = await this.#simulateUntil(startUs + spanUs);
+      if (reachedUs === undefined) return;
+    }
+
+    const stop = findNextStop();
+    if (stop) session.seekEvent(stop.event);
+    else if (spanUs > 0) session.seek(startUs + spanUs);
+    this.#refresh("jump");
   }
 
   /** Removes the last action, and returns to when it was taken. */
   undo(): Promise<void> {
     return this.#enqueue(async () => {
-      const last = this.journal.findLast(({ us }) => us <= this.us);
-      if (!last || !this.session.undo()) return;
+      const lastAction = this.journal.findLast(({ us }) => us <= this.us);
+      if (!lastAction) return;
+      const isUndone = this.session.undo();
+      if (!isUndone) return;
+
       this.problem = undefined;
-      await this.#reach(last.us, false);
-      if (!this.closed) this.#listener?.acted?.();
+      await this.#moveTo(lastAction.us, "jump");
+      this.#reportJournalChange();
     });
   }
 
   /** Starts a branch with a link's actions. */
   openLink(actions: string[], us = 0): Promise<void> {
     this.pause();
-    return this.#act(async () => {
+    return this.#enqueueAction(async () => {
       this.session.openLink(actions);
       this.problem = undefined;
-      await this.#reach(us, false);
-      if (!this.closed) this.#listener?.acted?.();
+      await this.#moveTo(us, "jump");
+      this.#reportJournalChange();
     });
   }
 
@@ -321,18 +361,24 @@ export class LiveRun implements OpenRun {
   switchTo(branch: number, us?: number): Promise<void> {
     return this.#enqueue(async () => {
       this.session.switchTo(branch);
-      await this.#reach(us ?? this.us, false);
-      if (!this.closed) this.#listener?.acted?.();
+      await this.#moveTo(us ?? this.us, "jump");
+      this.#reportJournalChange();
     });
   }
 
-  #act(action: () => Promise<void>): Promise<void> {
+  #reportJournalChange(): void {
+    if (!this.closed) this.#listener?.acted?.();
+  }
+
+  /** Queues a move that applies actions. The listener first loads what they may need. */
+  #enqueueAction(action: () => Promise<void>): Promise<void> {
     return this.#enqueue(async () => {
       await this.#listener?.beforeAction?.();
       if (!this.closed) await action();
     });
   }
 
+  /** Runs `move` after all earlier moves, whether or not those have failed. */
   #enqueue(move: () => Promise<void> | void): Promise<void> {
     const done = this.#queue.then(() => (this.closed ? undefined : move()));
     this.#queue = done.catch(() => undefined);
@@ -348,12 +394,15 @@ export class LiveRun implements OpenRun {
   }
 
   /** Moves as far towards an instant as the budget allows. */
-  protected approach(target: number, budgetMs: number): void {
+  protected approach(targetUs: number, budgetMs: number): void {
     try {
-      this.session.runUntil(target);
+      this.session.runUntil(targetUs);
       const { done, computedUs, stopped } = this.session.work(budgetMs);
       if (stopped) this.#stopWithProblem(stopped);
-      this.#seekUnlessBreakpoint(done ? target : Math.max(this.us, Math.min(target, computedUs)));
+
+      // If the budget has run out, the position goes only as far as has been simulated, and never backwards.
+      const reachedUs = done ? targetUs : Math.max(this.us, Math.min(targetUs, computedUs));
+      this.#seekUnlessBreakpoint(reachedUs);
       this.us = this.session.position().us;
     } catch (error) {
       this.#stopWithProblem(error);
@@ -374,50 +423,55 @@ export class LiveRun implements OpenRun {
     }
   }
 
-  /** Simulates up to `us`, moves there, and draws. `continuous` is false for a jump, which is not animated. */
-  async #reach(us: number, continuous: boolean, newTarget?: () => number | undefined): Promise<void> {
-    const reached = await this.#compute(us, newTarget);
-    if (reached === undefined) return;
-    this.session.seek(reached);
-    this.#refresh(continuous);
+  /** Simulates up to `us`, moves there, and draws. */
+  async #moveTo(us: number, transition: Transition, takeNewTarget?: () => number | undefined): Promise<void> {
+    const reachedUs = await this.#simulateUntil(us, takeNewTarget);
+    if (reachedUs === undefined) return;
+    this.session.seek(reachedUs);
+    this.#refresh(transition);
   }
 
   /**
-   * Simulates up to `us` in slices, without moving there. Between slices, `newTarget` may give another target.
-   * Resolves to the target that was reached, or to undefined if the run was closed.
+   * Simulates up to `us` in slices, without moving there. Between slices, `takeNewTarget` may give another target.
+   * Resolves to the last target, or to undefined if the run was closed.
    */
-  async #compute(us: number, newTarget?: () => number | undefined): Promise<number | undefined> {
+  async #simulateUntil(us: number, takeNewTarget?: () => number | undefined): Promise<number | undefined> {
     const { session } = this;
-    let startUs: number | undefined;
+    let targetUs = us;
+    // The progress counts from where the first slice for this target has ended.
+    let progressFromUs: number | undefined;
+
     try {
-      session.runUntil(us);
+      session.runUntil(targetUs);
       for (;;) {
         const { ready, done, computedUs, unapplied, stopped } = session.work(SLICE_MS);
         if (stopped) this.#stopWithProblem(stopped);
         this.unapplied = unapplied;
         if (ready && done) break;
 
-        startUs ??= computedUs;
-        this.progress = Math.min(1, (computedUs - startUs) / Math.max(1, us - startUs));
+        progressFromUs ??= computedUs;
+        this.progress = Math.min(1, (computedUs - progressFromUs) / Math.max(1, targetUs - progressFromUs));
         this.#listener?.progressed(this.progress);
         await nextTask();
         if (this.closed) return undefined;
 
         // A later seek replaces the target.
-        const target = newTarget?.();
-        if (target === undefined) continue;
-        us = target;
-        startUs = undefined;
-        session.runUntil(us);
+        const newTargetUs = takeNewTarget?.();
+        if (newTargetUs !== undefined) {
+          targetUs = newTargetUs;
+          progressFromUs = undefined;
+          session.runUntil(targetUs);
+        }
       }
     } catch (error) {
+      // If the session can still be read, the move goes on, and the picture shows the problem. Otherwise it rejects.
       this.#stopWithProblem(error);
       if (!canReadPosition(session)) throw error;
     } finally {
       this.progress = undefined;
       this.#listener?.progressed(undefined);
     }
-    return us;
+    return targetUs;
   }
 
   #stopWithProblem(error: unknown): void {
@@ -426,11 +480,12 @@ export class LiveRun implements OpenRun {
   }
 
   /** Reads the state at the session's position, and tells the listener and the watchers to draw it. */
-  #refresh(continuous: boolean): void {
+  #refresh(transition: Transition): void {
     const { session } = this;
     const position = session.position();
     const previousUs = this.#drawnUs;
-    // After a rewind or an undo, the caption may describe an event that has not happened, so it is found anew.
+    // A rewind makes the time earlier, and an undo makes the journal shorter. After either, the caption may describe
+    // an event that has not happened, so its marks are found anew.
     const isForward =
       previousUs !== undefined && previousUs <= position.us && this.journal.length <= session.journal().length;
 
@@ -450,7 +505,7 @@ export class LiveRun implements OpenRun {
       this.#updateMarks(Math.max(0, position.us - CAPTION_US));
     }
 
-    this.#listener?.moved(continuous);
+    this.#listener?.moved(transition === "continuous");
     this.#notifyWatchers();
   }
 
@@ -460,14 +515,16 @@ export class LiveRun implements OpenRun {
    */
   #updateMarks(fromUs: number): void {
     const { timeline } = this.state;
-    const marks = this.session.sequence(fromUs, true).marks.filter((mark) => mark.us >= fromUs);
-    const notable = marks
+    const { marks } = this.session.sequence(fromUs, WITHOUT_BACKGROUND_TRAFFIC);
+    const recent = marks.filter((mark) => mark.us >= fromUs);
+    // Isolating a node cuts its links one by one. `asIsolation` makes the caption name the node instead of one link.
+    const notable = recent
       .filter((mark) => isNotable(mark, timeline))
       .map((mark) => asIsolation(mark, timeline, this.controls));
 
     const latest = notable.at(-1);
     if (latest) this.marks = notable.filter(({ event }) => event === latest.event);
-    this.marks = this.marks.filter((mark) => !isOver(mark, marks));
+    this.marks = this.marks.filter((mark) => !isOver(mark, recent));
   }
 }
 

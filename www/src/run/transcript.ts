@@ -5,8 +5,18 @@
 //   >^C                                       a key that ends the input
 //   Processed a total of 1 messages           output, which must not be entered
 //
-// The lines are read from first to last. After a command that starts a producer, they are records, up to a key or the
-// next command. All of this is heuristic, since tutorials write sessions in many ways.
+// A "key" is Ctrl-C, Ctrl-D or Ctrl-Z, either as the terminal echoes it or as an author names it. The "shell prompt"
+// stands before a command, and the "input prompt", `>`, before a record or the rest of a continued command.
+//
+// `readTranscript`, near the end of this file, has these steps:
+//
+// 1. If the text is Markdown, only its code blocks are kept (`fencedCode`).
+// 2. The text is split into lines. A continued command or a here-document stays one line (`linesOf`).
+// 3. The whole text decides which ambiguous signs, such as `%`, are its shell prompts (`promptTestFor`).
+// 4. `TranscriptReader` gives each line its kind, from first to last. After a command that starts a producer, the lines
+//    are records, up to a key or the next command.
+//
+// All of this is heuristic, since tutorials write sessions in many ways.
 
 import { hasKafkaCommand } from "./kafka-command.js";
 import { splitAtPrompt, withoutShellPrompt } from "./prompt.js";
@@ -87,8 +97,9 @@ function promptTestFor(lines: string[]): PromptTest {
   const used = new Set<string>();
   for (const line of lines) {
     const { prompt = "", command = "" } = splitAtPrompt(line) ?? {};
-    const isKnown = hasKafkaCommand(command) || OTHER_COMMAND.test(command);
-    if (isKnown && !/^>+$/.test(prompt)) used.add(prompt);
+    const isKnownCommand = hasKafkaCommand(command) || OTHER_COMMAND.test(command);
+    const isInputPrompt = /^>+$/.test(prompt);
+    if (isKnownCommand && !isInputPrompt) used.add(prompt);
   }
 
   return (line) => {
@@ -110,27 +121,27 @@ export const withoutInputPrompt = (line: string): string => line.replace(INPUT_P
 
 /** Whether a line is a key such as Ctrl-C, with at most a remark or the next prompt. */
 export function endsInput(line: string): boolean {
-  const [echo, after = ""] = ECHOED_KEY.exec(line.trim()) ?? [];
+  const [echo, afterKey = ""] = ECHOED_KEY.exec(line.trim()) ?? [];
   if (echo === undefined) return NAMED_KEY.test(line);
+
   // Some prompts are only recognized with the space that follows them.
-  return REMARK.test(after) || withoutShellPrompt(`${after} `).trim() === "";
+  const hasAtMostPrompt = withoutShellPrompt(`${afterKey} `).trim() === "";
+  return REMARK.test(afterKey) || hasAtMostPrompt;
 }
 
 /** If the text is Markdown with a command in a code block, returns only the blocks. A blank line separates them. */
 function fencedCode(text: string): string {
-  const [before = "", ...parts] = text.split(FENCE);
+  const [beforeFirstFence = "", ...afterFences] = text.split(FENCE);
   const hasPrompt = promptTestFor(text.split("\n"));
   const hasCommand = (part: string): boolean => part.split("\n").some((line) => isCommand(line, hasPrompt));
 
-  // Code and prose alternate between the fences. If the copy began inside a block, the first part is code too.
-  const all = hasCommand(before) ? [before, ...parts] : parts;
-  const code = all
-    .filter((_, index) => index % 2 === 0)
-    .join("")
-    .replace(/^\n/, "");
+  // Code and prose alternate between the fences. If the copy began inside a block, the text begins with code.
+  const partsFromFirstCode = hasCommand(beforeFirstFence) ? [beforeFirstFence, ...afterFences] : afterFences;
+  const codeParts = partsFromFirstCode.filter((_, index) => index % 2 === 0);
+  const code = codeParts.join("").replace(/^\n/, "");
 
   // After `<<`, the fences are the content of a here-document.
-  const isMarkdown = parts.length > 0 && hasCommand(code) && !before.includes("<<");
+  const isMarkdown = afterFences.length > 0 && hasCommand(code) && !beforeFirstFence.includes("<<");
   return isMarkdown ? code : text;
 }
 
@@ -173,10 +184,13 @@ function beginsCommand(lines: string[], index: number, hasPrompt: PromptTest): b
   const followsGap = isBlankOrComment(lines[index - 1]);
   if (isCommand(line, hasPrompt) || (OTHER_COMMAND.test(line) && followsGap)) return true;
 
+  // A comment or a step's title begins a command if the next line with content is a command.
   const isRemark = COMMENT.test(line) || (HEADING.test(line) && followsGap);
   if (!isRemark) return false;
 
-  const next = lines.slice(index + 1).find((below) => isCommand(below, hasPrompt) || !isBlankOrComment(below)) ?? "";
+  // A prompt can look like a comment's sign, so a command counts as content in any case.
+  const hasContent = (below: string): boolean => isCommand(below, hasPrompt) || !isBlankOrComment(below);
+  const next = lines.slice(index + 1).find(hasContent) ?? "";
   return isCommand(next, hasPrompt) || OTHER_COMMAND.test(next);
 }
 
@@ -207,9 +221,9 @@ class TranscriptReader {
   /** Whether the shell's prompt is `>`, like the producer's. */
   readonly #sharesInputPrompt: boolean;
   /** Whether any line so far has had a prompt. From then on, a line without a prompt is probably output. */
-  #hasPrompts = false;
+  #hasSeenPrompt = false;
   /** Whether any line so far has called one of Kafka's tools. */
-  #isBelowTool = false;
+  #hasSeenToolCall = false;
 
   constructor(lines: string[]) {
     this.#lines = lines;
@@ -230,13 +244,14 @@ class TranscriptReader {
     const start = this.#classified.length;
     let end = start;
     while (end < lines.length) {
+      // A key on a record's line gets a line of its own, which then ends the records.
       lines.splice(end, 1, ...splitAtKey(lines[end] ?? "", this.#hasShellPrompt));
       if (this.#endsRecords(start, end)) break;
       end++;
     }
 
     for (const record of classifyProducerLines(lines.slice(start, end)))
-      this.#classified.push({ ...record, hasPrompts: this.#hasPrompts });
+      this.#classified.push({ ...record, hasPrompts: this.#hasSeenPrompt });
   }
 
   /** Whether the line at `index` ends the records that begin at `start`. */
@@ -259,25 +274,35 @@ class TranscriptReader {
     return this.#classified;
   }
 
+  /** Reads one line outside a producer's records. */
   #readLine(): PastedLine {
     const index = this.#classified.length;
     const line = this.#lines[index] ?? "";
     const hasPrompt = this.#hasShellPrompt(line) || (this.#sharesInputPrompt && INPUT_PROMPT.test(line));
     // A call needs an option or a properties file, because `ls bin` also prints the names of tools.
-    const isTool = callsKafka(line) && /\s\p{Dash}|\.properties/u.test(line) && !PRINTED.test(line);
+    const hasArgument = /\s\p{Dash}|\.properties/u.test(line);
+    const isToolCall = callsKafka(line) && hasArgument && !PRINTED.test(line);
 
-    const looksPrinted = this.#hasPrompts || line.trim() === "" || (this.#isBelowTool && PRINTED.test(line));
-    const looksTyped = hasPrompt || isTool || endsInput(line);
-    const isPromptAfterRecords = hasPrompt && this.#classified.at(-1)?.kind === "record" && !endsInput(line);
-    let kind: PastedLine["kind"] = "input";
-    if (looksPrinted && !looksTyped) kind = "output";
-    else if (isPromptAfterRecords || beginsCommand(this.#lines, index, this.#hasShellPrompt)) kind = "command";
-
-    const pasted = { line, kind, hasPrompts: this.#hasPrompts };
+    const kind = this.#kindOf(index, { hasPrompt, isToolCall });
+    const pasted = { line, kind, hasPrompts: this.#hasSeenPrompt };
     this.#classified.push(pasted);
-    this.#hasPrompts ||= hasPrompt;
-    this.#isBelowTool ||= isTool;
+    this.#hasSeenPrompt ||= hasPrompt;
+    this.#hasSeenToolCall ||= isToolCall;
     return pasted;
+  }
+
+  #kindOf(index: number, { hasPrompt, isToolCall }: { hasPrompt: boolean; isToolCall: boolean }): PastedLine["kind"] {
+    const line = this.#lines[index] ?? "";
+    const isKey = endsInput(line);
+
+    const looksTyped = hasPrompt || isToolCall || isKey;
+    const looksPrinted = this.#hasSeenPrompt || line.trim() === "" || (this.#hasSeenToolCall && PRINTED.test(line));
+    if (looksPrinted && !looksTyped) return "output";
+
+    // A line with a prompt that has ended a producer's records is for the shell, even if its prompt is `>`.
+    const followsRecords = this.#classified.at(-1)?.kind === "record";
+    if (hasPrompt && followsRecords && !isKey) return "command";
+    return beginsCommand(this.#lines, index, this.#hasShellPrompt) ? "command" : "input";
   }
 }
 
