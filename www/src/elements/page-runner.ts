@@ -6,7 +6,8 @@
 // - Reacting when a lesson moves. A lesson's blocks run on a copy of its cluster at the current step, so the copy is
 //   discarded when the reader goes to another step.
 //
-// A cluster's "owner" is its lab, or else the section of the page that has its blocks. This module loads with the engine.
+// A cluster's "owner" is its lab, or else the section of the page that has its blocks.
+// This module loads with the engine.
 
 import { textOf, type Block, type Chapter, type Tag } from "../chapter/blocks.js";
 import type { ChapterCluster } from "../chapter/cluster.js";

@@ -46,7 +46,7 @@ function isLinked(lab: StepLab): boolean {
 export async function reveal(lab: Element, behavior: ScrollBehavior): Promise<void> {
   const { top, bottom } = lab.getBoundingClientRect();
   latest = lab;
-  // A lab that is in view already is left alone, because inside an iframe `scrollIntoView` also scrolls the parent page.
+  // A lab that is in view is left alone, because inside an iframe `scrollIntoView` also scrolls the parent page.
   if (top < 0 || bottom > innerHeight + 1) lab.scrollIntoView({ block: "nearest", behavior });
 
   // Some headers appear only once the page has scrolled.

@@ -154,8 +154,8 @@ export class StepJavaPanel extends LitElement {
    * Compiles the editor's code.
    *
    * The compiler supplies names that the code uses without declaring them. A declared program gets only the
-   * "customary" ones, such as `props`. Any other program is compiled like the first listing of a chapter, and also gets
-   * made-up values for other names. `checkJava` selects that second way by a count of earlier listings.
+   * "customary" ones, such as `props`. Any other program is compiled like a chapter's first listing, and is not
+   * limited to those names. Passing a count of earlier listings to `checkJava` selects that second way.
    */
   #compileSources(): JavaCheck {
     const isDeclared = this.programs.reruns(this.name);

@@ -291,7 +291,7 @@ export class JavaPrograms {
     const text = javaMessages[language];
     const run = this.#run;
     const stopLabel = process.state.kind === "stopping" ? text.kill : text.stop;
-    // A program is idle if one of its consumers polls without getting records.
+    // `idle` lists the reasons why the program does not progress, such as a consumer that has nothing to read.
     const isIdle = process.idle.length > 0;
 
     const stepThrough = (): unknown => {

@@ -155,7 +155,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     this.panelSize.setFolded(false);
   }
 
-  /** Shows the progress of a long move, or hides the bar. It changes the DOM directly, since nothing is rendered then. */
+  /** Shows the progress of a long move, or hides the bar. It changes the DOM directly, as no render occurs then. */
   protected showProgress(fraction: number | undefined): void {
     const bar = this.renderRoot.querySelector<HTMLProgressElement>(":is(.lab, .waiting) > progress");
     if (!bar) return;
