@@ -50,7 +50,7 @@ pub(crate) struct Lifecycle {
     /// When to send the next heartbeat or, while registering, to retry the registration.
     pub next_heartbeat: Option<Instant>,
     heartbeat_in_flight: bool,
-    /// The number of offline log directories in the last heartbeat.
+    /// The number of offline log directories that the last heartbeat reported.
     failures_reported: usize,
     /// When the broker stops unless the controller has acknowledged its failed directories
     /// (`log.dir.failure.timeout.ms`).
@@ -79,15 +79,17 @@ impl Lifecycle {
 impl Broker {
     /// Starts loading the logs, once the metadata says which topics they belong to.
     pub fn begin_loading(&mut self, cx: &mut Context<'_>) -> Result<(), StartError> {
-        if self.replicas.logs.begin_loading(cx, &self.metadata.image)? {
+        let has_just_begun = self.replicas.logs.begin_loading(cx, &self.metadata.image)?;
+        if has_just_begun {
             self.continue_loading(cx)?;
         }
         Ok(())
     }
 
-    /// Loads the next slice of the logs, and registers after the last.
+    /// Loads the next few logs, and registers after the last.
     pub fn continue_loading(&mut self, cx: &mut Context<'_>) -> Result<(), StartError> {
-        if self.replicas.logs.continue_loading(cx, &self.metadata.image)? {
+        let is_done = self.replicas.logs.continue_loading(cx, &self.metadata.image)?;
+        if is_done {
             self.register(cx);
         }
         Ok(())
@@ -101,6 +103,7 @@ impl Broker {
             self.try_complete_watchers(cx, key);
         }
 
+        // The controller knows directories by id, so one without an id cannot be reported.
         let log_dir = self.replicas.logs.dirs.all.get(dir_index);
         if log_dir.is_some_and(|log_dir| log_dir.id.is_some()) {
             self.report_log_dir_failure(cx);
@@ -167,13 +170,7 @@ impl Broker {
             return;
         }
 
-        let offline_log_dirs: Vec<Uuid> = self
-            .replicas
-            .logs
-            .dirs
-            .offline()
-            .filter_map(|log_dir| log_dir.id)
-            .collect();
+        let offline_log_dirs = self.offline_log_dir_ids();
         self.lifecycle.failures_reported = offline_log_dirs.len();
 
         let body = BrokerHeartbeatRequest {
@@ -191,6 +188,15 @@ impl Broker {
         self.lifecycle.next_heartbeat = None;
         let cause = cx.event();
         self.controller.call(&body, ControllerCall::Heartbeat, cause);
+    }
+
+    fn offline_log_dir_ids(&self) -> Vec<Uuid> {
+        self.replicas
+            .logs
+            .dirs
+            .offline()
+            .filter_map(|log_dir| log_dir.id)
+            .collect()
     }
 
     pub fn handle_registration_response(&mut self, cx: &mut Context<'_>, response: &BrokerRegistrationResponse) {
@@ -223,49 +229,45 @@ impl Broker {
 
     pub fn handle_heartbeat_response(&mut self, cx: &mut Context<'_>, response: &BrokerHeartbeatResponse) {
         self.lifecycle.heartbeat_in_flight = false;
-        if response.error_code == ErrorCode::NONE.0 && self.lifecycle.failure_due.is_some() {
-            // Another directory may have failed while the heartbeat was in flight.
-            let failures = self
-                .replicas
-                .logs
-                .dirs
-                .offline()
-                .filter(|log_dir| log_dir.id.is_some())
-                .count();
-            if self.lifecycle.failures_reported == failures {
+        let is_accepted = response.error_code == ErrorCode::NONE.0;
+
+        if is_accepted && self.lifecycle.failure_due.is_some() {
+            if self.lifecycle.failures_reported == self.offline_log_dir_ids().len() {
                 self.lifecycle.failure_due = None;
             } else {
+                // Another directory has failed while the heartbeat was in flight.
                 self.send_heartbeat(cx);
             }
         }
 
         if self.lifecycle.stage == BrokerState::ControlledShutdown {
-            if response.error_code != ErrorCode::NONE.0 || response.should_shut_down {
+            if !is_accepted || response.should_shut_down {
                 self.lifecycle.stage = BrokerState::Stopping;
-                return;
-            }
-
-            // The controller has not approved the shutdown yet, so the broker asks again.
-            let is_first_response = !self.lifecycle.is_shutdown_known;
-            self.lifecycle.is_shutdown_known = true;
-            let is_only_controller = self.metadata.config.voters.keys().eq([&self.metadata.config.node_id]);
-            if !is_first_response {
-                self.lifecycle.next_heartbeat = Some(cx.now() + self.metadata.config.heartbeat_interval);
-            } else if is_only_controller {
-                // The controller on this node has already moved the leaders, so there is no need to wait.
-                self.send_heartbeat(cx);
             } else {
-                self.lifecycle.next_heartbeat = Some(cx.now() + SHUTDOWN_HEARTBEAT);
+                self.repeat_shutdown_request(cx);
             }
             return;
         }
 
         self.lifecycle.next_heartbeat = Some(cx.now() + self.metadata.config.heartbeat_interval);
-        if self.lifecycle.stage == BrokerState::Registered
-            && response.error_code == ErrorCode::NONE.0
-            && !response.is_fenced
-        {
+        if self.lifecycle.stage == BrokerState::Registered && is_accepted && !response.is_fenced {
             self.start_serving(cx);
+        }
+    }
+
+    /// Sends or schedules another heartbeat, because the controller has not approved the controlled shutdown yet.
+    fn repeat_shutdown_request(&mut self, cx: &mut Context<'_>) {
+        let is_first_response = !self.lifecycle.is_shutdown_known;
+        self.lifecycle.is_shutdown_known = true;
+
+        let is_only_controller = self.metadata.config.voters.keys().eq([&self.metadata.config.node_id]);
+        if !is_first_response {
+            self.lifecycle.next_heartbeat = Some(cx.now() + self.metadata.config.heartbeat_interval);
+        } else if is_only_controller {
+            // The controller on this node has already moved the leaders, so there is no need to wait.
+            self.send_heartbeat(cx);
+        } else {
+            self.lifecycle.next_heartbeat = Some(cx.now() + SHUTDOWN_HEARTBEAT);
         }
     }
 

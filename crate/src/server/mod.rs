@@ -3,6 +3,8 @@
 
 mod controller_listener;
 mod controller_registration;
+mod controller_routing;
+mod quorum_routing;
 mod router;
 mod state;
 mod transactions;

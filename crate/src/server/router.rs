@@ -1,8 +1,11 @@
 //! Routes the inputs of a running server to its broker, controller and quorum member, and the messages between them
 //! and other nodes.
 //!
-//! Each input is first passed to the component that it concerns, which may queue events, requests and responses. `pump`
-//! then delivers those, in the order of priority in `advance`, until none is left.
+//! Each input is first passed to the component that it concerns (`route`), which may queue events, requests and
+//! responses. `pump` then delivers those, in the order of priority in `advance`, until none is left.
+//!
+//! This file has that loop, and the start and end of the process. `quorum_routing` handles what the quorum member
+//! queues, and `controller_routing` the requests to a controller.
 
 use std::sync::Arc;
 
@@ -13,46 +16,37 @@ use crate::config::{ProcessRoles, ServerConfig};
 use crate::controller::{Answer, Controller};
 use crate::network::Context;
 use crate::network::connections::Connections;
-use crate::network::controller_channel::{
-    ControllerChannel, ControllerRequest, ControllerResponse, REQUEST_TIMEOUT, Role,
-};
 use crate::network::peers::{Channel, PeerResponse, Peers};
 use crate::node::{
     Command, EffectKind, ExitReason, Input, Instant, ListenerId, Note, OpenedBy, Rng, SliceToken, earliest,
 };
 use crate::ordered::BTreeMap;
-use crate::raft::{FLUSH_TOKEN_BIT, Quorum, QuorumConfig, QuorumError, QuorumEvent, QuorumRequest, QuorumSend};
-use crate::wire::messages::envelope::EnvelopeRequest;
+use crate::raft::{FLUSH_TOKEN_BIT, Quorum, QuorumConfig, QuorumError};
 use crate::wire::schema::Message;
-use crate::wire::{ApiKey, RequestFrame};
 
-use super::controller_listener::{ControllerListener, Requester};
+use super::controller_listener::ControllerListener;
 use super::controller_registration::ControllerRegistration;
-
-/// The serialized principal in an Envelope (`DefaultPrincipalData` v0). There is no authentication, so every client is
-/// anonymous.
-const ANONYMOUS: &[u8] = b"\0\0\x05User\x0aANONYMOUS\0\0";
-/// The client address in an Envelope. It is a placeholder, because only an authorizer would use it.
-const LOOPBACK: &[u8] = &[127, 0, 0, 1];
 
 #[derive(Clone)]
 pub(crate) struct Router {
-    config: Arc<ServerConfig>,
+    pub(super) config: Arc<ServerConfig>,
     pub quorum: Quorum,
-    peers: Peers,
+    /// The connections that this node has opened to other nodes.
+    pub(super) peers: Peers,
     /// Present if the process has the controller role.
     pub controller: Option<Controller>,
-    registration: Option<ControllerRegistration>,
-    controller_listener: ControllerListener,
+    /// The controller's registration with the active controller. Present if the process has the controller role.
+    pub(super) registration: Option<ControllerRegistration>,
+    pub(super) controller_listener: ControllerListener,
     /// Present if the process has the broker role.
     pub broker: Option<Broker>,
-    /// Maps the request numbers of `Peers` to those of the quorum.
-    quorum_numbers: BTreeMap<u64, u64>,
+    /// For each quorum request in flight, maps the number that `Peers` gave it to the quorum's own number for it.
+    pub(super) quorum_numbers: BTreeMap<u64, u64>,
     /// Set when a controller-only node is told to shut down.
     shutdown_requested: bool,
 }
 
-fn storage_failure(error: QuorumError) -> ExitReason {
+pub(super) fn storage_failure(error: QuorumError) -> ExitReason {
     ExitReason::StorageFailed(error.to_string())
 }
 
@@ -108,7 +102,8 @@ impl Router {
     }
 
     pub fn handle(&mut self, cx: &mut Context<'_>, input: Input) -> Result<(), ExitReason> {
-        if !self.peers.handle(&mut cx.out, &input) {
+        let is_handled_by_peers = self.peers.handle(&mut cx.out, &input);
+        if !is_handled_by_peers {
             self.route(cx, input)?;
         }
         self.pump(cx)
@@ -170,31 +165,7 @@ impl Router {
                         .partition_flushed(cx, &broker.metadata.image, token, result);
                 }
             }
-            Input::Slice(SliceToken::SERVE_REQUESTS) => {
-                self.controller_listener.connections.begin_slice();
-                if let Some(broker) = &mut self.broker {
-                    broker.connections.begin_slice();
-                }
-            }
-            Input::Slice(SliceToken::GENERATE_SNAPSHOT) => {
-                self.quorum.tick(cx.disk, &mut cx.out).map_err(storage_failure)?
-            }
-            Input::Slice(token) => {
-                let Some(broker) = &mut self.broker else { return Ok(()) };
-                match token {
-                    SliceToken::MOVE_LOG => broker.replicas.continue_moves(cx, &broker.metadata.image),
-                    SliceToken::PUBLISH_METADATA => broker.continue_publishing(cx),
-                    SliceToken::CLEAN_LOG => broker.replicas.continue_cleaning(cx),
-                    SliceToken::LOAD_COORDINATOR => {
-                        let (coordinators, mut host) = broker.coordinators_with_host();
-                        coordinators.continue_loading(cx, &mut host);
-                    }
-                    // `SliceToken::LOAD_LOGS`, the only other token that a server emits.
-                    _ => broker
-                        .continue_loading(cx)
-                        .map_err(|error| error.exit_reason(&self.config))?,
-                }
-            }
+            Input::Slice(token) => self.run_slice(cx, token)?,
             Input::Tick => self.tick(cx)?,
             Input::Command(call, Command::Shutdown) => match &mut self.broker {
                 Some(broker) => broker.begin_shutdown(cx, call),
@@ -202,6 +173,33 @@ impl Router {
             },
             // The remaining commands are for clients, and `Peers` handles outbound connections.
             Input::Started | Input::ConnectFailed { .. } | Input::Opened { .. } | Input::Command(..) => {}
+        }
+        Ok(())
+    }
+
+    /// Continues long work that a component has divided into bounded steps, called slices. `token` names the work.
+    fn run_slice(&mut self, cx: &mut Context<'_>, token: SliceToken) -> Result<(), ExitReason> {
+        match (token, &mut self.broker) {
+            (SliceToken::SERVE_REQUESTS, broker) => {
+                self.controller_listener.connections.begin_slice();
+                if let Some(broker) = broker {
+                    broker.connections.begin_slice();
+                }
+            }
+            (SliceToken::GENERATE_SNAPSHOT, _) => self.quorum.tick(cx.disk, &mut cx.out).map_err(storage_failure)?,
+            // All other work is the broker's.
+            (_, None) => {}
+            (SliceToken::MOVE_LOG, Some(broker)) => broker.replicas.continue_moves(cx, &broker.metadata.image),
+            (SliceToken::PUBLISH_METADATA, Some(broker)) => broker.continue_publishing(cx),
+            (SliceToken::CLEAN_LOG, Some(broker)) => broker.replicas.continue_cleaning(cx),
+            (SliceToken::LOAD_COORDINATOR, Some(broker)) => {
+                let (coordinators, mut host) = broker.coordinators_with_host();
+                coordinators.continue_loading(cx, &mut host);
+            }
+            // `SliceToken::LOAD_LOGS`, the only other token that a server emits.
+            (_, Some(broker)) => broker
+                .continue_loading(cx)
+                .map_err(|error| error.exit_reason(&self.config))?,
         }
         Ok(())
     }
@@ -228,7 +226,7 @@ impl Router {
         Ok(())
     }
 
-    /// Does one unit of pending work. Returns false if there is none.
+    /// Does one unit of pending work, from the first of these queues that has any. Returns false if there is none.
     fn advance(&mut self, cx: &mut Context<'_>) -> Result<bool, ExitReason> {
         if let Some(broker) = &mut self.broker
             && let Some(error) = broker.replicas.logs.dirs.next_failure()
@@ -245,155 +243,27 @@ impl Router {
             self.handle_peer_response(cx, completed)?;
         } else if let Some((token, request, cause)) = self.controller_listener.next_request(cx) {
             self.handle_controller_request(&mut cx.because([cause]), token, &request)?;
-        } else if let Some((role, response)) = self.next_response() {
+        } else if let Some((role, response)) = self.next_controller_response() {
             self.handle_controller_response(cx, role, response);
-        } else if let Some((role, request)) = self.next_request(cx.now()) {
+        } else if let Some((role, request)) = self.next_request_to_controller(cx.now()) {
             self.send_to_controller(cx, role, request)?;
-        } else if let Some(broker) = &mut self.broker {
-            let (coordinators, mut host) = broker.coordinators_with_host();
-            coordinators.handle_events(cx, &mut host);
-            if let Some((id, request)) = broker.connections.next_request(cx) {
-                broker.serve(&mut cx.because([id.cause]), id, &request);
-            } else {
-                return Ok(broker.advance(cx, &mut self.peers));
-            }
         } else {
-            return Ok(false);
+            return Ok(self.advance_broker(cx));
         }
         Ok(true)
     }
 
-    fn handle_quorum_event(&mut self, cx: &mut Context<'_>, event: QuorumEvent) -> Result<(), ExitReason> {
-        match event {
-            QuorumEvent::Committed { records, mut causes } => {
-                let mut answers = Vec::new();
-                if let Some(controller) = &mut self.controller {
-                    controller.take_committed(&records);
-                    answers = controller.answers_up_to(self.quorum.high_watermark());
-                }
-                if let Some(broker) = &mut self.broker {
-                    causes.extend(answers.iter().map(|answer| answer.cause));
-                    broker.apply_committed(&mut cx.because(causes), records);
-                }
+    /// Does one unit of the broker's own work, and serves clients first. Returns false if there is none.
+    fn advance_broker(&mut self, cx: &mut Context<'_>) -> bool {
+        let Some(broker) = &mut self.broker else { return false };
+        let (coordinators, mut host) = broker.coordinators_with_host();
+        coordinators.handle_events(cx, &mut host);
 
-                self.refuse_acls()?;
-                for answer in answers {
-                    self.respond(cx, answer);
-                }
-                self.register_controller(cx);
-                self.begin_loading(cx)?;
-            }
-            QuorumEvent::Snapshot { end_offset, records } => {
-                if let Some(controller) = &mut self.controller {
-                    controller.load_snapshot(end_offset, &records);
-                }
-                if let Some(broker) = &mut self.broker {
-                    broker.apply_snapshot(cx, end_offset, &records);
-                }
-                self.refuse_acls()?;
-                self.register_controller(cx);
-                self.begin_loading(cx)?;
-            }
-            QuorumEvent::Active { .. } => {
-                if let Some(controller) = &mut self.controller {
-                    controller
-                        .activate(cx.disk, &mut self.quorum, &mut cx.out)
-                        .map_err(storage_failure)?;
-                }
-            }
-            QuorumEvent::Resigned => {
-                let waiting = self.controller.as_mut().map(Controller::resign).unwrap_or_default();
-                for answer in waiting {
-                    self.reject_not_controller(cx, answer.token);
-                }
-            }
-            QuorumEvent::Leader { leader, epoch } => {
-                cx.out.note(Note::QuorumLeader { leader, epoch });
-                // Close the connections to controllers other than the new leader, and to nodes that are not voters.
-                let voters = &self.config.voters;
-                self.peers.disconnect_unless(&mut cx.out, |channel| match channel {
-                    Channel::Controller(_, node) => Some(node) == leader || leader.is_none(),
-                    Channel::Quorum(node) => voters.contains_key(&node),
-                    _ => true,
-                });
-            }
+        if let Some((id, request)) = broker.connections.next_request(cx) {
+            broker.serve(&mut cx.because([id.cause]), id, &request);
+            return true;
         }
-        Ok(())
-    }
-
-    /// Fails if the metadata has ACLs, which an Apache Kafka controller can replicate to this node. The check waits
-    /// until the node has caught up, so ACLs that a later record deletes are ignored.
-    fn refuse_acls(&self) -> Result<(), ExitReason> {
-        if !self.quorum.is_caught_up() {
-            return Ok(());
-        }
-
-        let of_broker = self.broker.as_ref().map(|broker| &broker.metadata.image);
-        let image = of_broker.or(self.controller.as_ref().map(Controller::committed_image));
-        match image.and_then(|image| image.acls.refusal()) {
-            Some(why) => Err(ExitReason::BadDirectory(in_metadata_dir(&self.config, &why))),
-            None => Ok(()),
-        }
-    }
-
-    fn register_controller(&mut self, cx: &Context<'_>) {
-        if let (Some(registration), Some(controller)) = (&mut self.registration, &self.controller) {
-            registration.on_metadata_update(&self.config, controller.image(), cx.event());
-        }
-    }
-
-    /// Starts loading the logs once the metadata has caught up, so that the broker knows their topics.
-    fn begin_loading(&mut self, cx: &mut Context<'_>) -> Result<(), ExitReason> {
-        let Some(broker) = &mut self.broker else { return Ok(()) };
-        let is_caught_up = !broker.metadata.image.features.is_empty() && self.quorum.is_caught_up();
-        if broker.lifecycle.stage != BrokerState::Starting || !is_caught_up {
-            return Ok(());
-        }
-
-        broker
-            .begin_loading(cx)
-            .map_err(|error| error.exit_reason(&self.config))
-    }
-
-    fn respond(&mut self, cx: &mut Context<'_>, answer: Answer) {
-        let Answer { token, frame, cause } = answer;
-        if let Some((role, response)) = self.controller_listener.respond(cx, token, frame, cause)
-            && let Some(channel) = self.channel(role)
-        {
-            channel.complete(response);
-        }
-    }
-
-    fn reject_not_controller(&mut self, cx: &mut Context<'_>, token: u64) {
-        if let Some((role, number)) = self.controller_listener.refuse(cx, token)
-            && let Some(channel) = self.channel(role)
-        {
-            channel.refused(number, cx.now());
-        }
-    }
-
-    fn send_to_voter(&mut self, cx: &mut Context<'_>, send: QuorumSend) {
-        let QuorumSend { number, to, request } = send;
-        let Some(address) = self.config.voters.get(&to) else { return };
-        let channel = Channel::Quorum(to);
-        let timeout = self.config.quorum_request_timeout;
-
-        macro_rules! send {
-            ($body:expr) => {{
-                self.peers
-                    .send(&mut cx.out, channel, address, last_version($body), $body, timeout)
-            }};
-        }
-
-        let peer_request_number = match &request {
-            QuorumRequest::Vote(body) => send!(body),
-            QuorumRequest::BeginQuorumEpoch(body) => send!(body),
-            QuorumRequest::EndQuorumEpoch(body) => send!(body),
-            QuorumRequest::Fetch(body) => send!(body),
-            QuorumRequest::FetchSnapshot(body) => send!(body),
-            QuorumRequest::UpdateRaftVoter(body) => send!(body),
-        };
-        self.quorum_numbers.insert(peer_request_number, number);
+        broker.advance(cx, &mut self.peers)
     }
 
     /// Routes the result of an outbound request to the component that sent it.
@@ -421,133 +291,6 @@ impl Router {
                     broker.replicas.handle_leader_response(&mut cx, &completed);
                 }
             }
-        }
-        Ok(())
-    }
-
-    /// The channel from one role to the active controller.
-    fn channel(&mut self, role: Role) -> Option<&mut ControllerChannel> {
-        match role {
-            Role::Broker => self.broker.as_mut().map(Broker::controller_channel),
-            Role::Controller => self
-                .registration
-                .as_mut()
-                .map(|registration| &mut registration.channel),
-        }
-    }
-
-    fn next_response(&mut self) -> Option<(Role, ControllerResponse)> {
-        Role::ALL
-            .into_iter()
-            .find_map(|role| Some((role, self.channel(role)?.next_response()?)))
-    }
-
-    fn handle_controller_response(&mut self, cx: &mut Context<'_>, role: Role, response: ControllerResponse) {
-        // A controller ignores the response: it sees its registration in the metadata log.
-        if let (Role::Broker, Some(broker)) = (role, &mut self.broker) {
-            broker.handle_controller_response(cx, response);
-        }
-    }
-
-    /// The next request for the active controller. `None` while the quorum has no leader, or this node is the leader
-    /// and its controller is not active yet.
-    fn next_request(&mut self, now: Instant) -> Option<(Role, ControllerRequest)> {
-        let is_local_leader = self.quorum.leader()? == self.config.node_id;
-        if is_local_leader && !self.controller.as_ref().is_some_and(Controller::is_active) {
-            return None;
-        }
-        Role::ALL
-            .into_iter()
-            .find_map(|role| Some((role, self.channel(role)?.next_request(now)?)))
-    }
-
-    fn send_to_controller(
-        &mut self,
-        cx: &mut Context<'_>,
-        role: Role,
-        request: ControllerRequest,
-    ) -> Result<(), ExitReason> {
-        let Some(leader) = self.quorum.leader() else { return Ok(()) };
-        let Ok(frame) = RequestFrame::new(request.frame.clone()) else { return Ok(()) };
-        let mut cx = cx.because([request.cause]);
-
-        if leader == self.config.node_id {
-            let token = self.controller_listener.token(Requester::Local(role, request.number));
-            if let Some(channel) = self.channel(role) {
-                channel.sent_locally(request);
-            }
-            return self.handle_controller_request(&mut cx, token, &frame);
-        }
-
-        let Some(address) = self.config.voters.get(&leader) else { return Ok(()) };
-        let channel = Channel::Controller(role, leader);
-        let number = if request.forwarded_at.is_some() {
-            let envelope = EnvelopeRequest {
-                request_data: request.frame.clone(),
-                request_principal: Some(ANONYMOUS.into()),
-                client_host_address: LOOPBACK.into(),
-                ..Default::default()
-            };
-            self.peers
-                .send(&mut cx.out, channel, address, last_version(&envelope), &envelope, REQUEST_TIMEOUT)
-        } else {
-            self.peers
-                .pass(&mut cx.out, channel, address, &frame, REQUEST_TIMEOUT)
-        };
-
-        if let Some(channel) = self.channel(role) {
-            channel.sent(number, request);
-        }
-        Ok(())
-    }
-
-    /// Dispatches a local or remote request to the quorum or the controller.
-    fn handle_controller_request(
-        &mut self,
-        cx: &mut Context<'_>,
-        token: u64,
-        request: &RequestFrame,
-    ) -> Result<(), ExitReason> {
-        match (request.api_key(), &mut self.controller) {
-            (ApiKey::API_VERSIONS, Some(controller)) => {
-                self.controller_listener
-                    .api_versions(cx, token, request, controller.image());
-            }
-            (ApiKey::DESCRIBE_CLUSTER, Some(controller)) => {
-                self.controller_listener.describe_cluster(
-                    cx,
-                    token,
-                    request,
-                    &self.config,
-                    controller,
-                    self.quorum.leader(),
-                );
-            }
-            // Some admin requests, such as DescribeConfigs, are served whether or not the controller is active.
-            (_, Some(controller))
-                if let frame @ Some(_) = crate::broker::api::administration::handle_as_controller(
-                    request,
-                    &self.config,
-                    controller.image(),
-                    self.broker.as_ref().map(|broker| broker.log_level.as_str()),
-                ) =>
-            {
-                self.respond(cx, Answer { token, frame, cause: cx.event() });
-            }
-            (key, _) if Quorum::serves(key) => {
-                self.quorum
-                    .request(cx.disk, &mut cx.out, token, request)
-                    .map_err(storage_failure)?;
-            }
-            (_, Some(controller)) if controller.is_active() => {
-                controller
-                    .handle(cx.disk, &mut self.quorum, &mut cx.out, token, request)
-                    .map_err(storage_failure)?;
-                for answer in controller.answers_up_to(self.quorum.high_watermark()) {
-                    self.respond(cx, answer);
-                }
-            }
-            _ => self.reject_not_controller(cx, token),
         }
         Ok(())
     }
@@ -595,6 +338,6 @@ impl Router {
 }
 
 /// The latest version of a request. There is no negotiation, because all nodes of a cluster support the same versions.
-fn last_version<M: Message>(_: &M) -> i16 {
+pub(super) fn last_version<M: Message>(_: &M) -> i16 {
     M::SCHEMA.last_version
 }

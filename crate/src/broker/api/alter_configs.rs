@@ -1,5 +1,12 @@
 //! The broker's part of AlterConfigs and IncrementalAlterConfigs: handles log levels, validates the other resources and
 //! forwards them to the controller (`kafka.server.ConfigAdminManager`, `RuntimeLoggerManager`).
+//!
+//! AlterConfigs replaces all configs of a resource, and IncrementalAlterConfigs changes single keys. Both take these
+//! steps:
+//!
+//! 1. The broker checks each resource. It decides the outcome itself if the resource is invalid or is a logger.
+//! 2. It forwards the request to the controller, with only the undecided resources.
+//! 3. `configs_altered` fills in the controller's outcomes, and responds to the client.
 
 use crate::broker::controller_client::{ControllerCall, ControllerClient};
 use crate::broker::metadata_cache::MetadataCache;
@@ -45,10 +52,17 @@ struct ResourceResult {
 
 /// An error code and Kafka's error message.
 type Outcome = (ErrorCode, Option<String>);
+/// An outcome that is an error.
 type Rejection = Outcome;
 
-fn invalid<T>(text: impl Into<String>) -> Result<T, Rejection> {
+const SUCCESS: Outcome = (ErrorCode::NONE, None);
+
+fn invalid_request<T>(text: impl Into<String>) -> Result<T, Rejection> {
     Err((ErrorCode::INVALID_REQUEST, Some(text.into())))
+}
+
+fn invalid_config<T>(text: String) -> Result<T, Rejection> {
+    Err((ErrorCode::INVALID_CONFIG, Some(text)))
 }
 
 /// The parts of the broker that AlterConfigs and IncrementalAlterConfigs need.
@@ -67,19 +81,19 @@ impl ConfigsHandler<'_> {
         mut body: IncrementalAlterConfigsRequest,
     ) {
         let validate_only = body.validate_only;
-        let results = check_each(
+        let results = decide_locally(
             &mut body.resources,
-            |resource| (resource.resource_type, &resource.resource_name),
-            |resource| preprocess(self.metadata, self.log_level, resource, validate_only),
+            |resource| (resource.resource_type, resource.resource_name.clone()),
+            |resource| incremental_outcome(self.metadata, self.log_level, resource, validate_only),
         );
         self.forward_remaining(cx, AlterConfigsCall { request, is_incremental: true, results }, &body);
     }
 
     pub fn handle_replacement(&mut self, cx: &mut Context<'_>, request: RequestId, mut body: AlterConfigsRequest) {
-        let results = check_each(
+        let results = decide_locally(
             &mut body.resources,
-            |resource| (resource.resource_type, &resource.resource_name),
-            |resource| preprocess_replacement(self.metadata, resource).err(),
+            |resource| (resource.resource_type, resource.resource_name.clone()),
+            |resource| check_replacement(self.metadata, resource).err(),
         );
         self.forward_remaining(cx, AlterConfigsCall { request, is_incremental: false, results }, &body);
     }
@@ -145,8 +159,9 @@ fn send_response(
     }
 }
 
-/// The outcome if the broker decides it, or `None` if the resource must be forwarded to the controller.
-fn preprocess(
+/// Checks one resource of an incremental request, and applies a change of the log level. Returns the outcome if the
+/// broker decides it, or `None` if the resource must be forwarded to the controller.
+fn incremental_outcome(
     metadata: &MetadataCache,
     log_level: &mut String,
     resource: &IncrementalAlterConfigsResource,
@@ -165,11 +180,11 @@ fn preprocess(
         BROKER_LOGGER_RESOURCE => {
             // Log levels are local, so nothing is forwarded.
             let altered = alter_loggers(metadata, log_level, resource, validate_only);
-            return Some(altered.err().unwrap_or((ErrorCode::NONE, None)));
+            return Some(altered.err().unwrap_or(SUCCESS));
         }
         BROKER_RESOURCE => check_incremental_broker_change(metadata, resource),
         TOPIC_RESOURCE | CLIENT_METRICS_RESOURCE | GROUP_RESOURCE => Ok(()),
-        other => invalid(format!("Unknown resource type {other}")),
+        other => invalid_request(format!("Unknown resource type {other}")),
     };
     checked.err()
 }
@@ -183,13 +198,13 @@ fn check_incremental_broker_change(
     let current = metadata.image.configs_of(BROKER_RESOURCE, &resource.resource_name);
     let mut proposed = current.cloned().unwrap_or_default();
     for change in &resource.configs {
-        propose(&mut proposed, change)?;
+        apply_change(&mut proposed, change)?;
     }
 
     check_broker_configs(metadata, &resource.resource_name, &proposed)
 }
 
-fn preprocess_replacement(metadata: &MetadataCache, resource: &AlterConfigsResource) -> Result<(), Rejection> {
+fn check_replacement(metadata: &MetadataCache, resource: &AlterConfigsResource) -> Result<(), Rejection> {
     let names = resource.configs.iter().map(|config| config.name.as_str());
     let nulls = resource.configs.iter().filter(|config| config.value.is_none());
     check_names(names, nulls.map(|config| config.name.as_str()))?;
@@ -202,7 +217,7 @@ fn preprocess_replacement(metadata: &MetadataCache, resource: &AlterConfigsResou
             check_broker_configs(metadata, &resource.resource_name, &proposed.collect())
         }
         TOPIC_RESOURCE | CLIENT_METRICS_RESOURCE | GROUP_RESOURCE => Ok(()),
-        other => invalid(format!("Unknown resource type {other}")),
+        other => invalid_request(format!("Unknown resource type {other}")),
     }
 }
 
@@ -215,16 +230,21 @@ fn check_broker_configs(
     // An empty resource name stands for the cluster-wide default.
     let is_per_broker = !broker.is_empty();
     check_broker_change(proposed, is_per_broker, metadata.image.broker_configs(&metadata.config))
-        .or_else(|error| invalid(error.to_string()))
+        .or_else(|error| invalid_request(error.to_string()))
 }
 
 /// The name must be this broker's id, or empty for the cluster-wide default.
 fn check_node_name(metadata: &MetadataCache, name: &str) -> Result<(), Rejection> {
+    if name.is_empty() {
+        return Ok(());
+    }
+
     let node_id = metadata.config.node_id;
     match name.parse::<i32>() {
-        _ if name.is_empty() => Ok(()),
-        Err(_) => invalid(format!("Node id must be an integer, but it is: {name}")),
-        Ok(id) if id != node_id => invalid(format!("Unexpected broker id, expected {node_id}, but received {name}")),
+        Err(_) => invalid_request(format!("Node id must be an integer, but it is: {name}")),
+        Ok(id) if id != node_id => {
+            invalid_request(format!("Unexpected broker id, expected {node_id}, but received {name}"))
+        }
         Ok(_) => Ok(()),
     }
 }
@@ -235,12 +255,11 @@ fn alter_loggers(
     resource: &IncrementalAlterConfigsResource,
     validate_only: bool,
 ) -> Result<(), Rejection> {
-    let config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
     let node_id = metadata.config.node_id;
     match resource.resource_name.parse::<i32>() {
-        Err(_) => return invalid(format!("Node id must be an integer, but it is: {}", resource.resource_name)),
+        Err(_) => return invalid_request(format!("Node id must be an integer, but it is: {}", resource.resource_name)),
         Ok(id) if id != node_id => {
-            return invalid(format!("Unexpected node id. Expected {node_id}, but received {id}"));
+            return invalid_request(format!("Unexpected node id. Expected {node_id}, but received {id}"));
         }
         Ok(_) => {}
     }
@@ -251,18 +270,18 @@ fn alter_loggers(
         let value = change.value.as_deref().unwrap_or_default();
         let is_known = logger == ROOT_LOGGER;
         match change.config_operation {
-            SET | DELETE if !is_known => return config(format!("Logger {logger} does not exist!")),
+            SET | DELETE if !is_known => return invalid_config(format!("Logger {logger} does not exist!")),
             SET if !LOG_LEVELS.contains(&value) => {
-                return config(format!(
+                return invalid_config(format!(
                     "Cannot set the log level of {logger} to {value} as it is not a supported log level. Valid \
                      log levels are {}",
                     LOG_LEVELS.join(", ")
                 ));
             }
             SET => level = Some(value.to_string()),
-            DELETE => return invalid("Removing the log level of the root logger is not allowed"),
-            APPEND => return invalid("APPEND operation is not allowed for the BROKER_LOGGER resource"),
-            SUBTRACT => return invalid("SUBTRACT operation is not allowed for the BROKER_LOGGER resource"),
+            DELETE => return invalid_request("Removing the log level of the root logger is not allowed"),
+            APPEND => return invalid_request("APPEND operation is not allowed for the BROKER_LOGGER resource"),
+            SUBTRACT => return invalid_request("SUBTRACT operation is not allowed for the BROKER_LOGGER resource"),
             // For an unknown operation, Kafka fails internally on a null value and returns UNKNOWN_SERVER_ERROR.
             _ => return Err((ErrorCode::UNKNOWN_SERVER_ERROR, None)),
         }
@@ -274,38 +293,38 @@ fn alter_loggers(
     Ok(())
 }
 
-/// Returns one result for each resource, and retains in `resources` those that must be forwarded to the controller.
-/// `key` gives a resource's type and name. `check` gives its outcome, or `None` if only the controller can decide.
-fn check_each<R>(
+/// Returns one result for each resource, and leaves in `resources` only those that must be forwarded to the controller.
+/// `outcome_of` gives a resource's outcome, or `None` if only the controller can decide.
+fn decide_locally<R>(
     resources: &mut Vec<R>,
-    key: impl Fn(&R) -> (i8, &String),
-    mut check: impl FnMut(&R) -> Option<Outcome>,
+    type_and_name: impl Fn(&R) -> (i8, String),
+    mut outcome_of: impl FnMut(&R) -> Option<Outcome>,
 ) -> Vec<ResourceResult> {
     let mut seen = BTreeSet::new();
-    let duplicates: BTreeSet<(i8, String)> = resources
-        .iter()
-        .map(|resource| owned(key(resource)))
-        .filter(|key| !seen.insert(key.clone()))
-        .collect();
+    let mut duplicates = BTreeSet::new();
+    for resource in resources.iter() {
+        let is_first = seen.insert(type_and_name(resource));
+        if !is_first {
+            duplicates.insert(type_and_name(resource));
+        }
+    }
 
     let mut results = Vec::new();
-    resources.retain(|resource| {
-        let key = owned(key(resource));
+    for resource in std::mem::take(resources) {
+        let key = type_and_name(&resource);
         let outcome = if duplicates.contains(&key) {
             Some((ErrorCode::INVALID_REQUEST, Some("Each resource must appear at most once.".to_owned())))
         } else {
-            check(resource)
+            outcome_of(&resource)
         };
-        let must_forward = outcome.is_none();
-        results.push(ResourceResult { resource_type: key.0, resource_name: key.1, outcome });
-        must_forward
-    });
+        if outcome.is_none() {
+            resources.push(resource);
+        }
 
+        let (resource_type, resource_name) = key;
+        results.push(ResourceResult { resource_type, resource_name, outcome });
+    }
     results
-}
-
-fn owned((resource_type, resource_name): (i8, &String)) -> (i8, String) {
-    (resource_type, resource_name.clone())
 }
 
 /// Rejects a resource that lists a config key twice, or has keys without a value, which are named in `nulls`.
@@ -315,19 +334,18 @@ fn check_names<'a>(
 ) -> Result<(), Rejection> {
     let mut seen = BTreeSet::new();
     if !names.all(|name| seen.insert(name)) {
-        return invalid("Error due to duplicate config keys");
+        return invalid_request("Error due to duplicate config keys");
     }
 
     let nulls: Vec<&str> = nulls.collect();
     match nulls.as_slice() {
         [] => Ok(()),
-        _ => invalid(format!("Null value not supported for : {}", nulls.join(", "))),
+        _ => invalid_request(format!("Null value not supported for : {}", nulls.join(", "))),
     }
 }
 
 /// Applies one change to the `proposed` configuration (`ConfigAdminManager.prepareIncrementalConfigs`).
-fn propose(proposed: &mut BTreeMap<String, String>, change: &IncrementalAlterableConfig) -> Result<(), Rejection> {
-    let config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
+fn apply_change(proposed: &mut BTreeMap<String, String>, change: &IncrementalAlterableConfig) -> Result<(), Rejection> {
     let name = change.name.as_str();
     let given = change.value.as_deref().unwrap_or_default();
     let operation = match change.config_operation {
@@ -341,14 +359,14 @@ fn propose(proposed: &mut BTreeMap<String, String>, change: &IncrementalAlterabl
         }
         APPEND => "append",
         SUBTRACT => "subtract",
-        other => return invalid(format!("Unknown operations type {other}")),
+        other => return invalid_request(format!("Unknown operations type {other}")),
     };
 
     let Some(key) = BROKER_KEYS.find(name) else {
-        return config(format!("Unknown config name: {name}"));
+        return invalid_config(format!("Unknown config name: {name}"));
     };
     if key.kind != Type::List {
-        return config(format!("Config value {operation} is not allowed for config key: {name}"));
+        return invalid_config(format!("Config value {operation} is not allowed for config key: {name}"));
     }
 
     let current = proposed

@@ -1,7 +1,14 @@
 //! Opens and recovers the logs at start-up (`LogManager.loadLogs`). The work is done in slices: bounded steps between
 //! which the node handles other inputs.
 //!
-//! A stray is a log that is not one of this broker's replicas. Its directory is renamed and kept for inspection.
+//! 1. `begin_loading` lists the partition directories in each log directory.
+//! 2. `continue_loading` opens and recovers them one after the other, until none is left.
+//! 3. `remove_strays` compares the loaded logs with the metadata.
+//!
+//! A *stray* is a log that is not one of this broker's replicas. Its directory is renamed and kept for inspection.
+//!
+//! A disk error does not stop the loading. It is passed to `dirs.failed`, and the broker then takes that log directory
+//! offline. Any other error stops the start-up.
 
 use std::collections::VecDeque;
 
@@ -74,9 +81,10 @@ fn to_start_error(directory: &str, error: LogError) -> StartError {
 impl LogManager {
     /// Lists the logs to load. Returns false if loading has already begun.
     pub fn begin_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
-        if std::mem::replace(&mut self.loading.started, true) {
+        if self.loading.started {
             return Ok(false);
         }
+        self.loading.started = true;
 
         for dir_index in 0..self.dirs.all.len() {
             match self.scan_log_dir(cx, image, dir_index) {
@@ -108,6 +116,7 @@ impl LogManager {
         for name in names {
             let path = format!("{prefix}{name}");
             match parse_log_directory_name(&name) {
+                // The quorum opens the metadata log.
                 Some((METADATA_TOPIC, _)) => {}
                 Some(_) => self.loading.directories.push_back(path),
                 None if has_unique_suffix(&name, STRAY_SUFFIX) => {}
@@ -145,7 +154,7 @@ impl LogManager {
                     cx.out.emit(EffectKind::Slice(SliceToken::LOAD_LOGS));
                     return Ok(false);
                 }
-                Ok(Progress::Done(log, loaded)) => self.loaded(cx, opening.key, *log, loaded),
+                Ok(Progress::Done(log, loaded)) => self.keep_loaded(cx, opening.key, *log, loaded),
                 Err(LogError::Disk(error)) => self.dirs.failed(error),
                 Err(error) => return Err(to_start_error(&opening.directory, error)),
             }
@@ -157,6 +166,7 @@ impl LogManager {
         Ok(true)
     }
 
+    /// The log whose recovery is unfinished, or else the next one that can be opened.
     fn next_to_load(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<Option<Opening>, StartError> {
         if let Some(opening) = self.loading.opening.take() {
             return Ok(Some(opening));
@@ -173,13 +183,13 @@ impl LogManager {
     }
 
     /// Keeps a log that has been opened. Of two logs of one partition, the one that is behind becomes a stray.
-    fn loaded(&mut self, cx: &mut Context<'_>, key: PartitionKey, log: Log, loaded: Loaded) {
+    fn keep_loaded(&mut self, cx: &mut Context<'_>, key: PartitionKey, log: Log, loaded: Loaded) {
         self.dirs.add(&log);
         #[cfg(not(target_arch = "wasm32"))]
         self.report_loaded(&log);
 
         // A partition has two logs if a move was interrupted, or if the replica was recreated while its directory was
-        // offline.
+        // offline. The later leader epoch wins, then the higher end offset, and then the higher start offset.
         let progress = |log: &Log| {
             (log.leader_epochs().latest().map(|latest| latest.epoch), log.log_end_offset(), log.log_start_offset())
         };
@@ -239,20 +249,21 @@ impl LogManager {
             flush_new_files(cx.disk, directory)?;
         }
 
+        let id_of_name = image.topic_ids.get(&topic).copied();
         let topic_id = match PartitionMetadata::read(cx.disk, directory) {
             Ok(Some(stored)) => stored.topic_id.parse().ok(),
-            // A log without an id was being created when its broker crashed. It gets the id of the topic of that name.
-            // If there is no such topic, an empty directory is skipped, and a log becomes a stray.
-            Ok(None) => {
-                let known = image.topic_ids.get(&topic).copied();
-                match (known, &contents) {
-                    (Some(id), _) => PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?,
-                    (None, PathContents::Empty) => return Ok(None),
-                    (None, PathContents::Unreadable(error)) => return Err(error.clone().into()),
-                    (None, _) => {}
-                }
-                known
+            // A log without `partition.metadata` was being created when its broker crashed. It gets the id of the topic
+            // of that name.
+            Ok(None) if let Some(id) = id_of_name => {
+                PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?;
+                Some(id)
             }
+            // There is no such topic. An empty directory is skipped. A log gets no id, and becomes a stray.
+            Ok(None) => match &contents {
+                PathContents::Empty => return Ok(None),
+                PathContents::Unreadable(error) => return Err(error.clone().into()),
+                _ => None,
+            },
             Err(DirectoryError::Disk(error)) => return Err(error.into()),
             // The crash left `partition.metadata` blank. No record had been flushed, and any that survived may belong
             // to an earlier topic of that name. So the log gets no id, and becomes a stray.
@@ -274,15 +285,15 @@ impl LogManager {
 
         let config = self.topic_config(image, &topic);
         let log_config = self.log_config(image, &config);
-        let key = (topic, partition);
+        let checkpoint_key = (topic, partition);
         let options = OpenOptions {
             clean_shutdown: log_dir.clean_shutdown,
-            recovery_point: log_dir.recovery_points.get(&key).copied().unwrap_or(0),
-            log_start_offset: log_dir.log_starts.get(&key).copied().unwrap_or(0),
+            recovery_point: log_dir.recovery_points.get(&checkpoint_key).copied().unwrap_or(0),
+            log_start_offset: log_dir.log_starts.get(&checkpoint_key).copied().unwrap_or(0),
             now_ms: cx.wall_ms(),
         };
         let recovery = Log::open(cx.disk, directory, log_config, options)?
-            .with_first_dirty_offset(log_dir.first_dirty_offsets.get(&key).copied());
+            .with_first_dirty_offset(log_dir.first_dirty_offsets.get(&checkpoint_key).copied());
         // A log without a topic id gets the zero id, which matches no partition.
         Ok(Some(Opening { key: (topic_id.unwrap_or_default(), partition), directory: directory.to_owned(), recovery }))
     }

@@ -3,7 +3,9 @@
 //! Kafka checks every log at fixed intervals. The checks here happen at the same instants, but a timer is set only for
 //! the first one that can find work, so an idle broker is not woken.
 //!
-//! Both tasks work in slices: bounded steps between which the broker handles other inputs.
+//! Both tasks work in slices: bounded steps between which the broker handles other inputs. Retention deletes old
+//! segments of all logs. Compaction, which Kafka calls *cleaning*, makes a *pass* over one log at a time. It chooses
+//! the *dirtiest* log: the one with the highest share of bytes that no pass has compacted yet.
 
 use crate::broker::log_manager::TopicSettings;
 use crate::config::{BrokerConfigs, ServerConfig, broker_key};
@@ -50,16 +52,19 @@ impl Periodic {
     /// Requests a run at the first possible instant after now that is not before the wall-clock time `due_ms()`. If the
     /// earliest possible run is already requested, `due_ms` is not evaluated.
     fn request(&mut self, now: Now, due_ms: impl FnOnce() -> Option<i64>) {
-        if self.due.is_some_and(|due| due.since(now.mono) <= self.interval) {
+        let is_next_run_requested = self.due.is_some_and(|due| due.since(now.mono) <= self.interval);
+        if is_next_run_requested {
             return;
         }
 
         let Some(due_ms) = due_ms() else { return };
         let wait = Duration::from_ms(due_ms.saturating_sub(now.wall_ms).try_into().unwrap_or(0));
+        // The shortest wait is 1 µs, so that a run does not request another at the same instant.
         let run = self.run_at(now.mono + wait.max(Duration(1)));
         self.due = earliest(&[self.due, Some(run)]);
     }
 
+    /// If the requested run is due, clears the request and returns true.
     fn take_due(&mut self, now: Instant) -> bool {
         self.due.take_if(|due| *due <= now).is_some()
     }
@@ -71,11 +76,13 @@ pub(super) struct CleanupTasks {
     initial_delay: Duration,
     cleaner: Periodic,
     is_cleaner_enabled: bool,
+    /// The memory for a pass's map from keys to their latest offsets (`log.cleaner.dedupe.buffer.size`).
     offset_map_bytes: u64,
     /// The log that is being compacted, one at a time. While this is set, a pending slice or flush continues the pass.
     cleaning: Option<PartitionKey>,
-    /// Topics that the operator has been warned about.
+    /// The topics whose cleanup is suspended. The operator is warned once, when a topic enters this set.
     suspended: BTreeSet<Uuid>,
+    /// When to recompute the timers of all partitions. See [`RESCHEDULE_INTERVAL`].
     reschedule_at: Instant,
 }
 
@@ -169,20 +176,29 @@ impl ReplicaManager {
             return Some(CleanupWait::Roll);
         }
 
-        let left_ms = retention_due_ms.filter(|due_ms| *due_ms > now.wall_ms)? - now.wall_ms;
+        let due_ms = retention_due_ms?;
+        if has_expired {
+            return None;
+        }
         let retention_ms = config.retention_ms?;
+        let left_ms = due_ms - now.wall_ms;
         Some(CleanupWait::Age { age_ms: (retention_ms - left_ms).max(0), retention_ms })
     }
 
     /// Applies the topic's current retention, compaction and flush settings to a partition.
     pub(super) fn configure_cleanup(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
-        let (Some(topic), Some(partition)) = (image.topic_by_id(key.0), self.partitions.get_mut(&key)) else { return };
+        let (topic_id, _) = key;
+        let Some(topic) = image.topic_by_id(topic_id) else { return };
+        let Some(partition) = self.partitions.get_mut(&key) else { return };
         let TopicSettings { cleanup: config, is_cleanup_suspended, .. } = self.logs.settings(image, topic).clone();
 
-        if !is_cleanup_suspended {
+        if is_cleanup_suspended {
+            let is_newly_suspended = self.cleanup.suspended.insert(topic.id);
+            if is_newly_suspended {
+                cx.out.note(Note::CleanupSuspended { topic: topic.name.clone() });
+            }
+        } else {
             self.cleanup.suspended.remove(&topic.id);
-        } else if self.cleanup.suspended.insert(topic.id) {
-            cx.out.note(Note::CleanupSuspended { topic: topic.name.clone() });
         }
 
         if !config.compact
@@ -191,6 +207,7 @@ impl ReplicaManager {
             self.logs.dirs.failed(error);
         }
 
+        // A flush that was scheduled with the old `flush.ms` must not prevent scheduling one with the new value.
         if config.flush_ms != partition.log.cleanup_config().flush_ms {
             partition.is_flush_scheduled = false;
         }
@@ -202,16 +219,18 @@ impl ReplicaManager {
 
     pub(super) fn tick_cleanup(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
-        let mut reschedule = self.cleanup.reschedule_at <= now;
-        if self.cleanup.retention.take_due(now) {
+        let is_reschedule_due = self.cleanup.reschedule_at <= now;
+
+        let is_retention_due = self.cleanup.retention.take_due(now);
+        if is_retention_due {
             self.apply_retention(cx);
-            reschedule = true;
         }
 
-        if self.cleanup.cleaner.take_due(now) && self.cleanup.cleaning.is_none() {
+        let is_cleaner_due = self.cleanup.cleaner.take_due(now);
+        if is_cleaner_due && self.cleanup.cleaning.is_none() {
             // This also reschedules all partitions.
             self.clean_dirtiest_log(cx);
-        } else if reschedule {
+        } else if is_reschedule_due || is_retention_due {
             self.reschedule_cleanup(cx);
         }
     }
@@ -253,6 +272,7 @@ impl ReplicaManager {
                 cx.out
                     .note(Note::LogStart { partition: partition.name(), offset: partition.log.log_start_offset() });
                 self.logs.delete_files_later(cx.now(), &mut partition.log);
+                // Delayed requests on this partition must see the new log start offset.
                 self.purgatory.touch(*key);
             }
         }
@@ -301,17 +321,22 @@ impl ReplicaManager {
     /// Runs the next slice of the compaction pass. When the pass ends, starts one on the next log.
     pub fn continue_cleaning(&mut self, cx: &mut Context<'_>) {
         let Some(key) = self.cleanup.cleaning else { return };
-        let Some(partition) = self.partitions.get_mut(&key) else { return self.clean_dirtiest_log(cx) };
+        let Some(partition) = self.partitions.get_mut(&key) else {
+            // The partition has left this broker during its pass.
+            return self.clean_dirtiest_log(cx);
+        };
         let step = partition.log.continue_cleaning(cx.disk, RECORDS_PER_SLICE);
         self.logs.delete_files_later(cx.now(), &mut partition.log);
 
         match step {
+            // The pass continues, after a flush or in the next slice.
             Ok(CleaningStep::Flush(files)) if !files.is_empty() => {
                 return self.flush_files(cx, key, files, FlushPurpose::Cleaning);
             }
             Ok(CleaningStep::More | CleaningStep::Flush(_)) => {
                 return cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG));
             }
+            // In the remaining cases, the pass has ended.
             Ok(CleaningStep::Done(stats)) => {
                 let CleaningStats { end_offset, records_before, records_after, bytes_before, bytes_after } = stats;
                 cx.out.note(Note::LogCleaned {

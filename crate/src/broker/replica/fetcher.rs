@@ -2,6 +2,10 @@
 //! (`AbstractFetcherThread`, `RemoteLeaderEndPoint`, `FetchSessionHandler`).
 //!
 //! At most one request is in flight. Fetch offsets are read from the logs for each request.
+//!
+//! In a fetch *session*, the leader remembers each partition's fetch parameters. The first request is *full*, and lists
+//! all partitions. Later ones list only the partitions that have changed, and those to remove, which the protocol calls
+//! *forgotten*. A partition that backs off after an error is *delayed*, and leaves the session until its backoff ends.
 
 use crate::node::{Duration, Instant};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -163,30 +167,17 @@ impl Fetcher {
         Some(LeaderRequest::Offset { key, leader_epoch, timestamp })
     }
 
-    /// Builds the next Fetch request, without the configured limits; `None` if there is nothing to fetch. `position`
-    /// returns the fetch parameters for a partition and leader epoch.
+    /// Builds the next Fetch request, without the configured limits. If there is nothing to fetch, backs off and returns
+    /// `None`. `position` returns the fetch parameters for a partition and leader epoch.
     pub fn next_fetch(
         &mut self,
         now: Instant,
         backoff: Duration,
         position: impl Fn(PartitionKey, i32) -> Option<FetchPartition>,
     ) -> Option<FetchRequest> {
-        while let Some((due, key)) = self.delayed.first().copied().filter(|(due, _)| *due <= now) {
-            self.delayed.remove(&(due, key));
-            if let Some(followed) = self.partitions.get_mut(&key) {
-                followed.delayed_until = None;
-                self.changed.insert(key);
-            }
-        }
-
-        let is_full = self.session_epoch == INITIAL_EPOCH;
-        // A full request opens a new session, and so must list every partition.
-        if is_full {
-            self.forgotten.clear();
-            for followed in self.partitions.values_mut() {
-                followed.in_session = None;
-            }
-            self.changed = self.partitions.keys().copied().collect();
+        self.end_backoffs(now);
+        if self.session_epoch == INITIAL_EPOCH {
+            self.prepare_full_request();
         }
 
         let mut body =
@@ -200,6 +191,28 @@ impl Fetcher {
             return None;
         }
         Some(body)
+    }
+
+    /// Resumes the delayed partitions whose backoff has ended.
+    fn end_backoffs(&mut self, now: Instant) {
+        while let Some(&(due, key)) = self.delayed.first()
+            && due <= now
+        {
+            self.delayed.remove(&(due, key));
+            if let Some(followed) = self.partitions.get_mut(&key) {
+                followed.delayed_until = None;
+                self.changed.insert(key);
+            }
+        }
+    }
+
+    /// Marks every partition as changed, because a full request opens a new session, which starts empty.
+    fn prepare_full_request(&mut self) {
+        self.forgotten.clear();
+        for followed in self.partitions.values_mut() {
+            followed.in_session = None;
+        }
+        self.changed = self.partitions.keys().copied().collect();
     }
 
     /// Adds the partitions whose fetch parameters differ from the session's. A delayed partition leaves the session.
@@ -225,11 +238,12 @@ impl Fetcher {
             followed.in_session = Some(wanted.clone());
             // The new parameters replace the session's entry, so it must not be removed.
             self.forgotten.remove(&key);
+            let (topic_id, _) = key;
             match body.topics.last_mut() {
-                Some(last) if last.topic_id == key.0 => last.partitions.push(wanted),
+                Some(last) if last.topic_id == topic_id => last.partitions.push(wanted),
                 _ => body
                     .topics
-                    .push(FetchTopic { topic_id: key.0, partitions: vec![wanted], ..Default::default() }),
+                    .push(FetchTopic { topic_id, partitions: vec![wanted], ..Default::default() }),
             }
         }
     }
@@ -255,7 +269,7 @@ impl Fetcher {
 
     pub fn take_in_flight(&mut self, number: u64) -> Option<LeaderRequest> {
         self.in_flight
-            .take_if(|(request, _)| *request == number)
+            .take_if(|(sent_number, _)| *sent_number == number)
             .map(|(_, request)| request)
     }
 

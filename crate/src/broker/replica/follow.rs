@@ -1,5 +1,15 @@
 //! The follower side of replication: fetches from the leader, appends its records, and truncates a diverging log
 //! (`ReplicaFetcherThread`, `AbstractFetcherThread`; KIP-101, KIP-279, KIP-595).
+//!
+//! There is one [`Fetcher`] for each leader. `run_fetchers` sends its next request, and `handle_leader_response`
+//! applies the response. Each partition's result leads to one of these actions:
+//!
+//! - Records are appended.
+//! - A *diverging epoch* tells where the local log stops matching the leader's. The local log is truncated there.
+//! - OFFSET_OUT_OF_RANGE starts a *lookup*: ListOffsets requests that find the offsets which the leader has.
+//! - Any other error delays the partition, or stops it until the metadata changes.
+//!
+//! A fetcher is taken out of `self.fetchers` while it is used, so that it can be borrowed together with `self`.
 
 use bytes::Bytes;
 
@@ -23,6 +33,9 @@ use super::partition::PartitionKey;
 /// The inter-broker request versions of metadata.version 4.3.
 const FETCH_VERSION: i16 = 18;
 const LIST_OFFSETS_VERSION: i16 = 11;
+
+/// A response that cannot be decoded, or is about a partition that cannot be found. The fetcher then backs off.
+struct UnusableResponse;
 
 impl ReplicaManager {
     /// Starts fetching a partition from its log end offset, after a change of leader or leader epoch.
@@ -56,12 +69,13 @@ impl ReplicaManager {
     /// partition is followed any more. Returns whether any work was done.
     pub fn run_fetchers(&mut self, cx: &mut Context<'_>, metadata: &MetadataCache, peers: &mut Peers) -> bool {
         let now = cx.now();
-        let fetchers = self
-            .fetchers
-            .iter()
-            .filter(|(_, fetcher)| !self.is_waiting_for_flush(fetcher));
-        let due = fetchers.filter(|(_, fetcher)| fetcher.is_empty() || fetcher.can_send(now));
-        let due: Vec<i32> = due.map(|(leader, _)| *leader).collect();
+        let mut due = Vec::new();
+        for (leader, fetcher) in &self.fetchers {
+            let has_work = fetcher.is_empty() || fetcher.can_send(now);
+            if has_work && !self.is_waiting_for_flush(fetcher) {
+                due.push(*leader);
+            }
+        }
 
         let mut did_work = false;
         for leader in due {
@@ -161,48 +175,47 @@ impl ReplicaManager {
         let Channel::Replicas(leader) = completed.channel else { return };
         let Some(mut fetcher) = self.fetchers.remove(&leader) else { return };
         if let Some(sent) = fetcher.take_in_flight(completed.number) {
-            let response = completed.response.as_ref();
-            let handled = response.and_then(|frame| match sent {
-                LeaderRequest::Fetch => self.handle_fetch_response(cx, &mut fetcher, frame, completed.version),
-                LeaderRequest::Offset { .. } => {
+            let handled = match (&completed.response, sent) {
+                (None, _) => Err(UnusableResponse),
+                (Some(frame), LeaderRequest::Fetch) => {
+                    self.handle_fetch_response(cx, &mut fetcher, frame, completed.version)
+                }
+                (Some(frame), LeaderRequest::Offset { .. }) => {
                     self.handle_list_offsets_response(cx, &mut fetcher, sent, frame, completed.version)
                 }
-            });
-            if handled.is_none() {
+            };
+            if handled.is_err() {
                 fetcher.failed(cx.now(), self.settings.fetch_backoff);
             }
         }
         self.fetchers.insert(leader, fetcher);
     }
 
-    /// Applies the data of each partition. Returns `None` if the response cannot be decoded.
+    /// Applies the data of each partition, unless the partition has changed since it was requested.
     fn handle_fetch_response(
         &mut self,
         cx: &mut Context<'_>,
         fetcher: &mut Fetcher,
         frame: &Bytes,
         version: i16,
-    ) -> Option<()> {
-        let (_, response) = decode_response::<FetchResponse>(frame, version).ok()?;
-        if !fetcher.update_session(&response) {
-            return Some(());
+    ) -> Result<(), UnusableResponse> {
+        let (_, response) = decode_response::<FetchResponse>(frame, version).map_err(|_| UnusableResponse)?;
+        let is_session_valid = fetcher.update_session(&response);
+        if !is_session_valid {
+            return Ok(());
         }
 
         let backoff = self.settings.fetch_backoff;
         for topic in &response.responses {
             for data in &topic.partitions {
                 let key = (topic.topic_id, data.partition_index);
-                let end = self
-                    .partitions
-                    .get(&key)
-                    .map(|partition| partition.log.log_end_offset());
-                if let Some(leader_epoch) = end.and_then(|end| fetcher.requested_epoch(key, end)) {
-                    let next = self.process_partition_data(cx, key, leader_epoch, data);
-                    fetcher.schedule(key, next, cx.now(), backoff);
-                }
+                let Some(partition) = self.partitions.get(&key) else { continue };
+                let Some(leader_epoch) = fetcher.requested_epoch(key, partition.log.log_end_offset()) else { continue };
+                let next = self.process_partition_data(cx, key, leader_epoch, data);
+                fetcher.schedule(key, next, cx.now(), backoff);
             }
         }
-        Some(())
+        Ok(())
     }
 
     fn process_partition_data(
@@ -235,11 +248,11 @@ impl ReplicaManager {
         } else {
             self.append_as_follower(cx, key, leader_epoch, data)
         };
-        self.next_step(result)
+        self.conclude_write(result)
     }
 
-    /// The next action for a partition, given the result of its append or truncation.
-    fn next_step(&mut self, result: Result<(), ReplicationError>) -> Next {
+    /// Reports a disk error of an append or truncation, and returns the partition's next action.
+    fn conclude_write(&mut self, result: Result<(), ReplicationError>) -> Next {
         match result {
             Ok(()) => Next::Fetch,
             Err(ReplicationError::Corrupt) => Next::Later,
@@ -263,6 +276,7 @@ impl ReplicaManager {
         let now_ms = cx.wall_ms();
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
         let first_offset = partition.log.log_end_offset();
+        // The base offset of the new segment, if the append rolls the log.
         let mut rolled = None;
         if let Some(records) = data.records.as_ref().filter(|records| records.size_in_bytes() > 0) {
             let result = partition
@@ -322,8 +336,7 @@ impl ReplicaManager {
         Ok(())
     }
 
-    /// Recovers from OFFSET_OUT_OF_RANGE, with up to two ListOffsets requests. Returns `None` if the response is
-    /// unusable.
+    /// Recovers from OFFSET_OUT_OF_RANGE, with up to two ListOffsets requests.
     ///
     /// The first request is for the leader's latest offset. If that is below the local log end offset, the local log is
     /// truncated to it. Otherwise the second request is for the leader's earliest offset. If that is beyond the local
@@ -335,29 +348,36 @@ impl ReplicaManager {
         lookup: LeaderRequest,
         frame: &Bytes,
         version: i16,
-    ) -> Option<()> {
-        let LeaderRequest::Offset { key, leader_epoch, timestamp } = lookup else { return Some(()) };
-        let (_, response) = decode_response::<ListOffsetsResponse>(frame, version).ok()?;
-        let response = response.topics.first()?.partitions.first()?;
+    ) -> Result<(), UnusableResponse> {
+        let LeaderRequest::Offset { key, leader_epoch, timestamp } = lookup else { return Ok(()) };
+        let (_, response) = decode_response::<ListOffsetsResponse>(frame, version).map_err(|_| UnusableResponse)?;
+        let topic = response.topics.first().ok_or(UnusableResponse)?;
+        let found = topic.partitions.first().ok_or(UnusableResponse)?;
         if !fetcher.is_followed_in(key, leader_epoch) {
-            return Some(());
+            return Ok(());
         }
 
-        let local_end = self.partitions.get(&key)?.log.log_end_offset();
-        let is_leader_behind = timestamp == LATEST && response.offset < local_end;
-        let next = match ErrorCode(response.error_code) {
-            ErrorCode::NONE if timestamp == LATEST && !is_leader_behind => Next::LookUp(EARLIEST),
+        let local_end = self
+            .partitions
+            .get(&key)
+            .ok_or(UnusableResponse)?
+            .log
+            .log_end_offset();
+        let is_first_lookup = timestamp == LATEST;
+        let is_outside_leaders_log = if is_first_lookup { local_end > found.offset } else { local_end < found.offset };
+        let next = match ErrorCode(found.error_code) {
             // Truncating to an offset beyond the log's end empties the log and restarts it at that offset.
-            ErrorCode::NONE if is_leader_behind || response.offset > local_end => {
-                let result = self.truncate(cx, key, response.offset);
-                self.next_step(result.map_err(ReplicationError::Log))
+            ErrorCode::NONE if is_outside_leaders_log => {
+                let result = self.truncate(cx, key, found.offset);
+                self.conclude_write(result.map_err(ReplicationError::Log))
             }
+            ErrorCode::NONE if is_first_lookup => Next::LookUp(EARLIEST),
             ErrorCode::FENCED_LEADER_EPOCH => Next::Never,
             // Also back off if the offset turns out to be in range: an immediate fetch would get the same error.
             _ => Next::Later,
         };
         fetcher.schedule(key, next, cx.now(), self.settings.fetch_backoff);
-        Some(())
+        Ok(())
     }
 }
 

@@ -1,5 +1,13 @@
 //! ISR changes on the leader: proposes to the controller to add followers that have caught up and to remove those that
 //! lag (`Partition.maybeExpandIsr`, `maybeShrinkIsr`, `AlterPartitionManager`; KIP-497).
+//!
+//! 1. A follower's fetch (`maybe_expand_isr`) or the periodic lag check (`tick_isr`) finds that an ISR should change.
+//! 2. The partition is marked with an [`IsrChange`], and a [`Proposal`] with the same number is queued.
+//! 3. All queued proposals are sent in one AlterPartition request.
+//! 4. The controller's result for each proposal is applied, dropped or retried.
+//!
+//! A metadata update can clear the partition's `IsrChange` at any step. The proposal is then *superseded*: it stays
+//! queued until its result arrives, and that result is ignored.
 
 use crate::metadata::{MetadataImage, RecoveryState};
 use crate::network::Context;
@@ -18,6 +26,8 @@ use super::{ReplicaManager, ReplicaRequest};
 
 /// The backoff after a retriable error. Kafka retries a partition-level error immediately.
 const RETRY_DELAY: Duration = Duration::from_ms(50);
+/// The broker epoch of a proposed ISR member whose epoch the controller should not check.
+const NO_BROKER_EPOCH: i64 = -1;
 
 /// An ISR change that the controller has not confirmed yet. A partition has at most one.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,21 +45,25 @@ pub(crate) struct IsrChange {
 /// The proposed ISR changes of all partitions.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct IsrChanges {
+    /// When the broker started. Lag checks are timed from this instant.
     started: Instant,
     next_number: u64,
     proposed: BTreeMap<PartitionKey, Proposal>,
     /// Whether an AlterPartition request is in flight. There is at most one.
     in_flight: bool,
+    /// When to send the proposals again after an error.
     retry: Option<Instant>,
     /// When to check for lagging followers; `None` while this broker leads no partition with followers.
     next_check: Option<Instant>,
 }
 
+/// One partition's part of an AlterPartition request.
 #[derive(Debug, Clone)]
 struct Proposal {
     number: u64,
     data: AlterPartitionData,
     cause: EventId,
+    /// Whether a request has carried this proposal. A result for a partition never applies to an unsent proposal.
     sent: bool,
 }
 
@@ -60,6 +74,11 @@ impl IsrChanges {
 
     pub fn next_timeout(&self) -> Option<Instant> {
         earliest(&[self.retry, self.next_check])
+    }
+
+    /// Removes and returns a partition's proposal, if it has been sent.
+    fn take_sent(&mut self, key: PartitionKey) -> Option<Proposal> {
+        if self.proposed.get(&key)?.sent { self.proposed.remove(&key) } else { None }
     }
 
     /// Schedules the next lag check. Checks run every half of `replica.lag.time.max.ms`, counted from startup.
@@ -136,22 +155,7 @@ impl ReplicaManager {
         let now = cx.now();
         if self.isr_changes.next_check.is_some_and(|due| due <= now) {
             self.isr_changes.next_check = None;
-            let isr_context = self.isr_context(image, now);
-            let followed = self
-                .partitions
-                .iter()
-                .filter(|(_, partition)| !partition.followers.is_empty());
-            let followed: Vec<(PartitionKey, Option<Vec<i32>>)> = followed
-                .map(|(key, partition)| (*key, partition.shrunk_isr(&isr_context)))
-                .collect();
-            if !followed.is_empty() {
-                self.watch_followers(now);
-            }
-            for (key, shrunk) in followed {
-                if let Some(isr) = shrunk {
-                    self.propose_isr_change(cx, key, isr, None);
-                }
-            }
+            self.shrink_lagging_isrs(cx, image);
         }
 
         if self.isr_changes.retry.is_some_and(|due| due <= now) {
@@ -160,6 +164,31 @@ impl ReplicaManager {
         }
     }
 
+    /// Proposes a smaller ISR for each partition with a lagging follower. Schedules the next check if any partition has
+    /// followers.
+    fn shrink_lagging_isrs(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+        let isr_context = self.isr_context(image, cx.now());
+        let mut has_followers = false;
+        let mut shrunk = Vec::new();
+        for (key, partition) in &self.partitions {
+            if partition.followers.is_empty() {
+                continue;
+            }
+            has_followers = true;
+            if let Some(isr) = partition.shrunk_isr(&isr_context) {
+                shrunk.push((*key, isr));
+            }
+        }
+
+        if has_followers {
+            self.watch_followers(cx.now());
+        }
+        for (key, isr) in shrunk {
+            self.propose_isr_change(cx, key, isr, None);
+        }
+    }
+
+    /// Proposes `isr` as a partition's new ISR. `joining` is the follower that it adds, or `None` if it shrinks.
     fn propose_isr_change(&mut self, cx: &mut Context<'_>, key: PartitionKey, isr: Vec<i32>, joining: Option<i32>) {
         let changes = &mut self.isr_changes;
         let Some(partition) = self.partitions.get_mut(&key) else { return };
@@ -178,11 +207,15 @@ impl ReplicaManager {
         // With these epochs the controller rejects a replica whose broker has restarted, and may have lost data, since
         // its last fetch (KIP-903).
         let fences_by_epoch = self.config.rules.holds(Rule::FencingByBrokerEpoch);
-        let epoch_of = |id: i32| match partition.followers.get(&id) {
-            _ if !fences_by_epoch => -1,
-            Some(follower) => follower.broker_epoch.unwrap_or(-1),
-            // This member is the leader itself.
-            None => self.broker_epoch,
+        let epoch_of = |id: i32| {
+            if !fences_by_epoch {
+                return NO_BROKER_EPOCH;
+            }
+            match partition.followers.get(&id) {
+                Some(follower) => follower.broker_epoch.unwrap_or(NO_BROKER_EPOCH),
+                // This member is the leader itself.
+                None => self.broker_epoch,
+            }
         };
         let members =
             isr.iter()
@@ -213,15 +246,16 @@ impl ReplicaManager {
 
         changes.in_flight = true;
         let mut topics: Vec<AlterPartitionTopic> = Vec::new();
+        // For the trace, the request is caused by the earliest event that led to one of its proposals.
         let mut cause = cx.event();
-        for ((topic_id, _), proposed) in &mut changes.proposed {
-            proposed.sent = true;
-            cause = cause.min(proposed.cause);
+        for ((topic_id, _), proposal) in &mut changes.proposed {
+            proposal.sent = true;
+            cause = cause.min(proposal.cause);
             match topics.last_mut() {
-                Some(last) if last.topic_id == *topic_id => last.partitions.push(proposed.data.clone()),
+                Some(last) if last.topic_id == *topic_id => last.partitions.push(proposal.data.clone()),
                 _ => topics.push(AlterPartitionTopic {
                     topic_id: *topic_id,
-                    partitions: vec![proposed.data.clone()],
+                    partitions: vec![proposal.data.clone()],
                     ..Default::default()
                 }),
             }
@@ -253,11 +287,8 @@ impl ReplicaManager {
         for topic in &response.topics {
             for result in &topic.partitions {
                 let key = (topic.topic_id, result.partition_index);
-                let proposed = &mut self.isr_changes.proposed;
-                if proposed.get(&key).is_some_and(|proposed| proposed.sent)
-                    && let Some(proposed) = proposed.remove(&key)
-                {
-                    self.apply_isr_change(cx, image, key, proposed, result);
+                if let Some(proposal) = self.isr_changes.take_sent(key) {
+                    self.apply_isr_change(cx, image, key, proposal, result);
                 }
             }
         }
@@ -272,27 +303,27 @@ impl ReplicaManager {
         cx: &mut Context<'_>,
         image: &MetadataImage,
         key: PartitionKey,
-        proposed: Proposal,
+        proposal: Proposal,
         result: &AlteredPartition,
     ) {
         let Some(partition) = self.partitions.get_mut(&key) else { return };
-        if partition
+        let is_superseded = partition
             .isr_change
             .as_ref()
-            .is_none_or(|change| change.number != proposed.number)
-        {
-            // A metadata update has superseded this proposal.
+            .is_none_or(|change| change.number != proposal.number);
+        if is_superseded {
             return;
         }
 
         match ErrorCode(result.error_code) {
             ErrorCode::NONE => {
                 let registration = &mut partition.registration;
-                if result.leader_epoch != registration.leader_epoch
-                    || result.partition_epoch < registration.partition_epoch
-                {
+                let is_stale = result.leader_epoch != registration.leader_epoch
+                    || result.partition_epoch < registration.partition_epoch;
+                if is_stale {
                     return;
                 }
+
                 registration.isr.clone_from(&result.isr);
                 registration.recovery = RecoveryState::of(result.leader_recovery_state);
                 registration.partition_epoch = result.partition_epoch;
@@ -310,9 +341,10 @@ impl ReplicaManager {
             | ErrorCode::INVALID_UPDATE_VERSION
             | ErrorCode::INVALID_REQUEST
             | ErrorCode::NEW_LEADER_ELECTED => {}
+            // Any other error is retriable.
             _ => {
                 let changes = &mut self.isr_changes;
-                changes.proposed.insert(key, Proposal { sent: false, ..proposed });
+                changes.proposed.insert(key, Proposal { sent: false, ..proposal });
                 changes.retry = Some(cx.now() + RETRY_DELAY);
             }
         }

@@ -4,6 +4,8 @@
 //! other replica has. Broker 2 is elected. Broker 1 then restarts, truncates those records, and rejoins the ISR.
 //!
 //! Each test runs one broker, feeds it the frames that its Kafka counterpart received, and compares what it sends.
+//!
+//! An *idle fetch* is one in which neither the request nor the response has any partition. The recording omits those.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io::Read;
@@ -39,11 +41,16 @@ const KILLED_US: u64 = 50_000_000;
 const ELECTED_US: u64 = 56_800_000;
 const LEADS_US: u64 = 58_000_000;
 const BACK_US: u64 = 70_000_000;
+/// The version of every recorded Fetch.
+const FETCH_VERSION: i16 = 18;
+/// Where the correlation id starts in a request: after the API key and version. A response begins with it.
+const CORRELATION_ID_AT: usize = 4;
+const CORRELATION_ID_SIZE: usize = 4;
 
 #[derive(Debug, Clone)]
 struct Frame {
     at: Instant,
-    /// Identifies the destination broker or controller, and the connection to it.
+    /// The connection's name. It begins with the destination: `b1` for broker 1, or `c` for a controller.
     conn: String,
     is_request: bool,
     bytes: Bytes,
@@ -51,12 +58,12 @@ struct Frame {
 
 impl Frame {
     fn correlation_id(&self) -> i32 {
-        // In a request, the API key and version come first. A response begins with the correlation id.
-        let at = if self.is_request { 4 } else { 0 };
+        let at = if self.is_request { CORRELATION_ID_AT } else { 0 };
         i32::from_be_bytes(std::array::from_fn(|i| self.bytes[at + i]))
     }
 }
 
+/// All frames of the recording, in order.
 fn recorded() -> Vec<Frame> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/replication/truncation.jsonl.gz");
     let mut text = String::new();
@@ -105,8 +112,12 @@ fn topic_id() -> Uuid {
         .into_iter()
         .find(|frame| !frame.is_request)
         .expect("an answer");
-    let (_, response) = decode_response::<FetchResponse>(&response.bytes, 18).expect("readable");
-    response.responses[0].topic_id
+    fetch_response(&response.bytes).responses[0].topic_id
+}
+
+fn fetch_response(frame: &Bytes) -> FetchResponse {
+    let (_, response) = decode_response(frame, FETCH_VERSION).expect("readable");
+    response
 }
 
 /// A broker driven directly, without a server.
@@ -120,6 +131,7 @@ struct Node {
     notes: Vec<Note>,
     /// The requests and responses that the broker sent, with their connections.
     sent: VecDeque<(ConnId, Bytes)>,
+    /// The number of bytes sent on each connection so far.
     written: BTreeMap<ConnId, u64>,
     next_conn: u64,
 }
@@ -247,18 +259,20 @@ impl Node {
         *self.broker.replicas.partitions.keys().next().expect("a partition")
     }
 
-    /// Adds records that the log had before the recording started.
-    fn append(&mut self, base_offset: i64, records: i32, epoch: i32) {
+    /// Adds one batch with these offsets, which the log had before the recording started. Its leader epoch is 0.
+    fn append_earlier(&mut self, offsets: std::ops::Range<i64>) {
+        let epoch = 0;
+        let base_offset = offsets.start;
         let mut builder = BatchBuilder::new();
-        (0..records).for_each(|_| builder.append(0, None, Some(b"x"), std::iter::empty()));
+        offsets.for_each(|_| builder.append(0, None, Some(b"x"), std::iter::empty()));
         let mut batch = Batch::new(builder.build(ProducerIdentity::NONE).to_vec()).expect("a batch");
         batch.set_base_offset(base_offset);
         batch.set_partition_leader_epoch(epoch);
-        self.take(&batch.into_bytes().into(), epoch);
+        self.append_unchanged(&batch.into_bytes().into(), epoch);
     }
 
     /// Appends batches to the log unchanged, with their own offsets.
-    fn take(&mut self, records: &Bytes, epoch: i32) {
+    fn append_unchanged(&mut self, records: &Bytes, epoch: i32) {
         let key = self.key();
         self.run_event(|broker, _, cx| {
             let log = &mut broker.replicas.partitions.get_mut(&key).expect("held").log;
@@ -267,38 +281,46 @@ impl Node {
     }
 }
 
-/// The frame without its correlation id, which starts at byte `at`.
-fn without_correlation(frame: &[u8], at: usize) -> Vec<u8> {
-    [&frame[..at], &frame[at + 4..]].concat()
+/// A request in hexadecimal, without its correlation id, which differs between the recording and the test.
+fn comparable_request(frame: &[u8]) -> String {
+    hex(&[&frame[..CORRELATION_ID_AT], &frame[CORRELATION_ID_AT + CORRELATION_ID_SIZE..]].concat())
 }
 
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
+/// Gives an empty response to the node's next request, which must be an idle fetch.
+fn respond_to_idle_fetch(node: &mut Node, session_id: i32, at: Instant) {
+    let (conn, frame) = node.sent.pop_front().expect("a request that was left out");
+    let request = RequestFrame::new(frame).expect("a request");
+    let body: FetchRequest = request.read().expect("a Fetch");
+    assert!(body.topics.is_empty(), "at {at:?} more was asked than Kafka's follower did");
+
+    let idle = FetchResponse { session_id, ..Default::default() };
+    let response = encode_response(FETCH_VERSION, request.correlation_id(), &idle).map(without_size);
+    node.respond(conn, &response.expect("valid").expect("a frame"));
+}
+
 /// Replays the leaders' responses to a follower and compares its requests with the recorded ones. Returns their number.
 /// `before` runs before each recorded request, and can apply the metadata changes that are due by then.
-fn follow(node: &mut Node, follower: i32, mut before: impl FnMut(&mut Node, &Frame)) -> usize {
+fn replay_to_follower(node: &mut Node, follower: i32, mut before: impl FnMut(&mut Node, &Frame)) -> usize {
     let mut compared = 0;
-    // The connection and correlation id of the last recorded request, and the last session id.
-    let mut last: Option<(String, i32, i32)> = None;
-    // The connection and correlation id of the node's own request that awaits a response.
-    let mut pending: Option<(ConnId, [u8; 4])> = None;
+    let mut previous_request: Option<Frame> = None;
+    let mut session_id = 0;
+    // The node's own request that awaits a response, with its connection.
+    let mut pending: Option<(ConnId, Bytes)> = None;
+
     for frame in frames_of(follower) {
         if frame.is_request {
             before(node, &frame);
-            // The recording omits idle fetches, in which neither request nor response has any partition.
-            // A gap in the correlation ids shows how many were omitted. Each gets an empty response here.
-            let (conn, correlation_id, session_id) = last.clone().unwrap_or_default();
-            let omitted = if conn == frame.conn { frame.correlation_id() - correlation_id - 1 } else { 0 };
+            // A gap in a connection's correlation ids shows how many idle fetches the recording omits.
+            let omitted = match &previous_request {
+                Some(previous) if previous.conn == frame.conn => frame.correlation_id() - previous.correlation_id() - 1,
+                _ => 0,
+            };
             for _ in 0..omitted {
-                let (conn, request) = node.sent.pop_front().expect("a request that was left out");
-                let request = RequestFrame::new(request).expect("a request");
-                let body: FetchRequest = request.read().expect("a Fetch");
-                assert!(body.topics.is_empty(), "at {:?} more was asked than Kafka's follower did", frame.at);
-                let idle = FetchResponse { session_id, ..Default::default() };
-                let idle = encode_response(18, request.correlation_id(), &idle).map(without_size);
-                node.respond(conn, &idle.expect("valid").expect("a frame"));
+                respond_to_idle_fetch(node, session_id, frame.at);
             }
 
             node.tick(frame.at);
@@ -306,18 +328,24 @@ fn follow(node: &mut Node, follower: i32, mut before: impl FnMut(&mut Node, &Fra
                 .sent
                 .pop_front()
                 .unwrap_or_else(|| panic!("nothing was asked at {:?}", frame.at));
-            let ours_without = without_correlation(&ours, 4);
-            let theirs = without_correlation(&frame.bytes, 4);
-            assert_eq!(hex(&ours_without), hex(&theirs), "at {:?} on {}", frame.at, frame.conn);
-            pending = Some((conn, std::array::from_fn(|i| ours[4 + i])));
-            last = Some((frame.conn.clone(), frame.correlation_id(), session_id));
+            assert_eq!(
+                comparable_request(&ours),
+                comparable_request(&frame.bytes),
+                "at {:?} on {}",
+                frame.at,
+                frame.conn
+            );
+            pending = Some((conn, ours));
+            previous_request = Some(frame);
             compared += 1;
         } else {
             node.now = frame.at;
-            let (conn, correlation_id) = pending.take().expect("a request before its answer");
-            let (_, response) = decode_response::<FetchResponse>(&frame.bytes, 18).expect("readable");
-            last = last.map(|(conn, correlation_id, _)| (conn, correlation_id, response.session_id));
-            node.respond(conn, &[&correlation_id[..], &frame.bytes[4..]].concat());
+            session_id = fetch_response(&frame.bytes).session_id;
+
+            // The node gets the recorded response, with the correlation id of its own request.
+            let (conn, request) = pending.take().expect("a request before its answer");
+            let correlation_id = &request[CORRELATION_ID_AT..][..CORRELATION_ID_SIZE];
+            node.respond(conn, &[correlation_id, &frame.bytes[CORRELATION_ID_SIZE..]].concat());
         }
     }
     compared
@@ -327,7 +355,7 @@ fn follow(node: &mut Node, follower: i32, mut before: impl FnMut(&mut Node, &Fra
 fn follower_requests_match_kafkas() {
     let mut node = Node::new(3);
     let mut elected = false;
-    let compared = follow(&mut node, 3, |node, frame| {
+    let compared = replay_to_follower(&mut node, 3, |node, frame| {
         if !elected && frame.at > Instant(KILLED_US) {
             elected = true;
             node.now = Instant(ELECTED_US);
@@ -344,16 +372,15 @@ fn follower_requests_match_kafkas() {
 #[test]
 fn a_restarted_leader_truncates_to_the_diverging_epoch() {
     let mut node = Node::new(1);
-    // The arguments are the base offset, the number of records and the leader epoch.
-    node.append(0, 10, 0);
-    node.append(10, 3, 0);
+    node.append_earlier(0..10);
+    node.append_earlier(10..13);
     // No other replica has these three records.
-    node.append(13, 3, 0);
+    node.append_earlier(13..16);
     node.broker.replicas.broker_epoch = RESTARTED_EPOCH_OF_1;
     node.now = Instant(BACK_US);
     node.elect_2();
 
-    assert_eq!(follow(&mut node, 1, |_, _| {}), 4);
+    assert_eq!(replay_to_follower(&mut node, 1, |_, _| {}), 4);
     let truncated = |note: &&Note| matches!(note, Note::Truncated { from: 16, log_end: 13, .. });
     assert_eq!(node.notes.iter().filter(truncated).count(), 1);
     let log = &node.broker.replicas.partitions[&node.key()].log;
@@ -366,18 +393,59 @@ fn a_restarted_leader_truncates_to_the_diverging_epoch() {
     assert_eq!((log.log_end_offset(), epochs), (16, vec![(0, 0), (1, 13)]));
 }
 
-/// Normalizes the session id, which is random.
-fn without_session(frame: &[u8]) -> FetchResponse {
-    let (_, response) = decode_response::<FetchResponse>(&frame.to_vec().into(), 18).expect("readable");
+/// A response whose random session id is replaced by 1. The id 0, which means no session, stays.
+fn comparable_response(frame: &Bytes) -> FetchResponse {
+    let response = fetch_response(frame);
     FetchResponse { session_id: i32::from(response.session_id != 0), ..response }
+}
+
+/// The node's counterpart of a recorded fetch session. Its id is random, and its epoch lags because the recording omits
+/// idle fetches.
+struct LocalSession {
+    id: i32,
+    epoch: i32,
+}
+
+/// The node's connection for a recorded one, which is opened at its first use.
+fn local_connection(node: &mut Node, conns: &mut BTreeMap<String, ConnId>, recorded_name: &str) -> ConnId {
+    if let Some(conn) = conns.get(recorded_name) {
+        return *conn;
+    }
+
+    let conn = ConnId(conns.len() as u64);
+    conns.insert(recorded_name.to_string(), conn);
+    node.run_event(|broker, _, cx| {
+        broker
+            .connections
+            .open(conn, ListenerId(0), String::new(), cx.event(), cx.now())
+    });
+    conn
+}
+
+/// Passes a recorded Fetch to the node, in the local session that corresponds to the recorded one.
+fn deliver_fetch(node: &mut Node, conn: ConnId, frame: &Frame, sessions: &mut BTreeMap<i32, LocalSession>) {
+    let request = RequestFrame::new(frame.bytes.clone()).expect("a request");
+    let mut body: FetchRequest = request.read().expect("a Fetch");
+    let is_incremental = body.session_epoch > 0;
+    if is_incremental && let Some(session) = sessions.get_mut(&body.session_id) {
+        session.epoch += 1;
+        body.session_id = session.id;
+        body.session_epoch = session.epoch;
+    }
+
+    let api_version = request.version();
+    let correlation_id = request.correlation_id();
+    node.run_event(|broker, _, cx| {
+        let id = RequestId { conn, listener: ListenerId(0), api_version, correlation_id, cause: cx.event() };
+        broker.fetch_handler().handle(cx, id, body);
+    });
 }
 
 /// Replays the followers' requests to a leader and compares its responses with the recorded ones. Returns their number.
 /// `name` is the prefix of the leader's connections in the recording. `before` runs before each frame.
-fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) -> usize {
-    let mut conns: BTreeMap<String, ConnId> = BTreeMap::new();
-    // Maps recorded session ids to local ids and epochs. The epochs differ because the recording omits idle fetches.
-    let mut sessions: BTreeMap<i32, (i32, i32)> = BTreeMap::new();
+fn replay_to_leader(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) -> usize {
+    let mut conns = BTreeMap::new();
+    let mut sessions_by_recorded_id = BTreeMap::new();
     let mut compared = 0;
 
     for frame in recorded().into_iter().filter(|frame| frame.conn.starts_with(name)) {
@@ -386,53 +454,21 @@ fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) 
         before(node, &frame);
         node.tick(frame.at);
 
-        let known = conns.len() as u64;
-        let conn = *conns.entry(frame.conn.clone()).or_insert_with(|| {
-            node.run_event(|broker, _, cx| {
-                broker
-                    .connections
-                    .open(ConnId(known), ListenerId(0), String::new(), cx.event(), cx.now())
-            });
-            ConnId(known)
-        });
-
+        let conn = local_connection(node, &mut conns, &frame.conn);
         if frame.is_request {
-            let request = RequestFrame::new(frame.bytes.clone()).expect("a request");
-            let mut body: FetchRequest = request.read().expect("a Fetch");
-            if body.session_epoch > 0
-                && let Some((session_id, epoch)) = sessions.get_mut(&body.session_id)
-            {
-                *epoch += 1;
-                body.session_id = *session_id;
-                body.session_epoch = *epoch;
-            }
-
-            let api_version = request.version();
-            let correlation_id = request.correlation_id();
-            node.run_event(|broker, _, cx| {
-                let cause = cx.event();
-                let listener = ListenerId(0);
-                broker.fetch_handler().handle(
-                    cx,
-                    RequestId { conn, listener, api_version, correlation_id, cause },
-                    body,
-                );
-            });
-        } else {
-            let at = node.sent.iter().position(|(to, _)| *to == conn);
-            let (_, ours) = at
-                .and_then(|at| node.sent.remove(at))
-                .unwrap_or_else(|| panic!("no answer {frame:?}"));
-            assert_eq!(without_session(&ours), without_session(&frame.bytes), "at {:?}", frame.at);
-            let session = |bytes: &Bytes| {
-                decode_response::<FetchResponse>(bytes, 18)
-                    .expect("readable")
-                    .1
-                    .session_id
-            };
-            sessions.entry(session(&frame.bytes)).or_insert((session(&ours), 0));
-            compared += 1;
+            deliver_fetch(node, conn, &frame, &mut sessions_by_recorded_id);
+            continue;
         }
+
+        let index = node.sent.iter().position(|(to, _)| *to == conn);
+        let (_, ours) = index
+            .and_then(|index| node.sent.remove(index))
+            .unwrap_or_else(|| panic!("no answer {frame:?}"));
+        assert_eq!(comparable_response(&ours), comparable_response(&frame.bytes), "at {:?}", frame.at);
+        sessions_by_recorded_id
+            .entry(fetch_response(&frame.bytes).session_id)
+            .or_insert(LocalSession { id: fetch_response(&ours).session_id, epoch: 0 });
+        compared += 1;
     }
     compared
 }
@@ -443,7 +479,7 @@ fn records_in(frame: &Frame) -> Option<Bytes> {
         return None;
     }
 
-    let (_, response) = decode_response::<FetchResponse>(&frame.bytes, 18).ok()?;
+    let (_, response) = decode_response::<FetchResponse>(&frame.bytes, FETCH_VERSION).ok()?;
     let records = response
         .responses
         .first()?
@@ -461,25 +497,26 @@ fn produce(node: &mut Node, frame: &Frame) {
     let Some(records) = records_in(frame) else { return };
     let batch = Batch::new(records).expect("one batch");
     let key = node.key();
+    // Each follower is sent the same batch, which is appended only once.
     if batch.base_offset() < node.broker.replicas.partitions[&key].log.log_end_offset() {
         return;
     }
-    node.take(batch.bytes(), batch.partition_leader_epoch());
+    node.append_unchanged(batch.bytes(), batch.partition_leader_epoch());
     node.run_event(|broker, _, _| broker.replicas.purgatory.touch(key));
 }
 
 #[test]
 fn leader_responses_match_kafkas() {
     let mut node = Node::new(1);
-    assert!(lead(&mut node, "b1", produce) > 15);
+    assert!(replay_to_leader(&mut node, "b1", produce) > 15);
     assert_eq!(node.broker.replicas.partitions[&node.key()].high_watermark(), 13);
 }
 
 #[test]
 fn a_new_leaders_responses_and_isr_change_match_kafkas() {
     let mut node = Node::new(2);
-    node.append(0, 10, 0);
-    node.append(10, 3, 0);
+    node.append_earlier(0..10);
+    node.append_earlier(10..13);
     let key = node.key();
     node.broker
         .replicas
@@ -490,7 +527,7 @@ fn a_new_leaders_responses_and_isr_change_match_kafkas() {
 
     let mut leads = false;
     let mut is_back = false;
-    let compared = lead(&mut node, "b2", |node, frame| {
+    let compared = replay_to_leader(&mut node, "b2", |node, frame| {
         if !leads && frame.at > Instant(LEADS_US) {
             leads = true;
             node.elect_2();
@@ -507,10 +544,11 @@ fn a_new_leaders_responses_and_isr_change_match_kafkas() {
         .into_iter()
         .find(|frame| frame.conn.starts_with('c'))
         .expect("AlterPartition");
-    // Skip AssignReplicasToDirs, which Kafka's broker had sent before the recording.
+    // The first two bytes are the API key. This skips AssignReplicasToDirs, which Kafka's broker had sent before the
+    // recording.
     let mut requests = std::iter::from_fn(|| node.broker.controller_channel().next_request(node.now));
     let ours = requests
         .find(|request| request.frame[..2] == expected.bytes[..2])
         .expect("AlterPartition");
-    assert_eq!(hex(&without_correlation(&ours.frame, 4)), hex(&without_correlation(&expected.bytes, 4)));
+    assert_eq!(comparable_request(&ours.frame), comparable_request(&expected.bytes));
 }

@@ -22,16 +22,24 @@ use crate::wire::messages::configs::{
     ListConfigResourcesResponse,
 };
 
-/// The resource types that can be listed, each with the first version that supports it.
-const LISTED: [(i8, i16); 5] = [
-    (GROUP_RESOURCE, 1),
-    (CLIENT_METRICS_RESOURCE, 0),
-    (BROKER_LOGGER_RESOURCE, 1),
-    (BROKER_RESOURCE, 1),
-    (TOPIC_RESOURCE, 1),
+/// A type of resource that has configs.
+struct ResourceType {
+    id: i8,
+    /// The first version of ListConfigResources that can list this type.
+    listed_since: i16,
+}
+
+const RESOURCE_TYPES: [ResourceType; 5] = [
+    ResourceType { id: GROUP_RESOURCE, listed_since: 1 },
+    ResourceType { id: CLIENT_METRICS_RESOURCE, listed_since: 0 },
+    ResourceType { id: BROKER_LOGGER_RESOURCE, listed_since: 1 },
+    ResourceType { id: BROKER_RESOURCE, listed_since: 1 },
+    ResourceType { id: TOPIC_RESOURCE, listed_since: 1 },
 ];
 
+/// The configs of one resource, with one entry for each key.
 type Described = Vec<DescribeConfigsResourceResult>;
+/// An error code and Kafka's error message.
 type Rejection = (ErrorCode, String);
 
 /// The sources from which a broker or controller describes its configuration.
@@ -45,7 +53,7 @@ impl Configured<'_> {
     pub fn describe_configs(&self, body: &DescribeConfigsRequest) -> DescribeConfigsResponse {
         // An unknown resource type fails the whole request.
         let is_known =
-            |resource: &DescribeConfigsResource| LISTED.iter().any(|(kind, _)| *kind == resource.resource_type);
+            |resource: &DescribeConfigsResource| RESOURCE_TYPES.iter().any(|known| known.id == resource.resource_type);
         let has_unknown_type = !body.resources.iter().all(is_known);
 
         let describe = |resource: &DescribeConfigsResource| {
@@ -83,6 +91,7 @@ impl Configured<'_> {
                 }
                 self.describe_topic(name)
             }
+            // An empty broker name stands for the cluster-wide default.
             BROKER_RESOURCE if name.is_empty() => self.describe_cluster_default(),
             BROKER_RESOURCE => {
                 let node_id = self.config.node_id;
@@ -236,10 +245,10 @@ pub(crate) fn handle_list_config_resources(
     request: RequestId,
     body: &ListConfigResourcesRequest,
 ) -> ListConfigResourcesResponse {
-    let known: Vec<i8> = LISTED
+    let known: Vec<i8> = RESOURCE_TYPES
         .iter()
-        .filter(|(_, first)| *first <= request.api_version)
-        .map(|(kind, _)| *kind)
+        .filter(|known| known.listed_since <= request.api_version)
+        .map(|known| known.id)
         .collect();
     let mut response = ListConfigResourcesResponse::default();
     if !body.resource_types.iter().all(|kind| known.contains(kind)) {

@@ -1,8 +1,15 @@
 //! Incremental fetch sessions (KIP-227; `org.apache.kafka.server.FetchManager`, `FetchSessionCacheShard`). The broker
 //! caches each client's partitions, so that requests and responses carry only the partitions that changed.
 //!
-//! In: a Fetch request's session id, epoch and partitions, and later the read results. Out: the partitions to read, and
-//! which of them to include in the response.
+//! A client opens a session with a *full* request, which lists all its partitions. Its later requests are
+//! *incremental*: they have the session's id and the next epoch, and list only changes. Each fetch makes two calls:
+//!
+//! 1. [`FetchSessions::begin`] applies the request to its session, and returns all the partitions to read.
+//! 2. [`FetchSessions::finish`] gets the results. For a full request, it creates the session if there is a free slot
+//!    or another session can be evicted. For an incremental one, it removes the results that the client already has.
+
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 
@@ -14,10 +21,14 @@ use crate::wire::{ErrorCode, Uuid};
 
 use super::fetch::FIRST_BY_ID;
 
-/// The special ids and epochs of `FetchMetadata`. The initial epoch requests a new session; the final epoch, none.
+/// The session id in a message that belongs to no session.
 const INVALID_SESSION_ID: i32 = 0;
+/// The epoch of a full request that asks for a new session.
 const INITIAL_EPOCH: i32 = 0;
+/// The epoch of a full request that asks for no session.
 const FINAL_EPOCH: i32 = -1;
+/// A cached offset that differs from every real one, so that the next response includes the partition.
+const UNKNOWN_OFFSET: i64 = -1;
 
 /// The cache is split into shards, each with its own id range and share of the slots (KAFKA-9401). Fewer slots than
 /// shards means no sessions at all, as in Kafka.
@@ -25,7 +36,7 @@ const SHARDS: i32 = 8;
 const IDS_PER_SHARD: i32 = i32::MAX / SHARDS;
 /// A session that is older than this, or unused for longer, can be evicted
 /// (`MIN_INCREMENTAL_FETCH_SESSION_EVICTION_MS`).
-const EVICTION: Duration = Duration(120_000_000);
+const EVICTION_AGE: Duration = Duration::from_ms(120_000);
 
 /// A partition that is to be read.
 #[derive(Debug, Clone, PartialEq)]
@@ -56,15 +67,21 @@ impl RequestedPartition {
 /// A topic's name and id, and a partition index.
 type CachedKey = (String, Uuid, i32);
 
+/// The kind of client that has a session. When slots run out, a follower takes precedence: Kafka calls its session
+/// privileged.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum SessionOwner {
+    Consumer,
+    Follower,
+}
+
 /// How a Fetch request relates to a session.
-///
-/// A session is `privileged` if it belongs to a follower. It then takes precedence over consumers when slots run out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum FetchContext {
     /// A full response, without a session.
     Sessionless,
     /// A full response. A session is created if a slot is available.
-    Full { privileged: bool, uses_topic_ids: bool },
+    Full { owner: SessionOwner, uses_topic_ids: bool },
     /// Only changed partitions are returned, provided that the session is still in this epoch.
     Incremental { session_id: i32, epoch: i32 },
 }
@@ -79,7 +96,7 @@ struct CachedPartition {
 
 #[derive(Debug, Clone)]
 struct FetchSession {
-    privileged: bool,
+    owner: SessionOwner,
     uses_topic_ids: bool,
     /// The epoch that the next request must have.
     epoch: i32,
@@ -87,7 +104,7 @@ struct FetchSession {
     last_used: Instant,
     /// The number of partitions at the last use.
     size: usize,
-    /// Whether the session was older than [`EVICTION`] at its last use, so that a larger session can evict it.
+    /// Whether the session was older than [`EVICTION_AGE`] at its last use, so that a larger session can evict it.
     was_old: bool,
     /// The partitions by position in the read order. One that returned records moves to the end, so none is starved.
     partitions: BTreeMap<u64, CachedPartition>,
@@ -97,6 +114,31 @@ struct FetchSession {
 }
 
 impl FetchSession {
+    fn new(owner: SessionOwner, uses_topic_ids: bool, now: Instant) -> FetchSession {
+        FetchSession {
+            owner,
+            uses_topic_ids,
+            epoch: next_epoch(INITIAL_EPOCH),
+            created: now,
+            last_used: now,
+            size: 0,
+            was_old: false,
+            partitions: BTreeMap::new(),
+            positions: BTreeMap::new(),
+            next_position: 0,
+        }
+    }
+
+    /// The session's rank for eviction: followers rank above consumers, and then larger sessions above smaller ones.
+    fn rank(&self) -> (SessionOwner, usize) {
+        (self.owner, self.size)
+    }
+
+    fn get_mut(&mut self, key: &CachedKey) -> Option<&mut CachedPartition> {
+        self.partitions.get_mut(self.positions.get(key)?)
+    }
+
+    /// Adds a partition at the end of the read order.
     fn add(&mut self, cached: CachedPartition) {
         self.positions.insert(cached.requested.key(), self.next_position);
         self.partitions.insert(self.next_position, cached);
@@ -110,13 +152,13 @@ impl FetchSession {
     /// Applies an incremental request: adds or updates its partitions, and removes those that it lists as forgotten.
     fn update(&mut self, requested: Vec<RequestedPartition>, body: &FetchRequest) {
         for requested in requested {
-            match self
-                .positions
-                .get(&requested.key())
-                .and_then(|position| self.partitions.get_mut(position))
-            {
+            match self.get_mut(&requested.key()) {
                 Some(cached) => cached.requested.fetch = requested.fetch,
-                None => self.add(CachedPartition { requested, high_watermark: -1, log_start_offset: -1 }),
+                None => self.add(CachedPartition {
+                    requested,
+                    high_watermark: UNKNOWN_OFFSET,
+                    log_start_offset: UNKNOWN_OFFSET,
+                }),
             }
         }
         for topic in &body.forgotten_topics_data {
@@ -129,18 +171,13 @@ impl FetchSession {
     fn touch(&mut self, now: Instant) {
         self.last_used = now;
         self.size = self.partitions.len();
-        self.was_old = now.since(self.created) > EVICTION;
+        self.was_old = now.since(self.created) > EVICTION_AGE;
     }
 
-    /// Whether the response must include this partition. Updates the cached offsets (`maybeUpdateResponseData`).
-    fn must_respond(&mut self, key: &CachedKey, data: &PartitionData) -> bool {
-        let Some(cached) = self
-            .positions
-            .get(key)
-            .and_then(|position| self.partitions.get_mut(position))
-        else {
-            return false;
-        };
+    /// Caches the offsets of a partition's result. Returns whether the response must include that result
+    /// (`maybeUpdateResponseData`).
+    fn record_result(&mut self, key: &CachedKey, data: &PartitionData) -> bool {
+        let Some(cached) = self.get_mut(key) else { return false };
 
         let has_records = data
             .records
@@ -148,16 +185,24 @@ impl FetchSession {
             .is_some_and(|records| records.size_in_bytes() > 0);
         let failed = data.error_code != ErrorCode::NONE.0;
         let diverges = data.diverging_epoch.epoch >= 0;
-        let moved = cached.high_watermark != data.high_watermark || cached.log_start_offset != data.log_start_offset;
+        let is_redirected = data.preferred_read_replica >= 0;
+        let offsets_changed =
+            cached.high_watermark != data.high_watermark || cached.log_start_offset != data.log_start_offset;
 
-        // Caching −1 makes the first response after the error has cleared include the partition.
-        cached.high_watermark = if failed { -1 } else { data.high_watermark };
+        // After an error, the client must get the partition again as soon as the error has cleared.
+        cached.high_watermark = if failed { UNKNOWN_OFFSET } else { data.high_watermark };
         cached.log_start_offset = data.log_start_offset;
-        if has_records && let Some(cached) = self.remove(key) {
-            self.add(cached);
+        if has_records {
+            self.move_to_end(key);
         }
 
-        has_records || failed || diverges || moved || data.preferred_read_replica >= 0
+        has_records || failed || diverges || offsets_changed || is_redirected
+    }
+
+    fn move_to_end(&mut self, key: &CachedKey) {
+        if let Some(cached) = self.remove(key) {
+            self.add(cached);
+        }
     }
 }
 
@@ -183,7 +228,7 @@ impl FetchSessions {
         version: i16,
         body: &mut FetchRequest,
         image: &MetadataImage,
-        privileged: bool,
+        owner: SessionOwner,
         now: Instant,
     ) -> Result<(FetchContext, Vec<RequestedPartition>), ErrorCode> {
         let uses_topic_ids = version >= FIRST_BY_ID;
@@ -197,8 +242,12 @@ impl FetchSessions {
         if epoch == INITIAL_EPOCH || epoch == FINAL_EPOCH {
             // A full request closes the session that it names.
             self.sessions.remove(&session_id);
-            let full = FetchContext::Full { privileged, uses_topic_ids };
-            return Ok((if epoch == FINAL_EPOCH { FetchContext::Sessionless } else { full }, requested));
+            let context = if epoch == FINAL_EPOCH {
+                FetchContext::Sessionless
+            } else {
+                FetchContext::Full { owner, uses_topic_ids }
+            };
+            return Ok((context, requested));
         }
 
         let session = self
@@ -212,11 +261,11 @@ impl FetchSessions {
             return Err(ErrorCode::FETCH_SESSION_TOPIC_ID_ERROR);
         }
 
-        let given = requested.clone();
-        session.update(requested, body);
+        session.update(requested.clone(), body);
         if session.partitions.is_empty() {
+            // The request has removed the last partition, which closes the session.
             self.sessions.remove(&session_id);
-            return Ok((FetchContext::Sessionless, given));
+            return Ok((FetchContext::Sessionless, requested));
         }
 
         session.touch(now);
@@ -244,34 +293,24 @@ impl FetchSessions {
     ) -> (i32, ErrorCode) {
         match context {
             FetchContext::Sessionless => (INVALID_SESSION_ID, ErrorCode::NONE),
-            FetchContext::Full { privileged, uses_topic_ids } => {
+            FetchContext::Full { owner, uses_topic_ids } => {
                 self.shard = (self.shard + 1) % SHARDS;
-                if !self.make_room(privileged, read.len(), now) {
+                let has_room = self.make_room(owner, read.len(), now);
+                if !has_room {
                     return (INVALID_SESSION_ID, ErrorCode::NONE);
                 }
 
-                let mut session = FetchSession {
-                    privileged,
-                    uses_topic_ids,
-                    epoch: next_epoch(INITIAL_EPOCH),
-                    created: now,
-                    last_used: now,
-                    size: 0,
-                    was_old: false,
-                    partitions: BTreeMap::new(),
-                    positions: BTreeMap::new(),
-                    next_position: 0,
-                };
-                for (at, data) in read.iter() {
-                    let Some(requested) = requested.get(*at) else { continue };
+                let mut session = FetchSession::new(owner, uses_topic_ids, now);
+                for (index, data) in read.iter() {
+                    let Some(partition) = requested.get(*index) else { continue };
                     session.add(CachedPartition {
-                        requested: requested.clone(),
+                        requested: partition.clone(),
                         high_watermark: data.high_watermark,
                         log_start_offset: data.log_start_offset,
                     });
                 }
-
                 session.touch(now);
+
                 let id = self.new_id();
                 self.sessions.insert(id, session);
                 (id, ErrorCode::NONE)
@@ -285,10 +324,9 @@ impl FetchSessions {
                     return (session_id, ErrorCode::INVALID_FETCH_SESSION_EPOCH);
                 }
 
-                read.retain(|(at, data)| {
-                    requested
-                        .get(*at)
-                        .is_some_and(|requested| session.must_respond(&requested.key(), data))
+                read.retain(|(index, data)| {
+                    let Some(partition) = requested.get(*index) else { return false };
+                    session.record_result(&partition.key(), data)
                 });
                 (session_id, ErrorCode::NONE)
             }
@@ -311,34 +349,44 @@ impl FetchSessions {
         }
     }
 
-    /// Returns whether the current shard has a slot for a new session of `size` partitions (`tryEvict`).
-    ///
-    /// If the shard is full, a session is evicted: the least recently used one if it is stale, or else the
-    /// lowest-ranked evictable one if the new session outranks it. Followers rank above consumers, and then larger
-    /// sessions above smaller ones.
-    fn make_room(&mut self, privileged: bool, size: usize, now: Instant) -> bool {
-        let in_shard: Vec<(&i32, &FetchSession)> = self.sessions.range(self.ids_of_shard()).collect();
-        if in_shard.len() < self.slots_per_shard {
+    /// Evicts a session if the current shard is full. Returns whether the shard now has a slot for a new session of
+    /// `size` partitions (`tryEvict`).
+    fn make_room(&mut self, owner: SessionOwner, size: usize, now: Instant) -> bool {
+        if self.sessions_of_shard().count() < self.slots_per_shard {
             return true;
         }
 
-        let oldest = in_shard.iter().min_by_key(|(id, session)| (session.last_used, **id));
-        let stale = oldest.filter(|(_, session)| now.since(session.last_used) > EVICTION);
+        let evicted = self
+            .stale_session(now)
+            .or_else(|| self.outranked_session(owner, size));
+        let Some(id) = evicted else { return false };
+        self.sessions.remove(&id);
+        true
+    }
 
+    fn sessions_of_shard(&self) -> impl Iterator<Item = (&i32, &FetchSession)> {
+        self.sessions.range(self.ids_of_shard())
+    }
+
+    /// The id of the shard's least recently used session, if that has been unused for longer than [`EVICTION_AGE`].
+    fn stale_session(&self, now: Instant) -> Option<i32> {
+        let (id, session) = self
+            .sessions_of_shard()
+            .min_by_key(|(id, session)| (session.last_used, **id))?;
+        (now.since(session.last_used) > EVICTION_AGE).then_some(*id)
+    }
+
+    /// The id of the shard's lowest-ranked evictable session, if a new session of this owner and size outranks it.
+    fn outranked_session(&self, owner: SessionOwner, size: usize) -> Option<i32> {
         // Any session can evict an old one. A follower can also evict a consumer's session of any age.
-        let is_evictable = |session: &FetchSession| session.was_old || (privileged && !session.privileged);
-        let smallest = in_shard
-            .iter()
+        let is_evictable = |session: &FetchSession| {
+            session.was_old || (owner == SessionOwner::Follower && session.owner == SessionOwner::Consumer)
+        };
+        let (id, lowest) = self
+            .sessions_of_shard()
             .filter(|(_, session)| is_evictable(session))
-            .min_by_key(|(id, session)| (session.privileged, session.size, **id));
-        // The new session has no id yet and is compared as id 0. Real ids are above 0, so it loses a tie.
-        let smaller =
-            smallest.filter(|(id, session)| (privileged, size, 0) >= (session.privileged, session.size, **id));
-
-        match stale.or(smaller).map(|(id, _)| **id) {
-            Some(id) => self.sessions.remove(&id).is_some(),
-            None => false,
-        }
+            .min_by_key(|(id, session)| (session.rank(), **id))?;
+        ((owner, size) > lowest.rank()).then_some(*id)
     }
 }
 
@@ -349,7 +397,7 @@ fn next_epoch(epoch: i32) -> i32 {
 
 /// Takes the partitions out of a request, in order. A duplicate keeps its first position and its last parameters.
 fn take_requested(body: &mut FetchRequest) -> Vec<RequestedPartition> {
-    let mut positions: BTreeMap<(String, Uuid, i32), usize> = BTreeMap::new();
+    let mut positions: BTreeMap<CachedKey, usize> = BTreeMap::new();
     let mut all: Vec<RequestedPartition> = Vec::new();
     for topic in std::mem::take(&mut body.topics) {
         for fetch in topic.partitions {
@@ -363,116 +411,4 @@ fn take_requested(body: &mut FetchRequest) -> Vec<RequestedPartition> {
         }
     }
     all
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::wire::messages::fetch::FetchTopic;
-
-    const HOUR: Duration = Duration(3_600_000_000);
-
-    fn request(session_id: i32, session_epoch: i32, partitions: &[i32]) -> FetchRequest {
-        let partitions = partitions
-            .iter()
-            .map(|partition| FetchPartition { partition: *partition, ..Default::default() });
-        let topic = FetchTopic { topic: "t".into(), partitions: partitions.collect(), ..Default::default() };
-        FetchRequest { session_id, session_epoch, topics: vec![topic], ..Default::default() }
-    }
-
-    /// Opens a session for these partitions. Returns its id, or 0 if there is no slot.
-    fn open(sessions: &mut FetchSessions, partitions: &[i32], privileged: bool, now: Instant) -> i32 {
-        let (context, requested) = sessions
-            .begin(12, &mut request(0, 0, partitions), &MetadataImage::default(), privileged, now)
-            .expect("a context");
-        let mut read = (0..requested.len())
-            .map(|at| (at, PartitionData::default()))
-            .collect();
-        sessions.finish(context, &requested, &mut read, now).0
-    }
-
-    /// Every shard has one slot.
-    fn full_cache(partitions: &[i32]) -> FetchSessions {
-        let mut sessions = FetchSessions::new(8, Rng::new(1));
-        for _ in 0..8 {
-            assert_ne!(open(&mut sessions, partitions, false, Instant(0)), 0);
-        }
-        sessions
-    }
-
-    #[test]
-    fn a_full_cache_gives_no_session_until_one_is_stale() {
-        let mut sessions = full_cache(&[0]);
-        assert_eq!(open(&mut sessions, &[0, 1], false, Instant(0) + Duration::from_ms(120_000)), 0);
-        assert_ne!(open(&mut sessions, &[0], false, Instant(0) + Duration::from_ms(120_001)), 0);
-        assert_eq!(sessions.sessions.len(), 8);
-    }
-
-    #[test]
-    fn a_follower_takes_the_slot_of_a_consumer_and_not_the_other_way_round() {
-        let mut sessions = full_cache(&[0, 1, 2]);
-        assert_ne!(open(&mut sessions, &[0], true, Instant(1)), 0);
-        sessions.shard -= 1;
-        assert_eq!(open(&mut sessions, &[0, 1, 2], false, Instant(2)), 0);
-    }
-
-    #[test]
-    fn an_old_active_session_is_evicted_only_by_a_larger_one() {
-        let mut sessions = FetchSessions::new(8, Rng::new(1));
-        let id = open(&mut sessions, &[0, 1], false, Instant(0));
-        let later = Instant(0) + HOUR;
-        sessions
-            .begin(12, &mut request(id, 1, &[]), &MetadataImage::default(), false, later)
-            .expect("the session");
-        sessions.shard -= 1;
-        assert_eq!(open(&mut sessions, &[0, 1], false, later), 0);
-        sessions.shard -= 1;
-        assert_ne!(open(&mut sessions, &[0, 1, 2], false, later), 0);
-        assert!(!sessions.sessions.contains_key(&id));
-    }
-
-    #[test]
-    fn fewer_slots_than_shards_disable_sessions() {
-        let mut sessions = FetchSessions::new(7, Rng::new(1));
-        assert_eq!(open(&mut sessions, &[0], false, Instant(0)), 0);
-    }
-
-    #[test]
-    fn a_session_without_partitions_is_closed() {
-        let mut sessions = full_cache(&[0]);
-        let id = *sessions.sessions.keys().next().expect("a session");
-        let mut body = request(id, 1, &[]);
-        let forgotten = crate::wire::messages::fetch::ForgottenTopic {
-            topic: "t".into(),
-            partitions: vec![0],
-            ..Default::default()
-        };
-        body.forgotten_topics_data.push(forgotten);
-        let (context, requested) = sessions
-            .begin(12, &mut body, &MetadataImage::default(), false, Instant(0))
-            .expect("a context");
-        assert_eq!((context, requested.len()), (FetchContext::Sessionless, 0));
-        assert_eq!(
-            sessions.begin(12, &mut request(id, 2, &[]), &MetadataImage::default(), false, Instant(0)),
-            Err(ErrorCode::FETCH_SESSION_ID_NOT_FOUND)
-        );
-    }
-
-    #[test]
-    fn a_response_includes_only_changed_failed_and_recovered_partitions() {
-        let mut sessions = FetchSessions::new(1000, Rng::new(1));
-        let id = open(&mut sessions, &[0, 1], false, Instant(0));
-        let mut respond = |epoch: i32, errors: [ErrorCode; 2]| -> Vec<usize> {
-            let (context, requested) = sessions
-                .begin(12, &mut request(id, epoch, &[]), &MetadataImage::default(), false, Instant(0))
-                .expect("a context");
-            let data = errors.map(|error| PartitionData { error_code: error.0, ..Default::default() });
-            let mut read = data.into_iter().enumerate().collect();
-            sessions.finish(context, &requested, &mut read, Instant(0));
-            read.into_iter().map(|(at, _)| at).collect()
-        };
-        assert_eq!(respond(1, [ErrorCode::NONE, ErrorCode::NOT_LEADER_OR_FOLLOWER]), [1]);
-        assert_eq!(respond(2, [ErrorCode::NONE, ErrorCode::NONE]), [1]);
-        assert_eq!(respond(3, [ErrorCode::NONE, ErrorCode::NONE]), [0usize; 0]);
-    }
 }
