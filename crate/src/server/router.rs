@@ -33,12 +33,12 @@ pub(crate) struct Router {
     pub quorum: Quorum,
     /// The connections that this node has opened to other nodes.
     pub(super) peers: Peers,
-    /// Present if the process has the controller role.
+    /// The controller, if the process has that role.
     pub controller: Option<Controller>,
     /// The controller's registration with the active controller. Present if the process has the controller role.
     pub(super) registration: Option<ControllerRegistration>,
     pub(super) controller_listener: ControllerListener,
-    /// Present if the process has the broker role.
+    /// The broker, if the process has that role.
     pub broker: Option<Broker>,
     /// For each quorum request in flight, maps the number that `Peers` gave it to the quorum's own number for it.
     pub(super) quorum_numbers: BTreeMap<u64, u64>,
