@@ -1,5 +1,9 @@
 //! A server's configuration from its sources: defaults for a single node, `server.properties`, the environment and the
 //! command line. Remembers where each key was set, so that errors and warnings can say where to fix it.
+//!
+//! [`Sources::load`] has three steps. It reads all sources into one map, removes the keys that Kafka does not define,
+//! and validates the rest together with the defaults. *Pasted characters* are those that slip in when text is copied
+//! from a page, such as a full-width `＝`. An error lists them, because they may be its cause.
 
 mod environment;
 mod limits;
@@ -20,8 +24,7 @@ use crate::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of};
 use crate::node::Address;
 use crate::pasted::Pasted;
 
-/// The most notes about pasted characters in one error. These are characters such as a full-width `＝`, and a file that
-/// was pasted as a whole may have them in every line.
+/// The most notes about pasted characters in one error. A file that was pasted as a whole may have them in every line.
 const NOTES_MAX: usize = 5;
 
 /// Why the configuration cannot be used. The text says where, and how to fix it.
@@ -114,6 +117,20 @@ pub(super) struct SourceError {
     note: Option<String>,
 }
 
+impl SourceError {
+    /// The error for a configuration that failed validation. `source` is where the offending key was set.
+    fn refused(error: ConfigError, source: Option<Source>, note: Option<String>) -> SourceError {
+        // The public error can hold only an `Origin`. Any other source goes into the `SourceError` around it.
+        match source {
+            Some(Source::Origin(origin)) => {
+                let error = Box::new(SettingsError::Refused { origin: Some(origin), error });
+                SourceError { source: None, error, note }
+            }
+            _ => SourceError { source, error: Box::new(SettingsError::Refused { origin: None, error }), note },
+        }
+    }
+}
+
 impl From<SettingsError> for SourceError {
     fn from(error: SettingsError) -> SourceError {
         SourceError { source: None, error: Box::new(error), note: None }
@@ -186,22 +203,18 @@ pub fn load(file: Option<&Path>, arguments: &[String]) -> Result<ServerConfig, S
 }
 
 impl Sources<'_> {
+    /// Returns the configuration, and the unknown keys that it ignores.
     pub fn load(&self) -> Result<(ServerConfig, Vec<UnknownKey>), SourceError> {
-        let all = self.read()?;
-        let mut given = all.clone();
-        let unknown = remove_unknown(&mut given)?;
-        let mut config = validate(&given).map_err(|error| {
-            // Find where the offending key was set. An `Origin` goes into the public error, and any other source into
-            // the `SourceError` around it.
+        let given = self.read()?;
+        let mut known = given.clone();
+        let unknown = remove_unknown(&mut known)?;
+
+        let mut config = validate(&known).map_err(|error| {
             let source = key_of(&error)
-                .and_then(|key| given.remove(key))
-                .map(|(_, source)| source);
-            let (origin, source) = match source {
-                Some(Source::Origin(origin)) => (Some(origin), None),
-                source => (None, source),
-            };
-            let note = pasted_characters(&all);
-            SourceError { source, error: Box::new(SettingsError::Refused { origin, error }), note }
+                .and_then(|key| known.get(key))
+                .map(|(_, source)| source.clone());
+            // The unknown keys are searched too, because a pasted character makes a key unknown.
+            SourceError::refused(error, source, pasted_characters(&given))
         })?;
 
         let is_formatted = Path::new(&config.metadata_log_dir).join("meta.properties").exists();
@@ -264,8 +277,8 @@ fn pasted_characters(given: &Given) -> Option<String> {
 /// Removes the keys that Kafka does not define, and returns them. A misspelled key of `--set` is an error.
 fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
     let mut unknown = Vec::new();
-    for (key, (_, source)) in given.extract_if(.., |key, _| BROKER_KEYS.find(key).is_none() && !is_listener_limit(key))
-    {
+    let is_unknown = |key: &str| BROKER_KEYS.find(key).is_none() && !is_listener_limit(key);
+    for (key, (_, source)) in given.extract_if(.., |key, _| is_unknown(key)) {
         let normalized = key.to_lowercase().replace(['_', '-'], ".");
         let suggestion = broker_name_of(&normalized).or_else(|| BROKER_KEYS.nearest(&normalized));
 
@@ -283,6 +296,7 @@ fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
 
 fn validate(given: &Given) -> Result<ServerConfig, ConfigError> {
     let mut keys = with_defaults(given);
+    // The limits of single listeners are not among Kafka's fixed keys, so they are checked separately.
     let listener_limits = keys.extract_if(.., |key, _| is_listener_limit(key)).collect();
 
     security::reject_unsupported(&keys)?;

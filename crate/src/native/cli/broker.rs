@@ -241,9 +241,9 @@ fn serve<D: Disk + 'static>(
         let report = Box::new(report_serving(address_sender));
         let parts = Parts { node: LoggedServer::new(server), flusher, clock: Clock::starting_now(), routes, report };
         tokio::select! {
-                    end = shell::drive_within(Some(limits), write_buffer, parts, receiver) => Ok(end),
-        Err(message) = announce_ready(address_receiver, topics) => Err(message),
-                }
+            end = shell::drive_with_limits(Some(limits), write_buffer, parts, receiver) => Ok(end),
+            Err(message) = announce_ready(address_receiver, topics) => Err(message),
+        }
     });
 
     // A running fsync must not delay the exit: the kernel finishes it.

@@ -9,7 +9,8 @@ use std::thread::JoinHandle;
 
 use tracing::warn;
 
-use super::directory::{Directory, Environment};
+use super::directory::Directory;
+use super::environment::Environment;
 use crate::native::logging::STORAGE;
 
 #[derive(Debug)]

@@ -4,86 +4,31 @@
 //! deferred file is *staged* if its new content is in `NAME.tmp`, which is renamed to `NAME` after the fsync. The
 //! *names* of a directory are its entries, which need an fsync of the directory itself.
 //!
+//! A file becomes durable in four steps:
+//!
+//! 1. [`Directory::write`] or [`Directory::defer_flush`] marks it as deferred.
+//! 2. [`Directory::finish`] syncs its content. A staged file waits until the directory's unstaged files are synced.
+//! 3. `commit` renames the file if it is staged, and removes the mark.
+//! 4. [`Directory::sync_names`] syncs the directory. Changes to names are numbered, so none is synced twice.
+//!
 //! The node may rename the directory, or replace a file again, while another thread flushes. So every operation on a path
 //! holds the directory's lock, and no fsync does.
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::io::{self, ErrorKind, Write};
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
 
-use super::descriptors::Descriptors;
+use super::environment::{Environment, if_found};
 use super::{disk_error, locked};
 use crate::disk::DiskError;
-use crate::native::logging::STORAGE;
 use crate::native::os;
-use crate::native::power_cut::FlushLog;
 
 /// A replacement is written under this suffix and then renamed, as in Kafka's CheckpointFile.
 const STAGED_SUFFIX: &str = ".tmp";
 /// The number of directories above which one sync of the file system costs less than an fsync of each file.
 const SYNC_TOGETHER_MIN: usize = 256;
-
-/// What all directories and threads of a disk share.
-#[derive(Debug)]
-pub(super) struct Environment {
-    pub root: PathBuf,
-    pub descriptors: Descriptors,
-    pub flush_log: OnceLock<FlushLog>,
-}
-
-impl Environment {
-    pub fn open(&self, path: &str, options: &mut OpenOptions) -> io::Result<File> {
-        let path = self.root.join(path);
-        self.descriptors.retry(|| options.read(true).write(true).open(&path))
-    }
-
-    /// Records in the flush log that nothing of the file is flushed. Must be called for an empty file, which may have
-    /// the inode of one that is gone.
-    pub fn note_empty(&self, file: &File) -> io::Result<()> {
-        match self.flush_log.get() {
-            Some(flush_log) => flush_log.note(file, 0),
-            None => Ok(()),
-        }
-    }
-
-    fn sync(&self, file: &File) -> io::Result<()> {
-        let Some(flush_log) = self.flush_log.get() else { return file.sync_data() };
-        // What is appended meanwhile may not be on the disk.
-        let len = file.metadata()?.len();
-        file.sync_data()?;
-        flush_log.note(file, len)
-    }
-
-    /// Removes a file or a directory tree. Returns whether it existed.
-    pub fn remove(&self, path: &str) -> io::Result<bool> {
-        let path = self.root.join(path);
-        let removed = path.symlink_metadata().and_then(|metadata| {
-            if metadata.is_dir() {
-                self.descriptors.retry(|| remove_directory(&path))
-            } else {
-                std::fs::remove_file(&path)
-            }
-        });
-        Ok(if_found(removed)?.is_some())
-    }
-}
-
-/// Removes a directory with all that is in it, and logs that. The caller must know that it is ours.
-pub(in crate::native) fn remove_directory(path: &Path) -> io::Result<()> {
-    std::fs::remove_dir_all(path)?;
-    tracing::info!(target: STORAGE, directory = &*path.to_string_lossy(), "Removed a directory");
-    Ok(())
-}
-
-/// Turns `NotFound` into `None`, because a file may be deleted while its flush is queued.
-fn if_found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
-    match result {
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        result => result.map(Some),
-    }
-}
 
 #[derive(Debug)]
 pub(super) struct Directory {
@@ -96,15 +41,16 @@ pub(super) struct Directory {
 #[derive(Debug, Default)]
 struct State {
     path: String,
-    /// Counts changes to the names in the directory.
-    changes: u64,
-    /// The value of `changes` before the latest sync.
-    synced: u64,
-    /// The value of the parent's `changes` when this directory was created in it.
-    named_by: u64,
+    /// The number of the latest change to the names in the directory.
+    latest_change: u64,
+    /// The number of the latest change that is durable.
+    synced_change: u64,
+    /// The number of the change in the parent that created this directory.
+    created_by_change: u64,
     /// The files that wait for their fsync, by name.
     deferred: BTreeMap<String, Deferred>,
-    next_version: u64,
+    /// The latest [`Deferred::version`] that was assigned.
+    latest_version: u64,
     /// How many deferred flushes of the whole directory have been requested.
     flushes_requested: u64,
     /// How many of `flushes_requested` are complete.
@@ -114,7 +60,7 @@ struct State {
 }
 
 /// Where the new content of a file is written.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum WriteMode {
     InPlace,
     /// The content goes into a `.tmp` file, which is renamed after its fsync.
@@ -126,8 +72,19 @@ pub(super) enum WriteMode {
 struct Deferred {
     /// Changes with each write, which shows whether the file was written again during an fsync.
     version: u64,
-    /// The content is in a `.tmp` file, which is renamed after the fsync.
-    is_staged: bool,
+    mode: WriteMode,
+}
+
+impl Deferred {
+    fn is_staged(&self) -> bool {
+        self.mode == WriteMode::Staged
+    }
+}
+
+/// What was not yet durable in a directory at one moment.
+struct Unsynced {
+    latest_change: u64,
+    deferred: BTreeMap<String, Deferred>,
 }
 
 impl State {
@@ -135,27 +92,30 @@ impl State {
         if self.path.is_empty() { name.to_owned() } else { format!("{}/{name}", self.path) }
     }
 
-    /// The path of the file that holds the content of `name` now.
-    fn source_of(&self, name: &str, is_staged: bool) -> String {
-        self.path_of(name) + if is_staged { STAGED_SUFFIX } else { "" }
+    /// The path to which the new content of `name` is written in this mode.
+    fn content_path(&self, name: &str, mode: WriteMode) -> String {
+        match mode {
+            WriteMode::InPlace => self.path_of(name),
+            WriteMode::Staged => self.path_of(name) + STAGED_SUFFIX,
+        }
     }
 
     /// A file whose fsync must come before a staged file is renamed.
     fn first_unstaged(&self) -> Option<(&String, &Deferred)> {
-        self.deferred.iter().find(|(_, deferred)| !deferred.is_staged)
+        self.deferred.iter().find(|(_, deferred)| !deferred.is_staged())
     }
 
-    fn defer(&mut self, name: &str, is_staged: bool) {
-        self.next_version += 1;
+    fn defer(&mut self, name: &str, mode: WriteMode) {
+        self.latest_version += 1;
         self.deferred
-            .insert(name.to_owned(), Deferred { version: self.next_version, is_staged });
+            .insert(name.to_owned(), Deferred { version: self.latest_version, mode });
     }
 }
 
 impl Directory {
     /// The names in a new `Directory` count as unsynced, because a killed process may have left them so.
     pub fn new(environment: Arc<Environment>, path: &str, parent: Option<Arc<Directory>>) -> Directory {
-        let state = State { path: path.to_owned(), changes: 1, named_by: 1, ..State::default() };
+        let state = State { path: path.to_owned(), latest_change: 1, created_by_change: 1, ..State::default() };
         Directory { environment, parent, state: Mutex::new(state) }
     }
 
@@ -167,7 +127,7 @@ impl Directory {
         disk_error(&locked(&self.state).path_of(name), error)
     }
 
-    /// The error of an earlier deferred flush, if there was one.
+    /// Fails with the error of an earlier deferred flush, if there was one.
     pub fn check(&self) -> Result<(), DiskError> {
         locked(&self.state).failure.clone().map_or(Ok(()), Err)
     }
@@ -175,26 +135,28 @@ impl Directory {
     /// Must be called after a name in the directory was added or removed. Returns the number of this change.
     pub fn note_change(&self) -> u64 {
         let mut state = locked(&self.state);
-        state.changes += 1;
-        state.changes
+        state.latest_change += 1;
+        state.latest_change
     }
 
     /// Runs an operation that creates a file. If that fails because this directory does not exist, creates the
     /// directory and runs the operation again. A log directory, which has no parent, is never created here: if it is
     /// gone, it must not come back empty.
-    pub fn creating<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
+    pub fn add_entry<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
         let result = match (operation(), &self.parent) {
-            (Err(error), Some(parent)) if error.kind() == ErrorKind::NotFound => {
+            (Err(not_found), Some(parent)) if not_found.kind() == ErrorKind::NotFound => {
                 match std::fs::create_dir(self.environment.root.join(self.path())) {
-                    Err(other) if other.kind() == ErrorKind::AlreadyExists => return Err(error),
+                    // The directory exists, so something else was not found.
+                    Err(error) if error.kind() == ErrorKind::AlreadyExists => return Err(not_found),
                     created => created?,
                 }
-                let named_by = parent.note_change();
-                locked(&self.state).named_by = named_by;
+                let change = parent.note_change();
+                locked(&self.state).created_by_change = change;
                 operation()
             }
             (result, _) => result,
         };
+
         self.note_change();
         result
     }
@@ -204,7 +166,7 @@ impl Directory {
     }
 
     pub fn open_or_create(&self, name: &str) -> io::Result<File> {
-        self.creating(|| self.open_with(name, OpenOptions::new().create(true)))
+        self.add_entry(|| self.open_with(name, OpenOptions::new().create(true)))
     }
 
     fn open_with(&self, name: &str, options: &mut OpenOptions) -> io::Result<File> {
@@ -212,14 +174,16 @@ impl Directory {
         self.environment.open(&state.path_of(name), options)
     }
 
-    /// Runs a rename that moves all of `directories` from below `from` to below `to`.
-    pub fn move_all(
-        directories: &[Arc<Directory>],
-        (from, to): (&str, &str),
-        rename: impl FnOnce() -> io::Result<()>,
+    /// Renames the path `from` to `to`, and updates the paths of `subtree`, the directories at and below `from`. They
+    /// stay locked meanwhile, so that no other thread uses an old path.
+    pub fn rename_with_subtree(
+        environment: &Environment,
+        subtree: &[Arc<Directory>],
+        from: &str,
+        to: &str,
     ) -> io::Result<()> {
-        let states: Vec<_> = directories.iter().map(|directory| locked(&directory.state)).collect();
-        rename()?;
+        let states: Vec<_> = subtree.iter().map(|directory| locked(&directory.state)).collect();
+        os::rename(&environment.root.join(from), &environment.root.join(to))?;
         for mut state in states {
             state.path = state.path.replacen(from, to, 1);
         }
@@ -228,28 +192,31 @@ impl Directory {
 
     /// Writes a whole file, in place or staged, and defers its fsync.
     pub fn write(&self, name: &str, bytes: &[u8], mode: WriteMode) -> Result<(), DiskError> {
-        let is_staged = mode == WriteMode::Staged;
         let write = || {
             let mut state = locked(&self.state);
             state.deferred.remove(name);
-            let source = state.source_of(name, is_staged);
+            let path = state.content_path(name, mode);
             let mut file = self
                 .environment
-                .open(&source, OpenOptions::new().create(true).truncate(true))?;
+                .open(&path, OpenOptions::new().create(true).truncate(true))?;
             self.environment.note_empty(&file)?;
             file.write_all(bytes)?;
-            state.defer(name, is_staged);
+            state.defer(name, mode);
             Ok(())
         };
 
         self.check()?;
-        self.creating(write).map_err(|error| self.error(name, error))
+        self.add_entry(write).map_err(|error| self.error(name, error))
     }
 
+    /// Marks a file as deferred. A file that is already staged stays so.
     pub fn defer_flush(&self, name: &str) {
         let mut state = locked(&self.state);
-        let is_staged = state.deferred.get(name).is_some_and(|deferred| deferred.is_staged);
-        state.defer(name, is_staged);
+        let mode = state
+            .deferred
+            .get(name)
+            .map_or(WriteMode::InPlace, |deferred| deferred.mode);
+        state.defer(name, mode);
     }
 
     /// Requests a deferred flush of the whole directory. It is carried out before the next flush of a file in one of
@@ -269,13 +236,14 @@ impl Directory {
         Ok(())
     }
 
-    /// Drops the deferred work for a file that is about to be removed, or for all files.
-    pub fn cancel(&self, name: Option<&str>) {
-        let mut state = locked(&self.state);
-        match name {
-            Some(name) => _ = state.deferred.remove(name),
-            None => state.deferred.clear(),
-        }
+    /// Drops the deferred work for a file that is about to be removed.
+    pub fn cancel(&self, name: &str) {
+        locked(&self.state).deferred.remove(name);
+    }
+
+    /// Drops all deferred work, because the directory is about to be removed.
+    pub fn cancel_all(&self) {
+        locked(&self.state).deferred.clear();
     }
 
     pub fn has_deferred(&self) -> bool {
@@ -286,13 +254,13 @@ impl Directory {
         locked(&self.state)
             .deferred
             .get(name)
-            .is_some_and(|deferred| deferred.is_staged)
+            .is_some_and(Deferred::is_staged)
     }
 
     /// The names of the `.tmp` files.
     pub fn staged_names(&self) -> Vec<String> {
         let state = locked(&self.state);
-        let staged = state.deferred.iter().filter(|(_, deferred)| deferred.is_staged);
+        let staged = state.deferred.iter().filter(|(_, deferred)| deferred.is_staged());
         staged.map(|(name, _)| format!("{name}{STAGED_SUFFIX}")).collect()
     }
 
@@ -337,17 +305,18 @@ impl Directory {
             let Some(requested) = state.deferred.get(name) else { return Ok(()) };
             // A staged file waits until all unstaged files are flushed.
             let (next, deferred) = match state.first_unstaged() {
-                Some((unstaged, deferred)) if requested.is_staged => (unstaged.clone(), *deferred),
+                Some((unstaged, deferred)) if requested.is_staged() => (unstaged.clone(), *deferred),
                 _ => (name.to_owned(), *requested),
             };
             let file = self
                 .environment
-                .open(&state.source_of(&next, deferred.is_staged), &mut OpenOptions::new())?;
+                .open(&state.content_path(&next, deferred.mode), &mut OpenOptions::new())?;
             drop(state);
 
             self.environment.sync(&file)?;
             drop(file);
-            if self.commit(&next, deferred)? && next == name {
+            let is_committed = self.commit(&next, deferred)?;
+            if is_committed && next == name {
                 return Ok(());
             }
         }
@@ -361,17 +330,17 @@ impl Directory {
         let _replaced;
         let mut state = locked(&self.state);
         let is_rewritten = state.deferred.get(name) != Some(&deferred);
-        let must_wait = deferred.is_staged && state.first_unstaged().is_some();
+        let must_wait = deferred.is_staged() && state.first_unstaged().is_some();
         if is_rewritten || must_wait {
             return Ok(false);
         }
 
-        if deferred.is_staged {
+        if deferred.is_staged() {
             let root = &self.environment.root;
             let target = root.join(state.path_of(name));
             _replaced = cfg!(unix).then(|| File::open(&target));
-            os::rename(&root.join(state.source_of(name, true)), &target)?;
-            state.changes += 1;
+            os::rename(&root.join(state.content_path(name, WriteMode::Staged)), &target)?;
+            state.latest_change += 1;
         }
 
         state.deferred.remove(name);
@@ -380,13 +349,10 @@ impl Directory {
 
     /// Makes the directory's own name and the names in it durable. Costs nothing if they already are.
     pub fn sync_names(&self) -> Result<(), DiskError> {
-        let (named_by, changes) = {
-            let state = locked(&self.state);
-            (state.named_by, state.changes)
-        };
-        self.sync_up_to(changes)?;
+        let State { created_by_change, latest_change, .. } = *locked(&self.state);
+        self.sync_up_to(latest_change)?;
         match &self.parent {
-            Some(parent) => parent.sync_up_to(named_by),
+            Some(parent) => parent.sync_up_to(created_by_change),
             None => Ok(()),
         }
     }
@@ -394,9 +360,11 @@ impl Directory {
     /// Syncs the directory until the change with this number is durable.
     fn sync_up_to(&self, change: u64) -> Result<(), DiskError> {
         let mut state = locked(&self.state);
-        while state.synced < change {
+        while state.synced_change < change {
             let path = state.path.clone();
-            let changes = state.changes;
+            let covered_change = state.latest_change;
+
+            // Release the lock during the fsync.
             drop(state);
             let synced = self
                 .environment
@@ -407,7 +375,7 @@ impl Directory {
 
             // If the directory was renamed meanwhile, the sync may have missed it.
             if state.path == path {
-                state.synced = state.synced.max(changes);
+                state.synced_change = state.synced_change.max(covered_change);
             }
         }
         Ok(())
@@ -427,28 +395,33 @@ impl Directory {
         }
 
         // The sync covers only what was deferred before it.
-        let snapshot = |directory: &Arc<Directory>| {
+        let mut paths: Vec<PathBuf> = Vec::new();
+        let mut snapshots = Vec::new();
+        for directory in directories {
             let state = locked(&directory.state);
-            (environment.root.join(&state.path), (state.changes, state.deferred.clone()))
-        };
-        let (paths, before): (Vec<_>, Vec<_>) = directories.iter().map(snapshot).unzip();
-        if environment
-            .descriptors
-            .retry(|| os::sync_file_systems(&paths))
-            .is_err()
-        {
-            return;
+            paths.push(environment.root.join(&state.path));
+            snapshots.push(Unsynced { latest_change: state.latest_change, deferred: state.deferred.clone() });
         }
 
-        for (directory, (changes, deferred)) in directories.iter().zip(before) {
-            // A staged file is committed only after all unstaged files are.
-            let (staged, unstaged): (Vec<_>, Vec<_>) = deferred.into_iter().partition(|(_, file)| file.is_staged);
-            for (name, deferred) in unstaged.into_iter().chain(staged) {
-                let _ = directory.commit(&name, deferred);
+        let synced = environment.descriptors.retry(|| os::sync_file_systems(&paths));
+        if synced.is_ok() {
+            for (directory, snapshot) in directories.iter().zip(snapshots) {
+                directory.mark_synced(snapshot);
             }
-
-            let mut state = locked(&directory.state);
-            state.synced = state.synced.max(changes);
         }
+    }
+
+    /// Records that a sync of the file system has made everything in `snapshot` durable.
+    fn mark_synced(&self, snapshot: Unsynced) {
+        // A staged file is committed only after all unstaged files are.
+        let (staged, unstaged): (Vec<_>, Vec<_>) =
+            snapshot.deferred.into_iter().partition(|(_, file)| file.is_staged());
+        for (name, deferred) in unstaged.into_iter().chain(staged) {
+            // A file that cannot be committed stays deferred, and `finish_all` tries again.
+            let _ = self.commit(&name, deferred);
+        }
+
+        let mut state = locked(&self.state);
+        state.synced_change = state.synced_change.max(snapshot.latest_change);
     }
 }

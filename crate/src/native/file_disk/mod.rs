@@ -1,16 +1,29 @@
 //! The disk of a native node: the files below its log directories, which it locks.
 //!
-//! Files are reopened on demand (`descriptors`), so their number is not limited by `ulimit -n`. `directory` tracks what is
-//! not yet durable, and `background` carries out the deferred operations of [`Disk`].
+//! This file implements [`Disk`], whose *deferred* operations return before their fsync. The terms are:
+//!
+//! - To *finish* a file is to do the fsync that was deferred. The `background` thread does that, unless an operation
+//!   needs the file first.
+//! - A *staged* file has its new content in `NAME.tmp`. Finishing it also renames that file to `NAME`.
+//! - To sync the *names* of a directory is to fsync the directory itself. That makes new, renamed and removed entries
+//!   durable.
+//! - An *open file* is one for which the node has a [`FileId`]. Its descriptor may be evicted from a cache and is
+//!   reopened on demand (`descriptors`), so `ulimit -n` does not limit the number of open files.
+//! - A *buffered* append is still in memory (`write_buffer`). Operations that could observe it write the buffer first.
+//!
+//! `registry` keeps track of the open files and their directories, also through renames and removals. `directory`
+//! tracks what is not yet durable.
 
 mod background;
 mod descriptors;
 mod directory;
+mod environment;
 mod lru;
 mod open_file;
+mod registry;
 mod write_buffer;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 use std::fs::{File, OpenOptions};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -18,14 +31,16 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use bytes::Bytes;
 
-pub(super) use self::directory::remove_directory;
+pub(super) use self::environment::remove_directory;
 pub use self::open_file::SharedFile;
 pub(crate) use self::write_buffer::WriteBuffer;
 
 use self::background::{Background, Job};
 use self::descriptors::{Descriptor, Descriptors};
-use self::directory::{Directory, Environment, WriteMode};
+use self::directory::{Directory, WriteMode};
+use self::environment::Environment;
 use self::open_file::{Location, OpenFile, Preallocated};
+use self::registry::UsedDirectory;
 use super::os::{self, FileExt};
 use super::power_cut::FlushLog;
 use crate::disk::{Disk, DiskError, FileId, FileRange, OUT_OF_DESCRIPTORS, Slice};
@@ -42,18 +57,11 @@ pub struct FileDisk {
     background: Background,
     /// The log directories with their lock files. Closing a file releases its lock.
     held: Vec<(PathBuf, File)>,
-    open: HashMap<FileId, OpenFile>,
+    open_files: HashMap<FileId, OpenFile>,
     next_file: u32,
     /// The directories that were used, by path.
     directories: BTreeMap<String, UsedDirectory>,
     write_buffer: Option<Arc<WriteBuffer>>,
-}
-
-#[derive(Debug)]
-struct UsedDirectory {
-    directory: Arc<Directory>,
-    /// The open files in the directory, each with its name.
-    open: BTreeSet<(Arc<str>, FileId)>,
 }
 
 impl FileDisk {
@@ -73,7 +81,7 @@ impl FileDisk {
             environment,
             background,
             held,
-            open: HashMap::new(),
+            open_files: HashMap::new(),
             next_file: 0,
             directories: BTreeMap::new(),
             write_buffer: None,
@@ -105,16 +113,16 @@ impl FileDisk {
     /// An open file that another thread may read or flush. It keeps a descriptor open.
     pub fn shared(&self, file: FileId) -> Result<Arc<SharedFile>, DiskError> {
         self.write_buffered()?;
-        let open = self.handle(file)?;
-        Ok(open.share(descriptor(&self.environment, file, open)?))
+        let open_file = self.open_file(file)?;
+        Ok(open_file.share(descriptor(&self.environment, file, open_file)?))
     }
 
     /// A flush for another thread. It needs no descriptor until it runs, and succeeds if the file is gone by then.
     pub fn flush_job(&self, file: FileId) -> impl FnOnce() -> Result<(), DiskError> + Send + use<> {
         let location = self
             .write_buffered()
-            .and_then(|()| self.handle(file))
-            .map(|open| open.location.clone());
+            .and_then(|()| self.open_file(file))
+            .map(|open_file| open_file.location.clone());
         let environment = Arc::clone(&self.environment);
         move || {
             let Location { directory, name } = location?;
@@ -125,165 +133,30 @@ impl FileDisk {
         }
     }
 
-    fn handle(&self, file: FileId) -> Result<&OpenFile, DiskError> {
-        self.open.get(&file).ok_or_else(|| not_open(file))
+    fn open_file(&self, file: FileId) -> Result<&OpenFile, DiskError> {
+        self.open_files.get(&file).ok_or_else(|| not_open(file))
     }
 
-    fn handle_mut(&mut self, file: FileId) -> Result<(&mut OpenFile, Arc<Descriptor>), DiskError> {
-        let open = self.open.get_mut(&file).ok_or_else(|| not_open(file))?;
-        let descriptor = descriptor(&self.environment, file, open)?;
-        Ok((open, descriptor))
+    /// An open file and its descriptor, for a write.
+    fn open_file_mut(&mut self, file: FileId) -> Result<(&mut OpenFile, Arc<Descriptor>), DiskError> {
+        let open_file = self.open_files.get_mut(&file).ok_or_else(|| not_open(file))?;
+        let descriptor = descriptor(&self.environment, file, open_file)?;
+        Ok((open_file, descriptor))
     }
 
-    /// The `Directory` for a path. It is registered, together with its parents, when it is first used.
-    fn directory(&mut self, path: &str) -> Arc<Directory> {
-        if let Some(used) = self.directories.get(path) {
-            return Arc::clone(&used.directory);
-        }
-
-        let is_log_dir = path.is_empty() || self.held.iter().any(|(log_dir, _)| log_dir == Path::new(path));
-        let parent = (!is_log_dir).then(|| self.directory(split(path).0));
-        let directory = Arc::new(Directory::new(Arc::clone(&self.environment), path, parent));
-        let used = UsedDirectory { directory: Arc::clone(&directory), open: BTreeSet::new() };
-        self.directories.insert(path.to_owned(), used);
-        directory
-    }
-
-    fn locate(&mut self, path: &str) -> Location {
-        let (directory, name) = split(path);
-        Location { directory: self.directory(directory), name: name.into() }
-    }
-
-    fn register(&mut self, file: FileId, open: OpenFile) {
-        if let Some(used) = self.directories.get_mut(&open.location.directory.path()) {
-            used.open.insert((Arc::clone(&open.location.name), file));
-        }
-        self.open.insert(file, open);
-    }
-
-    /// Removes a file from the open files, and closes its descriptor.
-    fn unregister(&mut self, file: FileId) -> Option<OpenFile> {
-        self.environment.descriptors.evict(file);
-        let open = self.open.remove(&file)?;
-        if let Some(used) = self.directories.get_mut(&open.location.directory.path()) {
-            used.open.remove(&(Arc::clone(&open.location.name), file));
-        }
-        Some(open)
-    }
-
-    /// The used directories at and below a path.
-    fn tree(&self, path: &str) -> impl Iterator<Item = &UsedDirectory> {
-        // '0' is the character after '/', so this range has exactly the paths that start with `path/`.
-        let below = self.directories.range(format!("{path}/")..format!("{path}0"));
-        self.directories
-            .get(path)
-            .into_iter()
-            .chain(below.map(|(_, used)| used))
-    }
-
-    /// The open files with exactly this path.
-    fn open_at(&self, path: &str) -> Vec<FileId> {
-        let (directory, name) = split(path);
-        let Some(used) = self.directories.get(directory) else { return Vec::new() };
-        let key = |file| (Arc::<str>::from(name), FileId(file));
-        used.open
-            .range(key(0)..=key(u32::MAX))
-            .map(|(_, file)| *file)
-            .collect()
-    }
-
-    fn open_below(&self, path: &str) -> Vec<FileId> {
-        self.tree(path)
-            .flat_map(|used| &used.open)
-            .map(|(_, file)| *file)
-            .collect()
-    }
-
-    /// Prepares the open files at and below a path for the removal of their names. They cannot be reopened afterwards,
-    /// so each keeps its descriptor.
-    fn detach(&mut self, path: &str) -> Result<(), DiskError> {
-        self.write_buffered()?;
-        for file in [self.open_at(path), self.open_below(path)].concat() {
-            let (open, descriptor) = self.handle_mut(file)?;
-            open.removed = Some(descriptor);
-            // The file stays open under its id, but is no longer listed in its directory or held by the cache.
-            if let Some(open) = self.unregister(file) {
-                self.open.insert(file, open);
-            }
-        }
-        Ok(())
-    }
-
-    /// Drops the deferred work and the directories at and below a path that is about to be removed.
-    fn forget(&mut self, path: &str) -> Result<(), DiskError> {
-        self.detach(path)?;
-
-        let (parent, name) = split(path);
-        if let Some(parent) = self.directories.get(parent) {
-            parent.directory.cancel(Some(name));
-        }
-
-        let directories: Vec<_> = self.tree(path).map(|used| Arc::clone(&used.directory)).collect();
-        for directory in directories {
-            directory.cancel(None);
-            self.directories.remove(&directory.path());
-        }
-        Ok(())
-    }
-
-    /// Removes without a sync, and returns the directory that needs one, if there was anything to remove.
-    fn remove_entry(&mut self, path: &str) -> Result<Option<Arc<Directory>>, DiskError> {
-        self.forget(path)?;
-        let existed = self
+    /// Opens or creates a file for a new id, and caches its descriptor. Returns the file's length.
+    fn open_descriptor(&self, file: FileId, location: &Location, create: bool) -> std::io::Result<u64> {
+        let Location { directory, name } = location;
+        let descriptor = self
             .environment
-            .remove(path)
-            .map_err(|error| disk_error(path, error))?;
-        if !existed {
-            return Ok(None);
+            .descriptors
+            .insert(file, || if create { directory.open_or_create(name) } else { directory.open(name) })?;
+
+        let len = descriptor.file.metadata()?.len();
+        if len == 0 {
+            self.environment.note_empty(&descriptor.file)?;
         }
-
-        let parent = self.directory(split(path).0);
-        parent.note_change();
-        Ok(Some(parent))
-    }
-
-    /// Renames without a sync, and returns the directory that needs one.
-    fn move_entry(&mut self, from: &str, to: &str) -> Result<Arc<Directory>, DiskError> {
-        let source = self.locate(from);
-        let target = self.locate(to);
-        source.directory.finish(&source.name)?;
-
-        let renamed = self.open_at(from);
-        // A flush that is queued would look for the file under its old name.
-        renamed.iter().try_for_each(|file| self.flush(*file))?;
-        self.forget(to)?;
-
-        // Windows does not rename a directory that holds open files.
-        for file in self.open_below(from) {
-            self.environment.descriptors.evict(file);
-        }
-
-        let moved: Vec<_> = self.tree(from).map(|used| Arc::clone(&used.directory)).collect();
-        let old_paths: Vec<_> = moved.iter().map(|directory| directory.path()).collect();
-        let root = &self.environment.root;
-        let rename = || Directory::move_all(&moved, (from, to), || os::rename(&root.join(from), &root.join(to)));
-        target
-            .directory
-            .creating(rename)
-            .map_err(|error| disk_error(from, error))?;
-
-        // Register the moved directories and the renamed files under their new paths.
-        for path in old_paths {
-            if let Some(used) = self.directories.remove(&path) {
-                self.directories.insert(used.directory.path(), used);
-            }
-        }
-        for file in renamed {
-            if let Some(open) = self.unregister(file) {
-                self.register(file, OpenFile { location: target.clone(), ..open });
-            }
-        }
-        Ok(target.directory)
+        Ok(len)
     }
 }
 
@@ -292,38 +165,32 @@ impl Disk for FileDisk {
         self.write_buffered()?;
         let location = self.locate(path);
         let Location { directory, name } = &location;
+        // The new content of a staged file gets its real name only when the file is finished.
         if directory.is_staged(name) {
             directory.finish(name)?;
         }
 
         let file = FileId(self.next_file);
         self.next_file += 1;
-        let open = || if create { directory.open_or_create(name) } else { directory.open(name) };
-        let descriptor = self.environment.descriptors.insert(file, open);
-        let len = descriptor.and_then(|descriptor| {
-            let len = descriptor.file.metadata()?.len();
-            if len == 0 {
-                self.environment.note_empty(&descriptor.file)?;
-            }
-            Ok(len)
-        });
-        let len = len.map_err(|error| disk_error(path, error))?;
+        let len = self
+            .open_descriptor(file, &location, create)
+            .map_err(|error| disk_error(path, error))?;
 
         self.register(file, OpenFile { location, len, preallocated: Preallocated::default(), removed: None });
         Ok(file)
     }
 
     fn len(&self, file: FileId) -> Result<u64, DiskError> {
-        Ok(self.handle(file)?.len)
+        Ok(self.open_file(file)?.len)
     }
 
     fn append(&mut self, file: FileId, parts: &[&[u8]]) -> Result<(), DiskError> {
         self.write_buffered()?;
-        let (open, descriptor) = self.handle_mut(file)?;
-        open.append(&descriptor.file, parts).map_err(|error| {
+        let (open_file, descriptor) = self.open_file_mut(file)?;
+        open_file.append(&descriptor.file, parts).map_err(|error| {
             // Remove what was written before the error, so that it is not later read as a batch.
-            let truncation = descriptor.file.set_len(open.len);
-            open.location.error(truncation.err().unwrap_or(error))
+            let truncation = descriptor.file.set_len(open_file.len);
+            open_file.location.error(truncation.err().unwrap_or(error))
         })
     }
 
@@ -331,11 +198,13 @@ impl Disk for FileDisk {
         // An append is buffered only if its descriptor can stay open and its space is allocated, so that the later
         // write cannot fail for lack of either.
         if let Some(buffer) = self.write_buffer.clone().filter(|buffer| !buffer.is_full()) {
-            let (open, descriptor) = self.handle_mut(file)?;
+            let (open_file, descriptor) = self.open_file_mut(file)?;
             let bytes = (header.len() + records.len()) as u64;
-            if descriptor.can_pin() && open.preallocate(&descriptor.file, bytes) {
-                buffer.push(file, open.len, [Bytes::copy_from_slice(header), records], || open.share(descriptor));
-                open.len += bytes;
+            if descriptor.can_pin() && open_file.preallocate(&descriptor.file, bytes) {
+                buffer.push(file, open_file.len, [Bytes::copy_from_slice(header), records], || {
+                    open_file.share(descriptor)
+                });
+                open_file.len += bytes;
                 return Ok(());
             }
         }
@@ -345,51 +214,51 @@ impl Disk for FileDisk {
     /// Unlike the other operations, this does not write the buffered appends first. It is used for indexes, which
     /// recovery rebuilds after a crash.
     fn write_at(&mut self, file: FileId, position: u64, bytes: &[u8]) -> Result<(), DiskError> {
-        let (open, descriptor) = self.handle_mut(file)?;
+        let (open_file, descriptor) = self.open_file_mut(file)?;
         descriptor
             .file
             .write_all_at(bytes, position)
-            .map_err(|error| open.location.error(error))?;
-        open.len = open.len.max(position + bytes.len() as u64);
+            .map_err(|error| open_file.location.error(error))?;
+        open_file.len = open_file.len.max(position + bytes.len() as u64);
         Ok(())
     }
 
     fn read(&self, file: FileId, position: u64, len: u64) -> Result<Bytes, DiskError> {
         self.write_buffered()?;
-        let open = self.handle(file)?;
-        let mut bytes = vec![0; len.min(open.len.saturating_sub(position)) as usize];
+        let open_file = self.open_file(file)?;
+        let mut bytes = vec![0; len.min(open_file.len.saturating_sub(position)) as usize];
         if !bytes.is_empty() {
-            let descriptor = descriptor(&self.environment, file, open)?;
+            let descriptor = descriptor(&self.environment, file, open_file)?;
             descriptor
                 .file
                 .read_exact_at(&mut bytes, position)
-                .map_err(|error| open.location.error(error))?;
+                .map_err(|error| open_file.location.error(error))?;
         }
         Ok(bytes.into())
     }
 
     fn slice(&self, file: FileId, position: u64, len: u64) -> Result<Slice, DiskError> {
         self.write_buffered()?;
-        let open = self.handle(file)?;
-        let descriptor = descriptor(&self.environment, file, open)?;
+        let open_file = self.open_file(file)?;
+        let descriptor = descriptor(&self.environment, file, open_file)?;
         // If too many descriptors are pinned already, copy the bytes instead of referring to the file.
         if !descriptor.can_pin() {
             return self.read(file, position, len).map(Slice::Bytes);
         }
-        let len = len.min(open.len.saturating_sub(position));
-        Ok(Slice::File(FileRange { source: open.share(descriptor), position, len }))
+        let len = len.min(open_file.len.saturating_sub(position));
+        Ok(Slice::File(FileRange { source: open_file.share(descriptor), position, len }))
     }
 
     fn set_len(&mut self, file: FileId, len: u64) -> Result<(), DiskError> {
         self.write_buffered()?;
-        let (open, descriptor) = self.handle_mut(file)?;
+        let (open_file, descriptor) = self.open_file_mut(file)?;
         // Beyond its end a file grows by a hole, which takes no space.
         descriptor
             .file
             .set_len(len)
-            .map_err(|error| open.location.error(error))?;
-        open.len = len;
-        open.preallocated = Preallocated::default();
+            .map_err(|error| open_file.location.error(error))?;
+        open_file.len = len;
+        open_file.preallocated = Preallocated::default();
         Ok(())
     }
 
@@ -419,7 +288,7 @@ impl Disk for FileDisk {
         let mut names = Vec::new();
         for entry in entries {
             let name = entry.map_err(|error| disk_error(directory, error))?.file_name();
-            // The lock and the staged files belong to this disk, and no name of ours is invalid UTF-8.
+            // The lock file and the `.tmp` files are hidden from the node. It creates no name that is invalid UTF-8.
             if let Ok(name) = name.into_string()
                 && name != LOCK_FILE
                 && !staged.contains(&name)
@@ -441,15 +310,18 @@ impl Disk for FileDisk {
     }
 
     fn remove(&mut self, path: &str) -> Result<(), DiskError> {
-        self.remove_entry(path)?.map_or(Ok(()), |parent| parent.sync_names())
+        match self.remove_unsynced(path)? {
+            Some(parent) => parent.sync_names(),
+            None => Ok(()),
+        }
     }
 
     fn rename(&mut self, from: &str, to: &str) -> Result<(), DiskError> {
-        self.move_entry(from, to)?.sync_names()
+        self.rename_unsynced(from, to)?.sync_names()
     }
 
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError> {
-        self.detach(path)?;
+        self.detach_open_files(path)?;
         let Location { directory, name } = self.locate(path);
         directory.write(&name, bytes, WriteMode::Staged)?;
         directory.finish(&name)?;
@@ -478,11 +350,12 @@ impl Disk for FileDisk {
 
     fn flush_deferred(&mut self, file: FileId) -> Result<(), DiskError> {
         self.write_buffered()?;
-        let open = self.handle(file)?;
-        if open.removed.is_none() {
-            open.location.directory.defer_flush(&open.location.name);
+        let open_file = self.open_file(file)?;
+        // A file that was removed needs no flush.
+        if open_file.removed.is_none() {
+            open_file.location.directory.defer_flush(&open_file.location.name);
             self.background
-                .submit(Job::Finish(Arc::clone(&open.location.directory)));
+                .submit(Job::Finish(Arc::clone(&open_file.location.directory)));
         }
         Ok(())
     }
@@ -494,7 +367,7 @@ impl Disk for FileDisk {
             return self.replace(path, bytes);
         }
 
-        self.detach(path)?;
+        self.detach_open_files(path)?;
         let Location { directory, name } = self.locate(path);
         let mode = if exists { WriteMode::Staged } else { WriteMode::InPlace };
         directory.write(&name, bytes, mode)?;
@@ -503,57 +376,52 @@ impl Disk for FileDisk {
     }
 
     fn rename_deferred(&mut self, from: &str, to: &str) -> Result<(), DiskError> {
-        self.move_entry(from, to).map(drop)
+        self.rename_unsynced(from, to).map(drop)
     }
 
     fn remove_deferred(&mut self, path: &str) -> Result<(), DiskError> {
-        self.remove_entry(path).map(drop)
+        self.remove_unsynced(path).map(drop)
     }
 
+    /// Removes a path on the background thread.
     fn discard(&mut self, path: &str) -> Result<(), DiskError> {
-        self.forget(path)?;
+        self.prepare_removal(path)?;
         self.background.submit(Job::Remove(path.to_owned()));
         Ok(())
     }
 
     fn finish_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
-        // Collect the directory and its direct subdirectories.
-        let top = self.directory(directory);
-        let is_child = |child: &&Arc<Directory>| child.parent.as_ref().is_some_and(|parent| Arc::ptr_eq(parent, &top));
-        let with_prefix = self
-            .directories
-            .range(directory.to_owned()..)
-            .take_while(|(path, _)| path.starts_with(directory));
-        let mut all: Vec<_> = with_prefix
-            .map(|(_, used)| &used.directory)
-            .filter(is_child)
-            .cloned()
-            .collect();
-        all.push(top);
+        let directories = self.children_and_directory(directory);
 
-        // The first call syncs the files' contents and renames the staged ones. The second call syncs those renames.
-        Directory::finish_together(&all);
-        Directory::finish_together(&all);
-        all.iter()
-            .try_for_each(|directory| directory.finish_all().and_then(|()| directory.sync_names()))
+        // With many directories, two syncs of the whole file system do most of the work. The first syncs the files'
+        // contents and renames the staged ones. The second syncs those renames.
+        Directory::finish_together(&directories);
+        Directory::finish_together(&directories);
+
+        // With few directories, the calls above do nothing, and this loop does all the work. Otherwise it finishes
+        // what they have left, and reports errors, which they do not.
+        for directory in &directories {
+            directory.finish_all()?;
+            directory.sync_names()?;
+        }
+        Ok(())
     }
 }
 
 /// The descriptor of an open file. Reopens the file if its descriptor was evicted.
-fn descriptor(environment: &Environment, file: FileId, open: &OpenFile) -> Result<Arc<Descriptor>, DiskError> {
-    if let Some(descriptor) = open.removed.clone().or_else(|| environment.descriptors.cached(file)) {
+fn descriptor(environment: &Environment, file: FileId, open_file: &OpenFile) -> Result<Arc<Descriptor>, DiskError> {
+    if let Some(descriptor) = open_file
+        .removed
+        .clone()
+        .or_else(|| environment.descriptors.cached(file))
+    {
         return Ok(descriptor);
     }
-    let Location { directory, name } = &open.location;
+    let Location { directory, name } = &open_file.location;
     environment
         .descriptors
         .insert(file, || directory.open(name))
-        .map_err(|error| open.location.error(error))
-}
-
-/// Splits a path into its directory and its name.
-fn split(path: &str) -> (&str, &str) {
-    path.rsplit_once('/').unwrap_or(("", path))
+        .map_err(|error| open_file.location.error(error))
 }
 
 /// Locks a mutex and ignores poisoning: no code panics while it holds one of this module's locks.

@@ -38,13 +38,13 @@ impl MetadataLog {
         }
 
         if self.configs != image.configs {
-            self.warn_about_new_keys(image);
+            self.warn_about_ineffective_changes(image);
             self.configs.clone_from(&image.configs);
         }
     }
 
     /// Warns about changed keys that have no effect, with one line per key, however many resources set it.
-    fn warn_about_new_keys(&self, image: &MetadataImage) {
+    fn warn_about_ineffective_changes(&self, image: &MetadataImage) {
         // The names of the resources, by the kind of resource and the key.
         let mut ignored: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
         for (resource @ (kind, name), configs) in &image.configs {

@@ -11,5 +11,5 @@ pub mod topology;
 pub mod wait;
 
 pub use directory::{TemporaryDirectory, check_data_directory};
-pub use ports::{Ports, choose_port};
+pub use ports::{ClientAccess, Ports, choose_port};
 pub use process::{NodeProcess, ProcessEvent};

@@ -12,6 +12,14 @@ use crate::node::Address;
 /// Whether a node can bind a port that is still reserved, which only Linux allows.
 const CAN_BIND_RESERVED_PORT: bool = cfg!(target_os = "linux");
 
+/// How clients reach the brokers.
+#[derive(Clone, Copy)]
+pub enum ClientAccess {
+    Direct,
+    /// A proxy listens on the ports for clients. Each broker gets a second, free loopback port to listen on.
+    Proxied,
+}
+
 /// One reserved port per listener.
 ///
 /// The sockets stay bound but never listen. This keeps the kernel from assigning a node's port elsewhere while the node
@@ -31,15 +39,14 @@ impl Ports {
     /// Reserves consecutive loopback ports starting at `first`, or any free ones. An error includes the address that is
     /// unavailable.
     pub fn reserve(listeners: &[(i32, Role)], first: Option<u16>) -> Result<Ports, (Address, io::Error)> {
-        Ports::reserve_for_clients(listeners, ClientAddresses::on_loopback(first), false)
+        Ports::reserve_for_clients(listeners, ClientAddresses::on_loopback(first), ClientAccess::Direct)
     }
 
-    /// Reserves the ports that `clients` describes. With `has_proxy`, each broker gets a second, free loopback port to
-    /// listen on, which leaves the port for clients to a proxy. Controllers are always on loopback.
+    /// Reserves the ports that `clients` describes. Controllers are always on loopback.
     pub fn reserve_for_clients(
         listeners: &[(i32, Role)],
         clients: ClientAddresses,
-        has_proxy: bool,
+        access: ClientAccess,
     ) -> Result<Ports, (Address, io::Error)> {
         let mut numbers = BTreeMap::new();
         let mut held = Vec::new();
@@ -62,7 +69,10 @@ impl Ports {
             .copied()
             .filter(|(_, role)| *role == Role::Broker)
             .collect();
-        let behind_proxy = if has_proxy { Some(Box::new(Ports::reserve(&brokers, None)?)) } else { None };
+        let behind_proxy = match access {
+            ClientAccess::Direct => None,
+            ClientAccess::Proxied => Some(Box::new(Ports::reserve(&brokers, None)?)),
+        };
 
         if !CAN_BIND_RESERVED_PORT {
             held.clear();

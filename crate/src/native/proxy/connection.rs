@@ -1,4 +1,10 @@
 //! Accepts connections, forwards their frames whole, and executes the [`FrameAction`]s that their [`Hooks`] return.
+//!
+//! Each accepted connection gets a second one to the [`Target`]. Requests and responses are forwarded concurrently,
+//! until both directions have an [`End`]. The two ends then decide whether the sockets are closed normally or reset.
+//!
+//! A fault can cut the connection before or after a frame, hold a frame back, send a request twice, or make a request
+//! fail with an error code. A cut *link* is something else: frames wait, and the connection stays open.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -56,11 +62,16 @@ pub(super) struct Target {
 struct Connection<H> {
     hooks: H,
     target: Target,
-    /// The requests that were sent twice, by correlation id. The value says whether the first response has been
-    /// forwarded.
-    duplicated: RefCell<BTreeMap<i32, bool>>,
+    /// The requests that were sent twice, by correlation id, each with the response that comes next.
+    duplicated: RefCell<BTreeMap<i32, NextResponse>>,
     injector: RefCell<ErrorInjector>,
     stop: StopFlag,
+}
+
+/// Which of the two responses to a duplicated request comes next.
+enum NextResponse {
+    First,
+    Second,
 }
 
 /// Stops forwarding in both directions of a connection.
@@ -112,7 +123,7 @@ pub(super) async fn serve<H: Hooks>(
     permits: Arc<Semaphore>,
     new_hooks: impl Fn() -> H,
 ) {
-    let mut full = Throttle::once_a_minute();
+    let mut rejection_warning = Throttle::once_a_minute();
     let clock = Clock::starting_now();
     loop {
         let Ok((stream, _)) = listener.accept().await else {
@@ -120,7 +131,7 @@ pub(super) async fn serve<H: Hooks>(
             continue;
         };
         let Ok(permit) = Arc::clone(&permits).try_acquire_owned() else {
-            full.run(clock.now().mono, |suppressed| {
+            rejection_warning.run(clock.now().mono, |suppressed| {
                 tracing::warn!(target: NETWORK, suppressed, "The proxy rejected a connection. Raise the limit on open files with ulimit -n");
             });
             continue;
@@ -233,15 +244,10 @@ impl<H: Hooks> Connection<H> {
                 .ok_or(End::Cut(Duration::ZERO))?;
         }
 
-        let action = self.hooks.on_frame(direction, &frame);
-        let (action, failing) = action.map(|action| (action.kind, action.failing)).unzip();
-        if !is_response && let Ok(request) = RequestFrame::new(frame.clone()) {
-            let error = match action {
-                Some(FrameAction::Error(code)) => Some(ErrorCode(code)),
-                _ => None,
-            };
-            let handled = self.injector.borrow_mut().on_request(request, error.zip(failing));
-            frame = handled.ok_or(End::Cut(Duration::ZERO))?.bytes().clone();
+        let fault = self.hooks.on_frame(direction, &frame);
+        let action = fault.as_ref().map(|fault| fault.kind);
+        if !is_response {
+            frame = self.request_to_send(frame, fault)?;
         }
 
         match action {
@@ -260,31 +266,49 @@ impl<H: Hooks> Connection<H> {
             }
             Some(FrameAction::SendAgain) => {
                 if let Some(id) = correlation_id {
-                    self.duplicated.borrow_mut().insert(id, false);
+                    self.duplicated.borrow_mut().insert(id, NextResponse::First);
                 }
                 write_frame(to, &frame).await?;
             }
-            // The client has sent its request once, so it gets only the first of the two responses.
-            None if is_response && correlation_id.is_some_and(|id| self.is_duplicate_response(id)) => return Ok(()),
-            None | Some(FrameAction::Error(_)) => {}
+            None => {
+                // The client has sent its request once, so it gets only the first of the two responses.
+                if is_response && let Some(id) = correlation_id {
+                    let is_duplicate = self.record_response(id);
+                    if is_duplicate {
+                        return Ok(());
+                    }
+                }
+            }
+            // `request_to_send` has applied this fault.
+            Some(FrameAction::Error(_)) => {}
         }
 
         write_frame(to, &frame).await
     }
 
+    /// Passes a request through the error injector, which replaces it if `fault` is an error code. A frame that is not
+    /// a valid request stays as it is. If the injector returns no request, the connection is cut.
+    fn request_to_send(&self, frame: Bytes, fault: Option<Action>) -> Result<Bytes, End> {
+        let Ok(request) = RequestFrame::new(frame.clone()) else { return Ok(frame) };
+
+        let error = fault.and_then(|fault| match fault.kind {
+            FrameAction::Error(code) => Some((ErrorCode(code), fault.failing)),
+            _ => None,
+        });
+        let to_send = self.injector.borrow_mut().on_request(request, error);
+        Ok(to_send.ok_or(End::Cut(Duration::ZERO))?.bytes().clone())
+    }
+
     /// Records a response, and returns whether it is the second response to a duplicated request.
-    fn is_duplicate_response(&self, correlation_id: i32) -> bool {
+    fn record_response(&self, correlation_id: i32) -> bool {
         let mut duplicated = self.duplicated.borrow_mut();
-        match duplicated.get_mut(&correlation_id) {
+        match duplicated.remove(&correlation_id) {
             None => false,
-            Some(has_response) if !*has_response => {
-                *has_response = true;
+            Some(NextResponse::First) => {
+                duplicated.insert(correlation_id, NextResponse::Second);
                 false
             }
-            Some(_) => {
-                duplicated.remove(&correlation_id);
-                true
-            }
+            Some(NextResponse::Second) => true,
         }
     }
 }

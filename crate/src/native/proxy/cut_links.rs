@@ -7,28 +7,38 @@ use tokio::sync::Notify;
 
 use crate::experiment::Party;
 
+/// The directions in which a link is cut or restored.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Directions {
+    /// Only from the first party to the second.
+    OneWay,
+    Both,
+}
+
 #[derive(Default)]
 pub struct CutLinks {
-    /// Each cut link as its sender and its receiver.
-    cut: RefCell<BTreeSet<(Party, Party)>>,
+    /// The links that are cut, each as its sender and its receiver.
+    links: RefCell<BTreeSet<(Party, Party)>>,
     changed: Notify,
 }
 
 impl CutLinks {
-    /// Cuts or restores the link from `one` to `other` and, unless `one_way`, the link back.
-    pub fn set(&self, [one, other]: &[Party; 2], one_way: bool, is_cut: bool) {
-        let mut links = vec![(one.clone(), other.clone())];
-        if !one_way {
-            links.push((other.clone(), one.clone()));
+    /// Cuts the link between two parties.
+    pub fn cut(&self, [one, other]: &[Party; 2], directions: Directions) {
+        let mut links = self.links.borrow_mut();
+        links.insert((one.clone(), other.clone()));
+        if directions == Directions::Both {
+            links.insert((other.clone(), one.clone()));
         }
+        self.changed.notify_waiters();
+    }
 
-        let mut cut = self.cut.borrow_mut();
-        for link in links {
-            if is_cut {
-                cut.insert(link);
-            } else {
-                cut.remove(&link);
-            }
+    /// Restores the link between two parties.
+    pub fn restore(&self, [one, other]: &[Party; 2], directions: Directions) {
+        let mut links = self.links.borrow_mut();
+        links.remove(&(one.clone(), other.clone()));
+        if directions == Directions::Both {
+            links.remove(&(other.clone(), one.clone()));
         }
         self.changed.notify_waiters();
     }
@@ -38,7 +48,7 @@ impl CutLinks {
         let link = (from.clone(), to.clone());
         loop {
             let changed = self.changed.notified();
-            if !self.cut.borrow().contains(&link) {
+            if !self.links.borrow().contains(&link) {
                 return;
             }
             changed.await;

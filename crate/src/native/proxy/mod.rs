@@ -23,7 +23,7 @@ use tokio::sync::mpsc;
 
 pub use self::clients::{BrokerPort, ClientProxy, Listening};
 use self::connection::{Hooks, Target};
-pub use self::cut_links::CutLinks;
+pub use self::cut_links::{CutLinks, Directions};
 use self::in_flight::InFlight;
 pub use self::interception::Interception;
 use crate::experiment::{Direction, Experiment, FaultKind, FrameFault, Party, Role};

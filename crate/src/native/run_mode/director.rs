@@ -1,4 +1,11 @@
 //! Runs an experiment's programs on the real clock, and injects its faults on time.
+//!
+//! The [`Director`] first warms up: it starts the clients and waits for the topics. It then repeats `step` until the
+//! programs have ended. The programs do no I/O. They return *orders*, which are commands for a client, and the director
+//! passes each client's replies back to them.
+//!
+//! A fault of the experiment becomes one or more *fault steps*, each due at a certain time. Faults of nodes go to the
+//! cluster ([`RealNodes`]), and faults of links and frames go to the [`Proxies`]. A *party* is a node or a client.
 
 use std::collections::VecDeque;
 
@@ -13,7 +20,7 @@ use crate::lab::{RUN_MAX, WARM_UP_MAX};
 use crate::message::{Message, message};
 use crate::native::os::StopSignals;
 use crate::native::probe;
-use crate::native::proxy::{FaultTriggered, Proxies};
+use crate::native::proxy::{Directions, FaultTriggered, Proxies};
 use crate::native::shell::Clock;
 use crate::node::{AdminCommand, Command, Duration, Instant, earliest};
 use crate::ordered::BTreeMap;
@@ -50,6 +57,7 @@ impl Director {
             .map(|client| Party::Client(client.name.clone()));
         let parties: Vec<Party> = nodes.clone().map(Party::Node).chain(names).collect();
 
+        // The nodes take the first process ids, and the clients take the rest.
         let mut ids = (0..).map(ProcessId).take(parties.len());
         let servers = nodes.zip(&mut ids).collect();
         let clients = ids.collect();
@@ -59,11 +67,17 @@ impl Director {
     /// Adds the fault steps that `steps` returns to the schedule.
     fn schedule_faults(&mut self, steps: impl FnOnce(&mut Programs, ProcessIds<'_>) -> Vec<FaultStep>) {
         for step in steps(&mut self.programs, ProcessIds { servers: &self.servers, clients: &self.clients }) {
-            let index = self.schedule.partition_point(|earlier| earlier.at <= step.at);
-            self.schedule.insert(index, step);
+            self.schedule_step(step);
         }
     }
 
+    /// Inserts a step into the schedule, after any others that are due at the same time.
+    fn schedule_step(&mut self, step: FaultStep) {
+        let position = self.schedule.partition_point(|earlier| earlier.at <= step.at);
+        self.schedule.insert(position, step);
+    }
+
+    /// Runs the experiment until its programs have ended, or for as long as `until` says.
     pub async fn run(
         mut self,
         cluster: &mut impl RealNodes,
@@ -79,10 +93,10 @@ impl Director {
 
         let limit = begun + until.unwrap_or(RUN_MAX);
         while !self.programs.ended() && self.clock.now().mono < limit {
-            let refresh = progress
+            let next_redraw = progress
                 .update(&self.programs, self.clock.now().mono)
                 .unwrap_or(limit);
-            self.step(&mut clients, &mut proxies, cluster, events, limit.min(refresh))
+            self.step(&mut clients, &mut proxies, cluster, events, limit.min(next_redraw))
                 .await?;
             self.programs.enforce_limits();
         }
@@ -221,19 +235,21 @@ impl Director {
     fn run_due_steps<C: RealNodes>(&mut self, cluster: &mut C, proxies: &Proxies) {
         let now = self.clock.now().mono;
         while let Some(FaultStep { index, at, kind }) = self.schedule.pop_front_if(|step| step.at <= now) {
-            let later =
-                |delay: Duration, fault| vec![FaultStep { index, at: at + delay, kind: FaultStepKind::Inject(fault) }];
+            let injection_after =
+                |delay: Duration, fault| FaultStep { index, at: at + delay, kind: FaultStepKind::Inject(fault) };
             match kind {
+                // The fault begins, which yields its further steps.
                 FaultStepKind::Start => self.schedule_faults(|programs, ids| programs.start_fault(index, at, ids)),
+                // From now on, the proxies apply this fault to a frame that matches it.
                 FaultStepKind::Arm => proxies.arm(index),
                 // Emulate the boot time by scheduling the start again, that much later.
                 FaultStepKind::Inject(Fault::Start { process, boot }) if C::DELAYS_BOOT && boot > Duration::ZERO => {
-                    self.schedule_faults(|_, _| later(boot, Fault::Start { process, boot: Duration::ZERO }));
+                    self.schedule_step(injection_after(boot, Fault::Start { process, boot: Duration::ZERO }));
                 }
                 FaultStepKind::Inject(fault) => {
                     // A process that dies slowly is killed when its time is up.
                     if let Fault::Die { process, dying } = fault {
-                        self.schedule_faults(|_, _| later(dying, Fault::Kill(process)));
+                        self.schedule_step(injection_after(dying, Fault::Kill(process)));
                     }
                     self.programs.fault_began(now, index);
                     self.inject(fault, cluster, proxies);
@@ -245,10 +261,13 @@ impl Director {
     fn inject(&self, fault: Fault, cluster: &mut impl RealNodes, proxies: &Proxies) {
         let party = |process: ProcessId| self.parties[process.0 as usize].clone();
         if let Fault::CutLink { between, one_way } | Fault::MendLink { between, one_way } = fault {
-            let is_cut = matches!(fault, Fault::CutLink { .. });
-            proxies
-                .cut_links
-                .set(&[party(between.0), party(between.1)], one_way, is_cut);
+            let link = [party(between.0), party(between.1)];
+            let directions = if one_way { Directions::OneWay } else { Directions::Both };
+            if matches!(fault, Fault::CutLink { .. }) {
+                proxies.cut_links.cut(&link, directions);
+            } else {
+                proxies.cut_links.restore(&link, directions);
+            }
         } else if let Some(Party::Node(node)) = fault.process().map(party) {
             cluster.inject(node, fault);
         }

@@ -1,4 +1,7 @@
 //! `--bootstrap`: an external cluster, whose node faults are injected by the user's commands.
+//!
+//! Such a command is a *hook*, for example `--on 'kill=docker kill kafka-{node}'`. A run appends a *suffix* to the
+//! names of its topics, so that it can share the cluster with other runs. A run with Java programs has no suffix.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -102,8 +105,9 @@ impl ExternalCluster {
         hooks: Hooks,
     ) -> Result<(ExternalCluster, mpsc::UnboundedReceiver<NodeEvent>), RunError> {
         // Check that every node fault has a hook. The node id makes no difference to that.
+        let any_node = 0;
         for (_, fault) in node_faults(experiment) {
-            hooks.command(fault, 0).map_err(RunError::CannotDo)?;
+            hooks.command(fault, any_node).map_err(RunError::CannotDo)?;
         }
         if experiment.faults.iter().any(|fault| is_between_nodes(&fault.what)) {
             return Err(RunError::CannotDo(message!("run-mode-between-nodes")));
@@ -242,7 +246,9 @@ pub async fn leftovers(bootstrap: &str, experiment: &Experiment, suffix: &str) -
             return None;
         }
         let left = message!("run-mode-plain-topics-left", topics = topics.join(", "));
-        return Some(Message::joined(vec![left, delete(topics.join("|").replace('.', "[.]"))], "\n"));
+        // `--topic` takes a regular expression, in which a dot must be escaped.
+        let pattern = topics.join("|").replace('.', "[.]");
+        return Some(Message::joined(vec![left, delete(pattern)], "\n"));
     }
 
     let topics = match probe::topics(bootstrap).await {

@@ -1,4 +1,7 @@
 //! `--real`: the experiment's nodes as child processes, with faults as signals.
+//!
+//! A fault that loses data has two steps: `inject` ends the process, and `on_event` damages its files once it has
+//! exited. At the end of a run, `remarks` checks that the batches which the consumers fetched are in the log files.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;

@@ -1,11 +1,13 @@
 //! Runs a shell on its own thread.
+//!
+//! The owner sends the shell [`Order`]s. An order either carries a [`Command`] for the node, or stops the shell.
 
 use std::io;
 use std::thread::JoinHandle;
 
 use tokio::sync::mpsc;
 
-use super::{End, Limits, Order, Parts, drive_within};
+use super::{End, Limits, Order, Parts, drive_with_limits};
 use crate::node::{CallId, Command, Node};
 
 /// Controls a running shell. Dropping it stops the shell and waits for its thread.
@@ -23,11 +25,14 @@ where
     N: Node + 'static,
     F: FnOnce() -> Parts<N> + Send + 'static,
 {
-    spawn_within(name, move || (None, build()))
+    spawn_with_limits(name, move || {
+        let limits = None;
+        (limits, build())
+    })
 }
 
 /// Starts a shell like [`spawn`], for a server that has limits.
-pub(in crate::native) fn spawn_within<N, F>(name: &str, build: F) -> io::Result<Handle>
+pub(in crate::native) fn spawn_with_limits<N, F>(name: &str, build: F) -> io::Result<Handle>
 where
     N: Node + 'static,
     F: FnOnce() -> (Option<Limits<N>>, Parts<N>) + Send + 'static,
@@ -36,7 +41,8 @@ where
     let thread = std::thread::Builder::new().name(name.to_owned()).spawn(move || {
         let runtime = crate::native::runtime()?;
         let (limits, parts) = build();
-        Ok(runtime.block_on(drive_within(limits, None, parts, receiver)))
+        let write_buffer = None;
+        Ok(runtime.block_on(drive_with_limits(limits, write_buffer, parts, receiver)))
     })?;
     Ok(Handle { orders, thread: Some(thread) })
 }

@@ -6,6 +6,12 @@
 //! Every event becomes an [`Input`]. The task that observes it feeds it to the node and applies the effects before it
 //! yields. So a request is read, handled and responded to in one task, and the node is never re-entered. Only fsync
 //! runs elsewhere, on tokio's blocking threads.
+//!
+//! Sockets have tasks of their own (`sockets`). The main loop, `Shell::run`, waits for everything else: orders, the
+//! node's timeout, and *slices*, which are the parts of a long task that the node runs between other inputs.
+//!
+//! A server's disk may keep appends in a *write buffer*. Sends are then *held* until the buffer is written
+//! (`held_sends`), so that no peer hears of a record that is not yet in a file.
 
 mod admission;
 mod clock;
@@ -35,7 +41,7 @@ pub use self::handle::{Handle, spawn};
 
 use self::admission::Admission;
 use self::connection::{Connection, Usage, Writer};
-pub(super) use self::handle::spawn_within;
+pub(super) use self::handle::spawn_with_limits;
 pub(super) use self::limits::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
 use self::outbox::SendScratch;
 use self::request_pool::RequestPool;
@@ -127,16 +133,22 @@ struct Core<N> {
     read_buffer: BytesMut,
     scratch: SendScratch,
     uses_sendfile: bool,
+    /// The configured port of every listener.
     listener_ports: Vec<u16>,
     /// Why the shell ends, once that is decided. The node gets no inputs after that.
     end: Option<End>,
     /// The time of the latest event or check of the limits.
     now: Instant,
     usage: Rc<Usage>,
+    /// Decides whether a new connection is accepted.
     admission: Admission,
+    /// Applies the node's dynamic configuration to the limits. Only a shell with limits has it.
     refresh: Option<Refresh<N>>,
+    /// Limits the memory of incoming requests: `queued.max.request.bytes`.
     request_pool: Option<Rc<RequestPool>>,
+    /// The limit on responses that peers have not read yet: `steplog.queued.max.response.bytes`.
     unread_bytes_max: u64,
+    /// Throttles the warning about that limit.
     too_much_unread: Throttle,
     write_buffer: Option<Arc<WriteBuffer>>,
     /// The connections with sends that wait for `write_buffer`.
@@ -145,12 +157,14 @@ struct Core<N> {
 
 /// Runs a shell on the calling thread until it ends.
 pub async fn drive<N: Node + 'static>(parts: Parts<N>, orders: mpsc::UnboundedReceiver<Order>) -> End {
-    drive_within(None, None, parts, orders).await
+    let limits = None;
+    let write_buffer = None;
+    drive_with_limits(limits, write_buffer, parts, orders).await
 }
 
 /// Runs a shell like [`drive`], for a server that has limits. Nothing is sent while its disk's `write_buffer` holds
 /// appends.
-pub(super) async fn drive_within<N: Node + 'static>(
+pub(super) async fn drive_with_limits<N: Node + 'static>(
     limits: Option<Limits<N>>,
     write_buffer: Option<Arc<WriteBuffer>>,
     parts: Parts<N>,
@@ -210,7 +224,8 @@ const CHECK_LIMITS_EVERY: std::time::Duration = std::time::Duration::from_millis
 impl<N: Node + 'static> Shell<N> {
     async fn run(self: Rc<Self>, mut orders: mpsc::UnboundedReceiver<Order>) -> End {
         self.feed(Input::Started);
-        if self.core.borrow().refresh.is_some() {
+        let has_limits = self.core.borrow().refresh.is_some();
+        if has_limits {
             tokio::task::spawn_local(Rc::clone(&self).check_limits());
         }
 
@@ -220,29 +235,30 @@ impl<N: Node + 'static> Shell<N> {
                 return end;
             }
 
-            let (timer, has_slices) = self.arm();
+            let timer = self.arm_timer();
+            let has_slices = !self.core.borrow().slices.is_empty();
             tokio::select! {
-                            count = orders.recv_many(&mut batch, ORDERS_PER_TURN) => {
-            // No orders means that the owner has dropped its sender.
-                                if count == 0 {
-                                    return End::Stopped;
-                                }
-                                for order in batch.drain(..) {
-                                    match order {
-                                        Order::Command(call, command) => self.feed(Input::Command(call, command)),
-                                        Order::Stop => return End::Stopped,
-                                    }
-                                }
-                            }
-                            () = self.changed.notified() => {}
-                            () = timer => self.tick(),
-                            // Yielding lets every task with a ready socket feed its input first.
-                            () = tokio::task::yield_now(), if has_slices => {
-                                self.slice();
-                                // Lets the runtime find the sockets that became ready during the slice.
-                                tokio::task::yield_now().await;
-                            }
+                count = orders.recv_many(&mut batch, ORDERS_PER_TURN) => {
+                    // No orders means that the owner has dropped its sender.
+                    if count == 0 {
+                        return End::Stopped;
+                    }
+                    for order in batch.drain(..) {
+                        match order {
+                            Order::Command(call, command) => self.feed(Input::Command(call, command)),
+                            Order::Stop => return End::Stopped,
                         }
+                    }
+                }
+                () = self.changed.notified() => {}
+                () = timer => self.tick(),
+                // Yielding lets every task with a ready socket feed its input first.
+                () = tokio::task::yield_now(), if has_slices => {
+                    self.run_next_slice();
+                    // Lets the runtime find the sockets that became ready during the slice.
+                    tokio::task::yield_now().await;
+                }
+            }
         }
     }
 
@@ -256,18 +272,17 @@ impl<N: Node + 'static> Shell<N> {
         }
     }
 
-    /// Returns a timer for the node's next timeout, and whether slices are waiting.
-    fn arm(&self) -> (impl Future<Output = ()> + use<N>, bool) {
+    /// Returns a timer for the node's next timeout. If the node has none, the timer never fires.
+    fn arm_timer(&self) -> impl Future<Output = ()> + use<N> {
         let mut core = self.core.borrow_mut();
         core.armed = core.node.next_timeout();
         let deadline = core.armed.map(|instant| core.clock.deadline(instant));
-        let timer = async move {
+        async move {
             match deadline {
                 Some(deadline) => tokio::time::sleep_until(deadline).await,
                 None => std::future::pending().await,
             }
-        };
-        (timer, !core.slices.is_empty())
+        }
     }
 
     /// Feeds a tick if the node's timeout is due. The timer may have fired early, or the timeout may have moved.
@@ -283,7 +298,7 @@ impl<N: Node + 'static> Shell<N> {
         }
     }
 
-    fn slice(self: &Rc<Self>) {
+    fn run_next_slice(self: &Rc<Self>) {
         let token = self.core.borrow_mut().slices.pop_front();
         if let Some(token) = token {
             self.feed(Input::Slice(token));
@@ -313,13 +328,14 @@ impl<N: Node + 'static> Shell<N> {
                 }
             }
 
+            // Held sends wait for the last input, so that the appends of all inputs are written together.
             if core.inputs.is_empty() || core.end.is_some() {
                 self.release_held_sends(core);
             }
         }
         core.effects = effects;
 
-        // A later timeout needs no wake-up: a timer that fires too early is set again.
+        // Wake the main loop if it has work. A later timeout needs no wake-up: a timer that fires too early is set again.
         let next_timeout = core.node.next_timeout();
         let has_earlier_timeout = next_timeout.is_some_and(|timeout| core.armed.is_none_or(|armed| timeout < armed));
         if core.end.is_some() || has_earlier_timeout || !core.slices.is_empty() {
@@ -357,6 +373,7 @@ impl<N: Node + 'static> Shell<N> {
 }
 
 impl<N> Core<N> {
+    /// The id and the time of a new event.
     fn next_at(&mut self) -> At {
         let event = EventId { branch: 0, ordinal: self.next_event };
         self.next_event += 1;
@@ -371,6 +388,7 @@ impl<N> Core<N> {
         conn
     }
 
+    /// Ends the shell. The first reason is kept.
     fn finish(&mut self, end: End) {
         if self.end.is_none() {
             self.end = Some(end);

@@ -1,8 +1,18 @@
 //! Generates an experiment from a seed: a cluster, a workload and faults. The output is an ordinary experiment file, so
 //! a failure can be opened in the page, run on real processes, and minimized by hand.
+//!
+//! A [`Scenario`] appends TOML to its text, in this order:
+//!
+//! 1. The head of the file, with the titles and any protocol [`Rule`] that is disabled.
+//! 2. Either a *story*, which is a scripted workload with scripted faults (`stories`), or a random cluster, a random
+//!    [`Workload`] and random faults (`faults`).
+//! 3. A final reader, and the *facts*: the expressions that the run checks at its end, such as "no record is lost".
+//!
+//! All choices come from one generator, so a change in the order of the draws changes what a seed generates.
 
 mod administration;
 mod cleanup;
+mod faults;
 mod groups;
 mod pipeline;
 mod request_faults;
@@ -12,16 +22,28 @@ use std::fmt::Write;
 
 use crate::node::{Rng, Rule, RuleText};
 
+use self::faults::FaultKind;
 use super::stories;
 
 /// No fault starts after this time.
 const FAULTS_END_MS: u64 = 9_000;
 
-const LEFT_OUT: &str = r#"
+/// The id of the dedicated controller.
+const CONTROLLER_ID: u64 = 100;
+
+/// The most partitions that a workload gives [`TOPIC`].
+const PARTITIONS_MAX: u64 = 3;
+
+/// The table that says why an experiment cannot run in a run mode, which the file calls a "place".
+fn left_out(run_mode: &str) -> String {
+    format!(
+        r#"
 [[left_out]]
-place = "bootstrap"
-reason = { en = "generated for the simulator", zh = "仅用于模拟器" }
-"#;
+place = "{run_mode}"
+reason = {{ en = "generated for the simulator", zh = "仅用于模拟器" }}
+"#
+    )
+}
 
 struct Scenario {
     rng: Rng,
@@ -40,6 +62,7 @@ struct Scenario {
     /// Broker keys for retention and compaction, in the seeds that test them.
     cleanup_config: Option<String>,
     has_share_group: bool,
+    /// The experiment file so far.
     text: String,
 }
 
@@ -47,7 +70,9 @@ struct Scenario {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Workload {
     ProducersOnly,
+    /// A consumer group.
     Group,
+    /// An exactly-once pipeline from [`TOPIC`] to [`OUTPUT_TOPIC`].
     Pipeline,
 }
 
@@ -67,23 +92,17 @@ struct WorkloadSize {
     producers: u64,
 }
 
-/// The kinds of faults. A seed uses a few kinds repeatedly, because many different faults would mask each other.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Kind {
-    Kill,
-    Shutdown,
-    /// Requires a stable broker: Kafka gives no guarantee if several brokers lose data at once.
-    PowerCut,
-    Pause,
-    /// One of two log directories fails, and is repaired before the broker restarts.
-    LogDir,
-    CutLink,
-    /// A request or response between two nodes is delayed.
-    Hold,
-    /// A producer's connection is cut, so it does not know whether its batch was written.
-    CutProducer,
-    /// An admin client moves leadership between brokers.
-    Elections,
+/// What differs between the producers of a scenario.
+struct Producer<'a> {
+    name: char,
+    topic: &'a str,
+    /// How many partitions the topic has.
+    partitions: u64,
+    acks: &'a str,
+    /// `max.in.flight.requests.per.connection`
+    in_flight: u64,
+    /// The choices for the time between two records.
+    intervals_ms: &'a [u64],
 }
 
 /// Generates the experiment file for a seed. `off` is a rule to disable.
@@ -181,16 +200,18 @@ impl Scenario {
         self.nodes(Controllers::Dedicated);
         self.settled_at_ms = 2 * FAULTS_END_MS;
         self.text += &stories::render(story, &mut self.rng);
-        self.end(1)
+        // The facts check one producer, `a`.
+        let producers = 1;
+        self.end(producers)
     }
 
     /// Adds the start of the file: the run modes, the texts and the disabled rule.
     fn head(&mut self, seed: u64, off: Option<Rule>) {
         // Rules cannot be disabled on real processes.
         let (places, left_out) = if off.is_some() {
-            (r#""page", "run""#, LEFT_OUT.replace("bootstrap", "real"))
+            (r#""page", "run""#, left_out("bootstrap") + &left_out("real"))
         } else {
-            (r#""page", "run", "real""#, String::new())
+            (r#""page", "run", "real""#, left_out("bootstrap"))
         };
         let (rules_off, en, zh) = match Rule::ALL.iter().find(|text| Some(text.rule) == off) {
             Some(RuleText { name, source, breaks, .. }) => (
@@ -206,7 +227,7 @@ impl Scenario {
         self.add(format_args!(
             r#"seed = {seed}
 places = [{places}]
-{LEFT_OUT}{left_out}
+{left_out}
 [title]
 en = "Random faults, seed {seed}"
 zh = "随机故障，种子 {seed}"
@@ -249,20 +270,19 @@ rules_off = [{rules_off}]
         }
 
         if controllers == Controllers::Dedicated {
-            self.controller = Some(100);
-            self.add(format_args!("[[cluster.node]]\nid = 100\nroles = [\"controller\"]\n\n"));
+            self.controller = Some(CONTROLLER_ID);
+            self.add(format_args!("[[cluster.node]]\nid = {CONTROLLER_ID}\nroles = [\"controller\"]\n\n"));
         }
     }
 
     /// Adds random settings, workloads and faults. Returns the number of acks=all producers.
     fn randomize(&mut self) -> u64 {
-        let kinds = self.kinds();
-        if kinds.contains(&Kind::PowerCut) {
+        let kinds = self.choose_fault_kinds();
+        if kinds.contains(&FaultKind::PowerCut) {
             self.stable_broker = Some(1 + self.rng.below(BROKERS));
         }
-        let restarts = [Kind::Kill, Kind::Shutdown, Kind::PowerCut, Kind::LogDir];
         let in_flight = self.one_of(&[1, 5]);
-        self.is_exact = in_flight == 1 || !kinds.iter().any(|kind| restarts.contains(kind));
+        self.is_exact = in_flight == 1 || !kinds.iter().any(|kind| kind.restarts_broker());
 
         let workload = self.one_of(&[Workload::ProducersOnly, Workload::Group, Workload::Pipeline, Workload::Pipeline]);
         // A consumer group's supervisor reads `polled`, which must count only that group's records.
@@ -270,18 +290,8 @@ rules_off = [{rules_off}]
 
         self.cluster(workload);
         let WorkloadSize { partitions, producers } = self.workload(workload, in_flight);
-        if kinds.contains(&Kind::Elections) {
-            let topic = match workload {
-                Workload::ProducersOnly if self.has_share_group => self.one_of(&[TOPIC, "__share_group_state"]),
-                Workload::ProducersOnly => TOPIC,
-                Workload::Group => self.one_of(&[TOPIC, "__consumer_offsets"]),
-                Workload::Pipeline => self.one_of(&[OUTPUT_TOPIC, "__consumer_offsets", "__transaction_state"]),
-            };
-            if topic.starts_with("__") {
-                // A program can only name topics that its experiment declares.
-                self.topic(topic, 1, 2);
-            }
-            self.elections(topic);
+        if kinds.contains(&FaultKind::Elections) {
+            self.elections(workload);
         }
 
         // Groups and transactions have faults of their own, and need some healthy time to make progress.
@@ -297,6 +307,7 @@ rules_off = [{rules_off}]
         producers
     }
 
+    /// Adds the nodes, their configuration and the latency of their links.
     fn cluster(&mut self, workload: Workload) {
         let coordinators = match workload {
             _ if self.has_share_group => self.coordinator_config() + &self.share_config(),
@@ -334,14 +345,17 @@ jitter = "{jitter}"
 
     /// Adds topics and clients.
     fn workload(&mut self, workload: Workload, in_flight: u64) -> WorkloadSize {
-        let (partitions, producers, intervals): (_, _, &[u64]) = match workload {
-            Workload::ProducersOnly => (self.one_of(&[1, 1, 1, 2]), self.one_of(&[1, 2]), &[20, 50, 100, 300]),
-            Workload::Group | Workload::Pipeline => (self.one_of(&[2, 3]), 1, &[150, 300]),
+        let (partitions, producers) = match workload {
+            Workload::ProducersOnly => (self.one_of(&[1, 1, 1, 2]), self.one_of(&[1, 2])),
+            Workload::Group | Workload::Pipeline => (self.one_of(&[2, PARTITIONS_MAX]), 1),
         };
+        let intervals_ms: &[u64] = if workload == Workload::ProducersOnly { &[20, 50, 100, 300] } else { &[150, 300] };
+
         let min_isr = self.one_of(&[1, 2, 2]);
         self.topic(TOPIC, partitions, min_isr);
         for producer in 0..producers {
-            self.producer(producer_name(producer), TOPIC, partitions, "all", in_flight, intervals);
+            let name = producer_name(producer);
+            self.producer(Producer { name, topic: TOPIC, partitions, acks: "all", in_flight, intervals_ms });
         }
 
         self.recovery(partitions);
@@ -357,7 +371,14 @@ jitter = "{jitter}"
                 if self.rng.below(3) == 0 {
                     self.topic(ACKS_ONE_TOPIC, 1, min_isr);
                     // With acks=1, acknowledged records may be lost, but committed ones may not.
-                    self.producer('q', ACKS_ONE_TOPIC, 1, "1", in_flight, intervals);
+                    self.producer(Producer {
+                        name: 'q',
+                        topic: ACKS_ONE_TOPIC,
+                        partitions: 1,
+                        acks: "1",
+                        in_flight,
+                        intervals_ms,
+                    });
                 }
                 if self.rng.below(4) == 0 {
                     self.early_reader();
@@ -365,34 +386,6 @@ jitter = "{jitter}"
             }
         }
         WorkloadSize { partitions, producers }
-    }
-
-    /// Adds `count_min` faults and up to five more, each of one of these kinds.
-    fn faults(&mut self, kinds: &[Kind], count_min: u64) {
-        let mut at = 200;
-        for _ in 0..count_min + self.rng.below(6) {
-            // Half of the faults follow the previous one closely.
-            at = if self.rng.below(2) == 0 {
-                at + self.rng.below(1000)
-            } else {
-                200 + self.rng.below(FAULTS_END_MS - 2000)
-            };
-            at = at.min(FAULTS_END_MS - 1000);
-            let kind = self.one_of(kinds);
-            self.fault(kind, at);
-        }
-    }
-
-    /// Chooses one to three kinds of fault for this seed.
-    fn kinds(&mut self) -> Vec<Kind> {
-        use Kind::{CutLink, CutProducer, Elections, Hold, Kill, LogDir, Pause, PowerCut, Shutdown};
-        let all = [Kill, Kill, Shutdown, PowerCut, Pause, LogDir, CutLink, CutLink, Hold, Hold, CutProducer, Elections];
-        let mut kinds: Vec<Kind> = (0..1 + self.rng.below(3)).map(|_| self.one_of(&all)).collect();
-        // Elections are made by a client and add no `[[fault]]`, so they need a second kind.
-        if kinds == [Elections] {
-            kinds.push(Hold);
-        }
-        kinds
     }
 
     fn topic(&mut self, name: &str, partitions: u64, min_isr: u64) {
@@ -413,15 +406,17 @@ config = {{ {config} }}
 
     /// Adds a producer that awaits its first record in each partition. A leader accepts any sequence number from an
     /// unknown producer, so a later batch could overtake the first, which would then be written again.
-    fn producer(&mut self, name: char, topic: &str, partitions: u64, acks: &str, in_flight: u64, intervals: &[u64]) {
-        let every = self.one_of(intervals);
+    fn producer(&mut self, Producer { name, topic, partitions, acks, in_flight, intervals_ms }: Producer<'_>) {
+        let every = self.one_of(intervals_ms);
         let count = (FAULTS_END_MS + 1000) / every;
         let linger = self.one_of(&[0, 0, 5, 50]);
 
-        let first = |partition: u64| format!("await send({topic}, first-{name}-{partition}, partition {partition})\n");
-        let first: String = (0..partitions).map(first).collect();
+        let first_sends: String = (0..partitions)
+            .map(|partition| format!("await send({topic}, first-{name}-{partition}, partition {partition})\n"))
+            .collect();
+        // In a script, `{i}` is the number of the repetition. So there are seven keys, and each value is unique.
         let send = format!("send({topic}, \"{name}{{i % 7}}\", {name}{{i}})");
-        let program = format!("{first}repeat {count} every {every} ms:\n  {send}\nflush\nclose\n");
+        let program = format!("{first_sends}repeat {count} every {every} ms:\n  {send}\nflush\nclose\n");
         let config = format!(
             "acks = \"{acks}\"\n\"linger.ms\" = {linger}\n\"max.in.flight.requests.per.connection\" = {in_flight}\n"
         );
@@ -452,114 +447,6 @@ config = {{ {config} }}
         self.client("early", "consumer", &program, "");
     }
 
-    /// Changes the preferred leader and elects it, or removes a replica and adds it back.
-    fn elections(&mut self, topic: &str) {
-        let times = 2 + self.rng.below(8);
-        let every = 300 + self.rng.below(900);
-        let wait = self.rng.below(every);
-
-        let mut turn = String::new();
-        // The last two assignments remove a replica. They are left out if there is a stable broker, which must keep its
-        // own.
-        let all_orders = ["[2, 1, 3]", "[3, 1, 2]", "[2, 3]", "[3, 1]"];
-        let orders = if self.stable_broker.is_some() { &all_orders[..2] } else { &all_orders[..] };
-        for order in [self.one_of(orders), "[1, 2, 3]"] {
-            for call in [format!("reassign({topic}-0, {order})"), format!("elect({topic}-0, preferred)")] {
-                turn += &format!("  {call}\n    on error: print \"{{class}}\"\n");
-            }
-            turn += &format!("  wait {wait} ms\n");
-        }
-
-        self.client("elections", "admin", &format!("repeat {times} every {every} ms:\n{turn}close\n"), "");
-    }
-
-    /// A random broker other than the stable one and `other`.
-    fn broker_except(&mut self, other: Option<u64>) -> u64 {
-        let choices: Vec<u64> = (1..=BROKERS)
-            .filter(|id| Some(*id) != self.stable_broker && Some(*id) != other)
-            .collect();
-        self.one_of(&choices)
-    }
-
-    /// Adds a fault of this kind that starts at `at` milliseconds.
-    fn fault(&mut self, kind: Kind, at: u64) {
-        let lasts =
-            if self.rng.below(2) == 0 { 50 + self.rng.below(1000) } else { 200 + self.rng.below(FAULTS_END_MS - at) };
-        // After an outage, the next retry comes at most the outage's length later.
-        self.settled_at_ms = self.settled_at_ms.max(at + 2 * lasts);
-        let boot = self.one_of(&[0, 0, 300, 1000]);
-
-        let any_broker = self.broker_except(None);
-        let node = if kind == Kind::PowerCut {
-            // Always the same broker, so that only one loses data. The third may crash meanwhile, but keeps its data.
-            (1..=BROKERS).find(|id| Some(*id) != self.stable_broker).unwrap_or(1)
-        } else {
-            any_broker
-        };
-
-        let down = format!("node = {node}\nat = \"{at} ms\"\nstart_after = \"{lasts} ms\"\nboot_ms = {boot}");
-        let what = match kind {
-            Kind::Kill => format!("kind = \"kill\"\n{down}\ndying_ms = {}", self.one_of(&[0, 0, 30])),
-            Kind::Shutdown => format!("kind = \"shutdown\"\n{down}"),
-            Kind::PowerCut => format!("kind = \"power-cut\"\n{down}"),
-            Kind::LogDir => format!(
-                "kind = \"log-dir-fails\"\nnode = {node}\nlog_dir = {}\nat = \"{at} ms\"\n\n[[fault]]\nkind = \
-                 \"kill\"\nnode = {node}\nat = \"{} ms\"\nstart_after = \"100 ms\"\nboot_ms = {boot}",
-                self.rng.below(2),
-                at + lasts
-            ),
-            Kind::Pause => format!("kind = \"pause\"\nnode = {node}\nat = \"{at} ms\"\nlasts = \"{lasts} ms\""),
-            Kind::CutLink => self.cut_link_fault(node, at, lasts),
-            Kind::Hold => self.hold_fault(node, at, lasts),
-            Kind::CutProducer => self.cut_producer_fault(at, lasts),
-            // An admin client performs these; see `elections`.
-            Kind::Elections => return,
-        };
-
-        self.add(format_args!("[[fault]]\n{what}\n\n"));
-    }
-
-    /// The keys of a fault that cuts the link between `node` and another node.
-    fn cut_link_fault(&mut self, node: u64, at: u64, lasts: u64) -> String {
-        let other = match self.controller {
-            Some(controller) if self.rng.below(4) == 0 => controller,
-            _ => self.broker_except(Some(node)),
-        };
-        let between = self.one_of(&[[node, other], [other, node]]);
-        let one_way = self.rng.below(2) == 0;
-        format!(
-            "kind = \"cut-link\"\nbetween = {between:?}\none_way = {one_way}\nat = \"{at} ms\"\nlasts = \"{lasts} ms\""
-        )
-    }
-
-    /// The keys of a fault that delays a request of `node`, or its response.
-    fn hold_fault(&mut self, node: u64, at: u64, lasts: u64) -> String {
-        let other = self.broker_except(Some(node));
-        let direction = self.one_of(&["request", "response"]);
-        let (to, api, lasts) = match self.controller {
-            // The broker's heartbeats wait behind the delayed request.
-            Some(controller) if self.rng.below(3) == 0 => {
-                (format!("{controller}\nlistener = \"controller\""), "AlterPartition", lasts.min(2500))
-            }
-            _ => (other.to_string(), "Fetch", lasts),
-        };
-        format!(
-            "kind = \"frame\"\naction = \"hold\"\nclient = {node}\nnode = {to}\napi = \"{api}\"\ndirection = \
-             \"{direction}\"\nnth = 1\nat = \"{at} ms\"\nfor = \"{lasts} ms\""
-        )
-    }
-
-    /// The keys of a fault that cuts a connection of the first producer at a Produce request.
-    fn cut_producer_fault(&mut self, at: u64, lasts: u64) -> String {
-        let action = self.one_of(&["cut-before", "cut-after"]);
-        let node = 1 + self.rng.below(BROKERS);
-        format!(
-            "kind = \"frame\"\naction = \"{action}\"\nclient = \"a\"\nnode = {node}\napi = \"Produce\"\ndirection = \
-             \"request\"\nnth = 1\nat = \"{at} ms\"\nfor = \"{} ms\"",
-            lasts.min(500)
-        )
-    }
-
     /// Adds the facts that must hold at the end: no record is lost and, if `is_exact`, none is duplicated or out of
     /// order.
     fn facts(&mut self, producers: u64) {
@@ -587,7 +474,7 @@ config = {{ {config} }}
         fact("landed_twice", "records written twice", "重复写入日志的消息", &twice, "0");
         for producer in 0..producers {
             let name = producer_name(producer);
-            for partition in 0..3 {
+            for partition in 0..PARTITIONS_MAX {
                 let is = format!("sorted(in_partition(by(landed, {name}), {partition}))");
                 let text = format!("{name}’s records keep their order in partition {partition}");
                 fact(&format!("order_{name}_{partition}"), &text, &text, &is, "true");

@@ -7,7 +7,7 @@ use super::{Cluster, Error};
 use crate::config::ServerConfig;
 use crate::experiment::Role;
 use crate::gateway::AddressOptions;
-use crate::native::nodes::{Ports, TemporaryDirectory, topology};
+use crate::native::nodes::{ClientAccess, Ports, TemporaryDirectory, topology};
 use crate::native::os;
 use crate::native::proxy::ClientProxy;
 use crate::native::server_settings::{self, SettingsError};
@@ -112,8 +112,7 @@ impl ClusterBuilder {
             .map_err(|error| Error(format!("cannot create a temporary directory: {error}")))?;
 
         let roles = topology::roles(self.brokers, self.controllers);
-        let has_proxy = true;
-        let ports = Ports::reserve_for_clients(&topology::listeners(&roles), addresses, has_proxy)
+        let ports = Ports::reserve_for_clients(&topology::listeners(&roles), addresses, ClientAccess::Proxied)
             .map_err(|(address, error)| Error(format!("cannot listen on {address}: {error}")))?;
         let proxy = ClientProxy::start(topology::with_role(&roles, Role::Broker).collect())
             .map_err(|error| Error(format!("cannot start the proxy: {error}")))?;

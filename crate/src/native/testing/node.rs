@@ -93,7 +93,7 @@ impl TestNode {
         let port = self.port.clone();
         let routes = self.routes.clone();
         let (jobs, receiver) = channel();
-        let handle = shell::spawn_within(&format!("steplog-node-{id}"), move || {
+        let handle = shell::spawn_with_limits(&format!("steplog-node-{id}"), move || {
             let mut dynamic = DynamicLimits::default();
             let limits = shell_limits(
                 &config,

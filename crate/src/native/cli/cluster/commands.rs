@@ -1,6 +1,11 @@
 //! The nodes of a running cluster, and the commands that act on them.
 //!
-//! Every command gets one response line. A slow command responds when it is done, and does not block later ones.
+//! The commands are lines that the user enters into `steplog cluster`, and each node is a child process. Every command
+//! gets one response line. A slow command responds when it is done, and does not block later ones.
+//!
+//! `kill`, `shutdown` and `restart` are slow. Each is *pending* on its node until a process event completes it: the
+//! first two when the process exits, and `restart` when the new process is ready. A `restart` may be entered while a
+//! `kill` or a `shutdown` is still pending, and then starts the node after the exit.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,7 +22,7 @@ use crate::native::logging;
 use crate::native::nodes::topology::Roles;
 use crate::native::nodes::{NodeProcess, ProcessEvent};
 use crate::native::os::{self, Signal};
-use crate::native::proxy::{BrokerPort, Interception, Listening, route_arguments};
+use crate::native::proxy::{BrokerPort, Directions, Interception, Listening, route_arguments};
 use crate::node::TopicPartition;
 use crate::sim::Verb;
 
@@ -251,12 +256,14 @@ impl Nodes {
             return Err("cut and heal need a cluster started with --links".to_owned());
         };
 
-        let is_cut = verb == Verb::CutLink;
-        let is_one_way = false;
-        proxies
-            .cut_links
-            .set(&[Party::Node(one), Party::Node(other)], is_one_way, is_cut);
-        Ok(format!("{} {one} {other}", if is_cut { "cut" } else { "healed" }))
+        let link = [Party::Node(one), Party::Node(other)];
+        if verb == Verb::CutLink {
+            proxies.cut_links.cut(&link, Directions::Both);
+            Ok(format!("cut {one} {other}"))
+        } else {
+            proxies.cut_links.restore(&link, Directions::Both);
+            Ok(format!("healed {one} {other}"))
+        }
     }
 
     fn act_on_node(&mut self, verb: Verb, id: i32) -> Handled {
@@ -266,17 +273,12 @@ impl Nodes {
             Verb::Restart => node.restart(id, &self.events)?,
             Verb::Resume if !node.runs() => return Err(format!("node {id} is not running; use `restart {id}`")),
             _ if !node.runs() => return Err(format!("node {id} is not running")),
-            Verb::Pause | Verb::Resume if !os::CAN_PAUSE_PROCESSES => {
-                return Err("pause and resume need Unix signals. Use kill, or cut with --links".to_owned());
-            }
-            Verb::Pause | Verb::Resume => {
-                node.process.inject(verb);
-                node.is_paused = verb == Verb::Pause;
-                return Ok(Some(format!("{} {id}", if node.is_paused { "paused" } else { "continued" })));
-            }
+            Verb::Pause | Verb::Resume => return node.pause_or_resume(id, verb).map(Some),
+            // A kill or a shutdown.
             _ => node.process.inject(verb),
         }
 
+        // The response follows when the process has exited or is ready.
         node.pending.push(verb);
         Ok(None)
     }
@@ -329,10 +331,22 @@ impl Node {
         }
     }
 
+    /// Pauses or resumes the running process, and returns the response.
+    fn pause_or_resume(&mut self, id: i32, verb: Verb) -> Result<String, String> {
+        if !os::CAN_PAUSE_PROCESSES {
+            return Err("pause and resume need Unix signals. Use kill, or cut with --links".to_owned());
+        }
+
+        self.process.inject(verb);
+        self.is_paused = verb == Verb::Pause;
+        Ok(format!("{} {id}", if self.is_paused { "paused" } else { "continued" }))
+    }
+
     /// Starts the node if it is down. If a kill or a shutdown is pending, the restart is accepted too, and `on_exit`
     /// starts the node once its process has exited. Any other running node cannot be restarted.
     fn restart(&mut self, id: i32, events: &mpsc::UnboundedSender<Event>) -> Result<(), String> {
-        if self.is_irreplaceable && (!self.runs() || !self.pending.is_empty()) {
+        let is_down_or_changing = !self.runs() || !self.pending.is_empty();
+        if self.is_irreplaceable && is_down_or_changing {
             return Err(format!(
                 "node {id} is the only controller, and cannot restart because --memory lost its metadata"
             ));
@@ -406,7 +420,8 @@ impl Node {
         })
     }
 
-    /// Opens the proxy's port, if there is one, and returns the address for clients. Kills the node if that fails.
+    /// Records that the node serves, opens the proxy's port if there is one, and returns the address for clients. Kills
+    /// the node if the port cannot be opened.
     fn serve(&mut self, direct_address: String) -> Result<&str, String> {
         let listening = self.port.as_ref().map(BrokerPort::listen).transpose();
         self.listening = listening.inspect_err(|_| self.process.signal(Signal::Kill))?;

@@ -10,13 +10,13 @@ use crate::config::properties;
 use crate::experiment::Role;
 use crate::gateway::ClientAddresses;
 use crate::native::cli::BIND_ADVICE;
-use crate::native::nodes::Ports;
 use crate::native::nodes::topology::{MANAGED_KEYS, Roles, keys, listeners, with_role};
+use crate::native::nodes::{ClientAccess, Ports};
 use crate::native::server_settings::{Sources, UnknownKey};
 use crate::native::user_file;
 
 /// Reserves a port for every listener of every node.
-pub fn ports(roles: &Roles, clients: ClientAddresses, has_proxy: bool) -> Result<Ports, Outcome> {
+pub fn ports(roles: &Roles, clients: ClientAddresses, access: ClientAccess) -> Result<Ports, Outcome> {
     let listeners = listeners(roles);
     // The listeners take consecutive ports, and the last of them must not exceed 65535.
     let highest_first = (usize::from(u16::MAX) + 1).saturating_sub(listeners.len());
@@ -28,7 +28,7 @@ pub fn ports(roles: &Roles, clients: ClientAddresses, has_proxy: bool) -> Result
         )));
     }
 
-    Ports::reserve_for_clients(&listeners, clients, has_proxy).map_err(|(address, error)| {
+    Ports::reserve_for_clients(&listeners, clients, access).map_err(|(address, error)| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
                 "the port is in use. Choose another --port, or omit it to use free ports.".to_owned()

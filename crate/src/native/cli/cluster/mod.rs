@@ -18,7 +18,7 @@ use super::{Outcome, memory_limit, print, topics};
 use crate::commands::topic_option::DEFAULT_REPLICAS;
 use crate::disk::DiskError;
 use crate::gateway::AddressOptions;
-use crate::native::nodes::{TemporaryDirectory, check_data_directory, topology};
+use crate::native::nodes::{ClientAccess, TemporaryDirectory, check_data_directory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::{file_disk, logging, text};
 use crate::node::NewTopic;
@@ -125,7 +125,8 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     })?;
 
     let roles = topology::roles(brokers, controllers);
-    let ports = layout::ports(&roles, addresses, intercept)?;
+    let access = if intercept { ClientAccess::Proxied } else { ClientAccess::Direct };
+    let ports = layout::ports(&roles, addresses, access)?;
     let properties = layout::write(&roles, &ports, &set, &directory)?;
 
     if let Some((_, first)) = properties.first_key_value() {

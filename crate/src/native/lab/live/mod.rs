@@ -19,7 +19,7 @@ use crate::embedded::{BrokerState, BrokerStatus, Cluster, Event, SocketEvent, So
 use crate::experiment::Role;
 use crate::gateway::ClientAddresses;
 use crate::native::listener::Listener;
-use crate::native::nodes::Ports;
+use crate::native::nodes::{ClientAccess, Ports};
 use crate::native::server_settings::sockets_max;
 use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};
@@ -81,7 +81,7 @@ impl Host {
             clock_offset: cluster.now().since(Instant::ZERO),
             start_time_ms: 0,
             cluster,
-            ports: Ports::reserve_for_clients(&brokers, clients, false)?,
+            ports: Ports::reserve_for_clients(&brokers, clients, ClientAccess::Direct)?,
             listeners: BTreeMap::new(),
             sockets: BTreeMap::new(),
             socket_permits: Arc::new(Semaphore::new(permits)),

@@ -3,6 +3,11 @@
 //! [`History`] gets each event together with the cluster after it, and returns [`Violation`]s. It pairs the clients'
 //! replies with their commands and passes them to the checkers, which are plain models that know nothing of the
 //! simulator.
+//!
+//! Two kinds of checks run: some at each event ([`History::observe`]), and some once at the end ([`History::finish`]).
+//! The *auditor* is a read_committed consumer that reads all transactional topics at the end, and the *pipeline* copies
+//! one topic to another exactly once. `logs` is the simulator's own checker of the replicas' logs. It knows each
+//! partition's leader, and `covers` the partitions of topics that were never deleted.
 
 mod cleanup;
 mod commits;
@@ -66,8 +71,11 @@ type Scope<'a> = &'a dyn Fn(&TopicPartition) -> bool;
 #[derive(Default)]
 struct Checkers {
     commits: commits::Commits,
+    /// Checks retention, if the scenario has an expiring topic.
     expiry: Option<cleanup::Expiry>,
+    /// Checks the compacted topic.
     table: cleanup::Table,
+    /// Checks the pipeline, if the scenario has one.
     exactly_once: Option<exactly_once::ExactlyOnce>,
     ownership: ownership::Ownership,
     polls: polls::Polls,

@@ -1,7 +1,7 @@
 //! Retention and compaction during the faults: a compacted table, a topic that expires, and the internal topics.
 
 use super::groups::{indent, try_catch};
-use super::{BROKERS, EXPIRING_TOPIC, Scenario, TABLE_READER, TABLE_TOPIC, TABLE_WRITER, Workload};
+use super::{BROKERS, EXPIRING_TOPIC, Producer, Scenario, TABLE_READER, TABLE_TOPIC, TABLE_WRITER, Workload};
 
 /// Longer than any outage. As in Kafka, a replica that is down for longer misses tombstones and transaction markers.
 const DELETE_RETENTION_MS: u64 = 20_000;
@@ -27,7 +27,14 @@ impl Scenario {
     pub(super) fn cleanup(&mut self, workload: Workload) {
         let limit = self.one_of(&["\"retention.ms\" = 1500", "\"retention.bytes\" = 600"]);
         self.topic_with(EXPIRING_TOPIC, 1, &format!("\"min.insync.replicas\" = 2, \"segment.ms\" = 400, {limit}"));
-        self.producer('e', EXPIRING_TOPIC, 1, "all", 1, &[100, 300]);
+        self.producer(Producer {
+            name: 'e',
+            topic: EXPIRING_TOPIC,
+            partitions: 1,
+            acks: "all",
+            in_flight: 1,
+            intervals_ms: &[100, 300],
+        });
 
         let bytes = self.one_of(&[300, 1000]);
         let lag = self.one_of(&[0, 0, 800]);
