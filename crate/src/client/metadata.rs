@@ -2,6 +2,15 @@
 //! (org.apache.kafka.clients.Metadata with ProducerMetadata and ConsumerMetadata).
 //!
 //! This module tracks the topics in use, builds Metadata requests and applies the responses. `network` sends them.
+//!
+//! - A topic is **in use** if the client needs its metadata. It is **new** until a response has covered it.
+//! - A **full** update requests every topic in use, and replaces the cache. A **partial** update requests only the new
+//!   topics, and is merged into the cache. Only a producer makes partial updates.
+//! - A response is **equivalent** if it brings no new leader epoch. Such responses lengthen the backoff.
+//! - To **rebootstrap** is to discard the known nodes, and to start again from bootstrap.servers.
+//!
+//! An update is due at `next_update_ms`. `network` then sends `next_request`, and passes the result to `update` or
+//! `failed_update`. Between updates, `update_leadership` applies the leaders that other responses report.
 
 use std::sync::Arc;
 
@@ -17,6 +26,9 @@ use crate::wire::{ErrorCode, Uuid};
 
 /// A time in the distant past. Kafka uses 0, but its clock starts in 1970 and our monotonic clock starts at 0.
 const NEVER_MS: i64 = i64::MIN / 4;
+
+/// The leader id that a description gives for a partition without a leader.
+const NO_LEADER: i32 = -1;
 
 /// The last known leader of a partition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -112,9 +124,11 @@ pub(super) struct Metadata {
     /// Bootstrap servers have the ids −1, −2, … in config order.
     nodes: BTreeMap<i32, Address>,
     topics: BTreeMap<String, TopicMetadata>,
-    /// The last response, with the topics that a partial update has kept.
+    /// The cluster as the responses have described it, for `describe`. Its leaders may be older than those in `topics`.
     reported: Arc<ClusterMetadata>,
+    /// The topics that had an error in the last response.
     errors: BTreeMap<String, ErrorCode>,
+    /// The newest leader epoch of each partition, by which a stale response is recognized.
     last_seen_leader_epochs: BTreeMap<TopicPartition, i32>,
     /// The topics in use, with their expiry times.
     topics_in_use: BTreeMap<String, i64>,
@@ -186,11 +200,9 @@ impl Metadata {
         let mut cluster = ClusterMetadata { version: Some(self.update_version), ..(*self.reported).clone() };
         for topic in &mut cluster.topics {
             for info in &mut topic.partitions {
-                let known = self
-                    .topics
-                    .get(&topic.name)
-                    .and_then(|known| known.partitions.get(&info.partition));
-                info.state.leader = known.and_then(|known| known.leader).unwrap_or(-1);
+                let cached_topic = self.topics.get(&topic.name);
+                let cached_partition = cached_topic.and_then(|cached| cached.partitions.get(&info.partition));
+                info.state.leader = cached_partition.and_then(|cached| cached.leader).unwrap_or(NO_LEADER);
             }
         }
         cluster
@@ -283,7 +295,7 @@ impl Metadata {
         }
     }
 
-    /// Replaces the topics in use (a consumer's assignment).
+    /// Stops using every topic that is not in `topics`.
     pub fn retain(&mut self, topics: &BTreeSet<String>) {
         self.topics_in_use.retain(|topic, _| topics.contains(topic));
         self.new_topics.retain(|topic| topics.contains(topic));
@@ -386,7 +398,7 @@ impl Metadata {
             self.need_full = false;
             self.last_successful_refresh_ms = now_ms;
         }
-        // `update_topic` resets this count if the response has a new leader epoch.
+        // The response counts as equivalent, unless `record_leader_epoch` resets this count.
         self.equivalent_responses += 1;
 
         self.apply_response(update, response, now_ms);
@@ -407,15 +419,17 @@ impl Metadata {
             .filter_map(|node| node_address(node.node_id, node.host, node.port));
 
         let mut topics = BTreeMap::new();
-        let mut returned = BTreeSet::new();
+        let mut names_in_response = BTreeSet::new();
         self.errors.clear();
 
         for topic in response.topics {
             let Some(name) = topic.name.clone() else { continue };
-            returned.insert(name.clone());
-            if !self.is_retained(&name, now_ms) {
+            names_in_response.insert(name.clone());
+            self.expire_if_idle(&name, now_ms);
+            if !self.is_wanted(&name) {
                 continue;
             }
+
             let error = ErrorCode(topic.error_code);
             if error.is_error() {
                 self.errors.insert(name.clone(), error);
@@ -429,7 +443,11 @@ impl Metadata {
         if update.partial {
             // A partial update keeps the topics that it does not mention.
             for (name, topic) in std::mem::take(&mut self.topics) {
-                if !returned.contains(&name) && self.is_retained(&name, now_ms) {
+                if names_in_response.contains(&name) {
+                    continue;
+                }
+                self.expire_if_idle(&name, now_ms);
+                if self.is_wanted(&name) {
                     topics.insert(name, topic);
                 }
             }
@@ -443,7 +461,7 @@ impl Metadata {
             .reported
             .topics
             .iter()
-            .filter(|topic| !returned.contains(&topic.name));
+            .filter(|topic| !names_in_response.contains(&topic.name));
         reported.topics.extend(omitted.cloned());
         reported.topics.retain(|topic| topics.contains_key(&topic.name));
         self.reported = Arc::new(reported);
@@ -452,20 +470,23 @@ impl Metadata {
         let topics_in_use = &self.topics_in_use;
         self.last_seen_leader_epochs
             .retain(|partition, _| self.all_topics || topics_in_use.contains_key(&partition.topic));
-        self.new_topics.retain(|topic| !returned.contains(topic));
+        self.new_topics.retain(|topic| !names_in_response.contains(topic));
     }
 
-    /// Whether the topic stays in the cache. Also removes a topic from `topics_in_use` if it has been idle too long.
-    fn is_retained(&mut self, topic: &str, now_ms: i64) -> bool {
-        match self.topics_in_use.get(topic) {
-            None => self.all_topics,
-            Some(_) if self.new_topics.contains(topic) => true,
-            Some(until) if *until <= now_ms => {
-                self.topics_in_use.remove(topic);
-                false
-            }
-            Some(_) => true,
+    /// Stops using a topic that has been idle for metadata.max.idle.ms. A new topic does not expire.
+    fn expire_if_idle(&mut self, topic: &str, now_ms: i64) {
+        let is_idle = self
+            .topics_in_use
+            .get(topic)
+            .is_some_and(|expiry_ms| *expiry_ms <= now_ms);
+        if is_idle && !self.new_topics.contains(topic) {
+            self.topics_in_use.remove(topic);
         }
+    }
+
+    /// Whether the topic belongs in the cache.
+    fn is_wanted(&self, topic: &str) -> bool {
+        self.all_topics || self.topics_in_use.contains_key(topic)
     }
 
     /// Builds a topic's cache entry from a response, and records the leader epochs of its partitions.
@@ -476,7 +497,7 @@ impl Metadata {
         broker_racks: &BTreeMap<i32, String>,
     ) -> TopicMetadata {
         let old = self.topics.get(name);
-        let is_new_topic = !topic.topic_id.is_zero() && old.is_none_or(|old| old.id != topic.topic_id);
+        let has_new_id = !topic.topic_id.is_zero() && old.is_none_or(|old| old.id != topic.topic_id);
         let mut partitions = BTreeMap::new();
         let mut racks: BTreeMap<i32, BTreeSet<String>> = BTreeMap::new();
 
@@ -494,35 +515,40 @@ impl Metadata {
             self.need_full |= ErrorCode(partition.error_code).invalidates_metadata();
 
             let key = TopicPartition { topic: name.to_owned(), partition: index };
-            let seen = self.last_seen_leader_epochs.get(&key).copied();
-
-            let kept = match (reported.leader_epoch, seen) {
-                (None, _) => {
-                    self.last_seen_leader_epochs.remove(&key);
-                    self.equivalent_responses = 0;
-                    reported
+            // A recreated topic has a new id and restarts its epochs, so a lower epoch is not stale for such a topic.
+            if !has_new_id && self.is_stale_epoch(&key, reported.leader_epoch) {
+                if let Some(cached) = self.partition(&key) {
+                    partitions.insert(index, cached);
                 }
-                // Ignore an older leader epoch from a broker with stale metadata. A new topic id is exempt, because a
-                // recreated topic restarts its epochs.
-                (Some(epoch), Some(seen)) if epoch < seen && !is_new_topic => {
-                    let Some(old) = self.topics.get(name).and_then(|topic| topic.partitions.get(&index)) else {
-                        continue;
-                    };
-                    *old
-                }
-                (Some(epoch), seen) => {
-                    if seen != Some(epoch) {
-                        self.equivalent_responses = 0;
-                    }
-                    self.last_seen_leader_epochs.insert(key, epoch);
-                    reported
-                }
-            };
-
-            partitions.insert(index, kept);
+            } else {
+                self.record_leader_epoch(key, reported.leader_epoch);
+                partitions.insert(index, reported);
+            }
         }
 
         TopicMetadata { id: topic.topic_id, partitions, is_internal: topic.is_internal, racks: Arc::new(racks) }
+    }
+
+    /// Whether a reported leader epoch is older than the last one seen, as from a broker whose metadata lags.
+    fn is_stale_epoch(&self, partition: &TopicPartition, reported_epoch: Option<i32>) -> bool {
+        let Some(epoch) = reported_epoch else { return false };
+        self.last_seen_leader_epochs
+            .get(partition)
+            .is_some_and(|seen| epoch < *seen)
+    }
+
+    /// Stores a reported leader epoch. The response is not equivalent if the epoch has changed or is absent.
+    fn record_leader_epoch(&mut self, partition: TopicPartition, reported_epoch: Option<i32>) {
+        let Some(epoch) = reported_epoch else {
+            self.last_seen_leader_epochs.remove(&partition);
+            self.equivalent_responses = 0;
+            return;
+        };
+
+        let previous_epoch = self.last_seen_leader_epochs.insert(partition, epoch);
+        if previous_epoch != Some(epoch) {
+            self.equivalent_responses = 0;
+        }
     }
 
     /// Applies the leaders reported in a Produce or Fetch response, if their epochs are newer (KIP-951).

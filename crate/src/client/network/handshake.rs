@@ -75,10 +75,9 @@ impl Network {
             .iter()
             .find(|feature| feature.name == "transaction.version");
         let level = feature.map_or(0, |feature| feature.max_version_level);
-        // Tuples compare by their first field, so the level with the newest features epoch is kept.
-        self.transaction_version = self
-            .transaction_version
-            .max((response.finalized_features_epoch, level));
+        // The report with the newest features epoch is kept.
+        let reported = super::TransactionVersion { features_epoch: response.finalized_features_epoch, level };
+        self.transaction_version = self.transaction_version.max(reported);
 
         connection.versions = response
             .api_keys

@@ -3,6 +3,14 @@
 //! Takes connection events and a client's [`Request`]s. Produces frames and one [`Completion`] per request, in the same
 //! order as Kafka. It owns the metadata because connection state determines when an update can be sent, and when to
 //! rebootstrap: once every known node is unreachable (KIP-899).
+//!
+//! A **node** is a broker, named by its id. A **conn** is the shell's id for an open connection, and a **token** is the
+//! id of a connection attempt. `done` is always the list to which completions are appended for the client.
+//!
+//! 1. The client calls `ready`, which connects if necessary, and then `send` or `submit`.
+//! 2. `handle` takes the shell's inputs. A response completes the oldest request in flight on its connection, and a
+//!    lost connection fails all of them.
+//! 3. `poll` does the work that depends on time, and `next_timeout_ms` says when that is next due.
 
 mod handshake;
 mod request;
@@ -67,6 +75,14 @@ impl Settings {
     }
 }
 
+/// The level of the feature transaction.version, as an ApiVersions response has reported it. The derived order compares
+/// `features_epoch` first, so the newer of two reports is the greater.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct TransactionVersion {
+    features_epoch: i64,
+    level: i16,
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Network {
     pub metadata: Metadata,
@@ -100,8 +116,8 @@ pub(super) struct Network {
     has_unreported_progress: bool,
     /// The earliest time at which the client has asked to be woken (see `wakeups`).
     wakeup_ms: Option<i64>,
-    /// The newest finalized-features epoch in an ApiVersions response, and the level of transaction.version in it.
-    transaction_version: (i64, i16),
+    /// The newest report from any node.
+    transaction_version: TransactionVersion,
     /// No thread polls the network, so inputs stay unread and timers do not fire.
     pub is_suspended: bool,
     /// The inputs that have arrived while the network is suspended.
@@ -135,7 +151,7 @@ impl Network {
             failed: Vec::new(),
             has_unreported_progress: false,
             wakeup_ms: None,
-            transaction_version: (-1, 0),
+            transaction_version: TransactionVersion { features_epoch: -1, level: 0 },
             is_suspended: false,
             unread: Vec::new(),
         }
@@ -177,8 +193,7 @@ impl Network {
     }
 
     pub fn has_transactions_v2(&self) -> bool {
-        let (_features_epoch, level) = self.transaction_version;
-        level >= 2
+        self.transaction_version.level >= 2
     }
 
     pub fn add_coordinator(&mut self, node: i32, address: Address) {
@@ -236,10 +251,10 @@ impl Network {
         let token = ConnectToken(self.next_token);
         self.next_token += 1;
         connection.connecting(token, now_ms);
-        let earlier = [connection.changed_by, self.metadata.changed_by, self.changed_by];
+        let causes = [connection.changed_by, self.metadata.changed_by, self.changed_by];
         connection.changed_by = outbox.event();
         self.by_token.insert(token, node);
-        outbox.emit(&earlier, EffectKind::Connect { token, address });
+        outbox.emit(&causes, EffectKind::Connect { token, address });
     }
 
     /// Sends a request to a node that is [`ready`](Self::ready). `build` makes the body for the negotiated version.
@@ -366,7 +381,7 @@ impl Network {
         }
     }
 
-    /// Handles the news that the send buffer has taken the first `up_to` bytes of a connection.
+    /// Records that the send buffer has taken the first `up_to` bytes of a connection.
     fn written(&mut self, conn: ConnId, up_to: u64, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         let Some((node, connection)) = Self::of_conn(&self.by_conn, &mut self.connections, conn) else { return };
         connection.last_used_ms = outbox.now_ms();
@@ -534,15 +549,7 @@ impl Network {
         let completed_before = done.len();
         done.append(&mut self.failed);
 
-        let max_idle_ms = self.settings.max_idle_ms;
-        let timed_out = self
-            .connections
-            .iter()
-            .filter(|(_, c)| c.next_timeout_ms(max_idle_ms).is_some_and(|t| t <= now_ms));
-        for node in timed_out.map(|(node, _)| *node).collect::<Vec<_>>() {
-            self.close_connection(node, Outcome::TimedOut, done, outbox);
-            made_progress = true;
-        }
+        made_progress |= self.close_timed_out_connections(done, outbox);
 
         if self.rebootstrap_at_ms().is_some_and(|at_ms| at_ms <= now_ms) {
             for node in self.metadata.nodes().keys().copied().collect::<Vec<_>>() {
@@ -553,6 +560,23 @@ impl Network {
         }
 
         made_progress || done.len() > completed_before
+    }
+
+    /// Closes the connections whose next timeout has passed. Returns true if there were any.
+    fn close_timed_out_connections(&mut self, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) -> bool {
+        let now_ms = outbox.now_ms();
+        let mut timed_out = Vec::new();
+        for (node, connection) in &self.connections {
+            let timeout_ms = connection.next_timeout_ms(self.settings.max_idle_ms);
+            if timeout_ms.is_some_and(|at_ms| at_ms <= now_ms) {
+                timed_out.push(*node);
+            }
+        }
+
+        for node in &timed_out {
+            self.close_connection(*node, Outcome::TimedOut, done, outbox);
+        }
+        !timed_out.is_empty()
     }
 
     /// Attempts a metadata update, unless it has to wait for the next input. Returns true if it made progress.

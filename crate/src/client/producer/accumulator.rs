@@ -1,14 +1,20 @@
 //! Buffers unsent records in one queue of batches per partition (Kafka's RecordAccumulator).
 //!
-//! The sender checks which nodes have batches ready, then drains them per node. The accumulator owns every batch until
-//! it is removed; queues and requests hold only batch ids.
+//! The accumulator owns every batch until it is removed; queues and requests hold only batch ids.
+//!
+//! 1. `append` adds a record to the last batch of its partition's queue, or to a new batch. A record without a
+//!    partition goes to the topic's **sticky** partition, which changes after about batch.size bytes.
+//! 2. `ready` finds the nodes that lead a partition whose first batch can be sent.
+//! 3. `drain` takes the first batches off the queues of one node, for one Produce request.
+//! 4. A rejected batch returns to its queue through `reenqueue`, or in smaller parts through `split`.
+//! 5. `remove` drops a finished batch, and releases its share of buffer.memory.
 
 use std::collections::VecDeque;
 
 use super::batch::{BatchId, ProducerBatch, Waiter, size_upper_bound};
 use super::buffer::BufferPool;
 use super::idempotence::Idempotence;
-use super::partitioner::StickyPartitioner;
+use super::partitioner::{QueueLength, StickyPartitioner};
 use super::state::BatchFill;
 use crate::client::backoff::ExponentialBackoff;
 use crate::client::config::{ConnectionConfig, ProducerConfig};
@@ -30,6 +36,13 @@ struct TopicQueues {
 struct NodeLatency {
     ready_ms: i64,
     drained_ms: i64,
+}
+
+impl NodeLatency {
+    /// Whether the node has taken no batch for longer than partitioner.availability.timeout.ms, which 0 disables.
+    fn exceeds(&self, availability_timeout_ms: i64) -> bool {
+        availability_timeout_ms > 0 && self.ready_ms - self.drained_ms > availability_timeout_ms
+    }
 }
 
 /// The producer configs that control batching.
@@ -135,63 +148,73 @@ impl Accumulator {
         topic.partitions.entry(partition.partition).or_default()
     }
 
-    /// Appends a record to the last batch of its partition, or to a new batch. If `partition` is `None`, the sticky
-    /// partitioner chooses one from `known`, the topic's metadata. `memory_granted` is the memory already allocated for
-    /// a blocked caller.
+    /// Appends a record to the last batch of its partition, or to a new batch. If `explicit_partition` is `None`, the
+    /// sticky partitioner chooses one. `memory_granted` is the memory already allocated for a blocked caller.
     pub fn append(
         &mut self,
         record: &ProducerRecord,
-        partition: Option<i32>,
-        known: &TopicMetadata,
+        explicit_partition: Option<i32>,
+        topic_metadata: &TopicMetadata,
         waiter: Waiter,
         memory_granted: Option<u64>,
         now_ms: i64,
     ) -> Appended {
-        let mut buffer = memory_granted;
+        let is_sticky = explicit_partition.is_none();
+        let mut allocated = memory_granted;
         // The loop starts over whenever the sticky partitioner switches to another partition.
         loop {
             let topic = self.topics.entry(record.topic.clone()).or_default();
-            let chosen = partition.unwrap_or_else(|| topic.sticky.peek(known, &mut self.rng));
-            let at = TopicPartition { topic: record.topic.clone(), partition: chosen };
-            if self.partition_changed(partition, &at, known) {
-                continue;
+            let index = explicit_partition.unwrap_or_else(|| topic.sticky.peek(topic_metadata, &mut self.rng));
+            let partition = TopicPartition { topic: record.topic.clone(), partition: index };
+            if is_sticky {
+                let has_switched = self.make_deferred_switch(&partition, topic_metadata);
+                if has_switched {
+                    continue;
+                }
             }
 
-            let last = self.queue(&at).back().copied();
+            let last = self.queue(&partition).back().copied();
             if let Some(batch) = last.and_then(|id| self.batches.get_mut(&id)) {
-                let before = batch.size_in_bytes();
+                let size_before = batch.size_in_bytes();
                 if batch.try_append(record, waiter, now_ms) {
                     let id = batch.id;
-                    let added = batch.size_in_bytes() - before;
+                    let added_bytes = batch.size_in_bytes() - size_before;
                     // No new batch is needed after all, so any memory that was allocated for one is released.
-                    self.memory.deallocate(buffer.unwrap_or(0));
-                    self.count_sticky_bytes(partition, &at, added, known);
-                    return Appended::In { batch: id, partition: at, is_new: false };
+                    self.memory.deallocate(allocated.unwrap_or(0));
+                    if is_sticky {
+                        self.count_sticky_bytes(&partition, added_bytes, topic_metadata);
+                    }
+                    return Appended::In { batch: id, partition, is_new: false };
                 }
             }
 
             let size = self.settings.batch_size.max(size_upper_bound(record));
-            if buffer.is_none() {
+            if allocated.is_none() {
                 if !self.memory.allocate(size) {
                     return Appended::NeedsMemory(size);
                 }
-                buffer = Some(size);
+                allocated = Some(size);
             }
-            // The failed append marked the last batch as full, which may trigger a deferred sticky partition switch.
-            if self.partition_changed(partition, &at, known) {
-                continue;
+            // The failed append has marked the last batch as full, so a deferred switch may now be possible.
+            if is_sticky {
+                let has_switched = self.make_deferred_switch(&partition, topic_metadata);
+                if has_switched {
+                    continue;
+                }
             }
 
-            let id = self.new_batch(at.clone(), size, now_ms, waiter.sent_by);
-            let mut added = 0;
+            let id = self.new_batch(partition.clone(), size, now_ms, waiter.sent_by);
+            let mut added_bytes = 0;
             if let Some(batch) = self.batches.get_mut(&id) {
-                batch.allocated = buffer.unwrap_or(0);
+                batch.allocated = allocated.unwrap_or(0);
                 batch.try_append(record, waiter, now_ms);
-                added = batch.size_in_bytes();
+                added_bytes = batch.size_in_bytes();
             }
-            self.queue(&at).push_back(id);
-            self.count_sticky_bytes(partition, &at, added, known);
-            return Appended::In { batch: id, partition: at, is_new: true };
+            self.queue(&partition).push_back(id);
+            if is_sticky {
+                self.count_sticky_bytes(&partition, added_bytes, topic_metadata);
+            }
+            return Appended::In { batch: id, partition, is_new: true };
         }
     }
 
@@ -211,35 +234,31 @@ impl Accumulator {
         id
     }
 
-    fn all_batches_full(&mut self, at: &TopicPartition) -> bool {
-        let last = self.queue(at).back().copied();
+    /// Whether the partition's last batch is full, or its queue is empty.
+    fn all_batches_full(&mut self, partition: &TopicPartition) -> bool {
+        let last = self.queue(partition).back().copied();
         last.and_then(|id| self.batches.get(&id))
             .is_none_or(ProducerBatch::is_full)
     }
 
     /// Lets the sticky partitioner make a switch that it has deferred until the last batch is full. Returns whether it
-    /// switched. A record with an explicit `partition` never causes a switch.
-    fn partition_changed(&mut self, partition: Option<i32>, at: &TopicPartition, known: &TopicMetadata) -> bool {
-        let added_bytes = 0;
-        let enable_switch = true;
-        partition.is_none() && self.all_batches_full(at) && self.produced(at, added_bytes, enable_switch, known)
-    }
-
-    /// Counts appended bytes towards the next switch, if the sticky partitioner chose the record's partition.
-    fn count_sticky_bytes(&mut self, partition: Option<i32>, at: &TopicPartition, bytes: u64, known: &TopicMetadata) {
-        if partition.is_none() {
-            let enable_switch = self.all_batches_full(at);
-            self.produced(at, bytes, enable_switch, known);
+    /// has switched.
+    fn make_deferred_switch(&mut self, partition: &TopicPartition, topic_metadata: &TopicMetadata) -> bool {
+        if !self.all_batches_full(partition) {
+            return false;
         }
+        let added_bytes = 0;
+        self.count_sticky_bytes(partition, added_bytes, topic_metadata)
     }
 
     /// Reports appended bytes to the topic's sticky partitioner. Returns whether it has switched partitions.
-    fn produced(&mut self, at: &TopicPartition, bytes: u64, enable_switch: bool, known: &TopicMetadata) -> bool {
+    fn count_sticky_bytes(&mut self, partition: &TopicPartition, bytes: u64, topic_metadata: &TopicMetadata) -> bool {
+        let enable_switch = self.all_batches_full(partition);
         let batch_size = self.settings.batch_size;
-        let topic = self.topics.entry(at.topic.clone()).or_default();
+        let topic = self.topics.entry(partition.topic.clone()).or_default();
         topic
             .sticky
-            .produced(bytes, batch_size, enable_switch, known, &mut self.rng)
+            .produced(bytes, batch_size, enable_switch, topic_metadata, &mut self.rng)
     }
 
     /// Finds the nodes that lead a partition with a sendable batch. `urgent` overrides linger.ms. Also gives each
@@ -251,21 +270,21 @@ impl Accumulator {
             let partition_count = metadata.topics().get(topic).map_or(0, |known| known.partitions.len());
             // Adaptive partitioning compares queue lengths, so it needs a queue for every partition.
             let is_adaptive = self.settings.adaptive && queues.partitions.len() >= partition_count;
-            let mut loads = is_adaptive.then(Vec::new);
+            let mut queue_lengths = is_adaptive.then(Vec::new);
 
             for (index, queue) in &queues.partitions {
                 let partition = TopicPartition { topic: topic.clone(), partition: *index };
                 let leader = metadata.leader(&partition);
                 let front = queue.front().and_then(|id| self.batches.get_mut(id));
-                if let (Some(loads), Some(leader)) = (&mut loads, leader) {
-                    // A partition is no candidate while its leader has taken no batch for longer than
-                    // partitioner.availability.timeout.ms.
-                    let latency = self.latencies.get(&leader);
-                    let stuck = self.settings.availability_timeout_ms > 0
-                        && front.is_some()
-                        && latency.is_some_and(|l| l.ready_ms - l.drained_ms > self.settings.availability_timeout_ms);
-                    if !stuck {
-                        loads.push((*index, queue.len() as u64));
+                if let (Some(queue_lengths), Some(leader)) = (&mut queue_lengths, leader) {
+                    // The partitioner must not choose a partition whose batches wait for an unavailable leader.
+                    let timeout_ms = self.settings.availability_timeout_ms;
+                    let is_unavailable = self
+                        .latencies
+                        .get(&leader)
+                        .is_some_and(|latency| latency.exceeds(timeout_ms));
+                    if front.is_none() || !is_unavailable {
+                        queue_lengths.push(QueueLength { partition: *index, batches: queue.len() as u64 });
                     }
                 }
 
@@ -290,7 +309,9 @@ impl Accumulator {
                     ready.next_check_ms = earliest(&[ready.next_check_ms, Some(due_ms)]);
                 }
             }
-            queues.sticky.update_load(loads.as_deref(), queues.partitions.len());
+            queues
+                .sticky
+                .update_load(queue_lengths.as_deref(), queues.partitions.len());
         }
         ready
     }
@@ -319,25 +340,18 @@ impl Accumulator {
         mut idempotence: Option<&mut Idempotence>,
         now_ms: i64,
     ) -> Vec<BatchId> {
-        let mut of_node = Vec::new();
-        for (topic, known) in metadata.topics() {
-            for (index, partition) in &known.partitions {
-                if partition.leader == Some(node) {
-                    of_node.push(TopicPartition { topic: topic.clone(), partition: *index });
-                }
-            }
-        }
+        let led_partitions = partitions_led_by(metadata, node);
 
         // Resume where the last drain stopped, so that a full request does not always leave out the same partitions.
         let last_index = self.drain_index.get(&node).copied().unwrap_or(0);
-        let start = last_index.checked_rem(of_node.len()).unwrap_or(0);
+        let start = last_index.checked_rem(led_partitions.len()).unwrap_or(0);
 
         let mut drained = Vec::new();
         let mut size = 0;
-        for step in 0..of_node.len() {
-            let at = (start + step) % of_node.len();
-            self.drain_index.insert(node, at);
-            let Some(partition) = of_node.get(at) else { break };
+        for step in 0..led_partitions.len() {
+            let index = (start + step) % led_partitions.len();
+            self.drain_index.insert(node, index);
+            let Some(partition) = led_partitions.get(index) else { break };
             if self.muted.contains(partition) {
                 continue;
             }
@@ -353,6 +367,7 @@ impl Accumulator {
             if batch.is_backing_off(now_ms) {
                 continue;
             }
+            // The first batch is drained even if it exceeds `max_size`, or it could never be sent.
             if size + batch.size_in_bytes() > max_size && !drained.is_empty() {
                 break;
             }
@@ -380,7 +395,7 @@ impl Accumulator {
         drained
     }
 
-    /// The oldest batch that has never been sent, or else the last one that was.
+    /// How full the oldest unsent batch is. If every batch has been sent, this describes the last one.
     pub fn batch_fill(&self, now_ms: i64) -> Option<BatchFill> {
         let unsent = self.batches.values().find(|batch| !batch.is_closed());
         unsent.map(|batch| BatchFill::of(batch, now_ms)).or(self.last_drained)
@@ -437,38 +452,8 @@ impl Accumulator {
             topic.estimated_ratio = ratio;
         }
 
-        // Decode the records again, and append each to the last part or to a new one.
-        let mut parts: Vec<BatchId> = Vec::new();
-        let batch = Batch::new(bytes);
-        let batch = batch.as_ref().ok();
-        let decompressed = batch.and_then(|batch| batch.decompressed_records(usize::MAX).ok());
-        let records = batch
-            .zip(decompressed.as_deref())
-            .map(|(batch, decompressed)| batch.records_in(decompressed));
-        for (record, waiter) in records.into_iter().flatten().zip(waiters) {
-            // Unreachable: this producer encoded the batch.
-            let Ok(record) = record else { break };
-            let record = ProducerRecord {
-                topic: partition.topic.clone(),
-                partition: Some(partition.partition),
-                timestamp: Some(record.timestamp),
-                key: record.key.map(bytes::Bytes::copy_from_slice),
-                value: record.value.map(bytes::Bytes::copy_from_slice),
-                headers: super::owned_headers(&record),
-            };
-            let last = parts.last().and_then(|id| self.batches.get_mut(id));
-            if last.is_some_and(|last| last.try_append(&record, waiter, created_ms)) {
-                continue;
-            }
-
-            let part = self.new_batch(partition.clone(), target.max(size_upper_bound(&record)), created_ms, event);
-            if let Some(batch) = self.batches.get_mut(&part) {
-                batch.is_split = true;
-                batch.try_append(&record, waiter, created_ms);
-            }
-            parts.push(part);
-        }
-
+        let parts =
+            self.divide_records(Batch::new(bytes).ok().as_ref(), waiters, &partition, target, created_ms, event);
         self.close_parts(&parts, producer);
 
         // Each part goes to the front of the queue, so the last part is inserted first.
@@ -477,6 +462,50 @@ impl Accumulator {
                 idempotence.add_in_flight(batch);
             }
             self.insert(*part, &partition, idempotence.is_some());
+        }
+        parts
+    }
+
+    /// Decodes the records of `encoded`, and appends them to new batches of about `target_size` bytes. `waiters` has
+    /// one entry for each record. Returns the new batches in order, which are not queued yet.
+    fn divide_records(
+        &mut self,
+        encoded: Option<&Batch<bytes::Bytes>>,
+        waiters: Vec<Waiter>,
+        partition: &TopicPartition,
+        target_size: u64,
+        created_ms: i64,
+        event: EventId,
+    ) -> Vec<BatchId> {
+        // Decoding cannot fail, because this producer has encoded the batch.
+        let mut parts: Vec<BatchId> = Vec::new();
+        let Some(encoded) = encoded else { return parts };
+        let Ok(decompressed) = encoded.decompressed_records(usize::MAX) else { return parts };
+
+        for (decoded, waiter) in encoded.records_in(&decompressed).zip(waiters) {
+            let Ok(decoded) = decoded else { break };
+            let record = ProducerRecord {
+                topic: partition.topic.clone(),
+                partition: Some(partition.partition),
+                timestamp: Some(decoded.timestamp),
+                key: decoded.key.map(bytes::Bytes::copy_from_slice),
+                value: decoded.value.map(bytes::Bytes::copy_from_slice),
+                headers: super::owned_headers(&decoded),
+            };
+            if let Some(last_part) = parts.last().and_then(|id| self.batches.get_mut(id)) {
+                let has_fitted = last_part.try_append(&record, waiter, created_ms);
+                if has_fitted {
+                    continue;
+                }
+            }
+
+            let size = target_size.max(size_upper_bound(&record));
+            let part = self.new_batch(partition.clone(), size, created_ms, event);
+            if let Some(batch) = self.batches.get_mut(&part) {
+                batch.is_split = true;
+                batch.try_append(&record, waiter, created_ms);
+            }
+            parts.push(part);
         }
         parts
     }
@@ -560,4 +589,16 @@ impl Accumulator {
     pub fn unmute(&mut self, partition: &TopicPartition) {
         self.muted.remove(partition);
     }
+}
+
+fn partitions_led_by(metadata: &Metadata, node: i32) -> Vec<TopicPartition> {
+    let mut led_partitions = Vec::new();
+    for (topic, topic_metadata) in metadata.topics() {
+        for (index, partition) in &topic_metadata.partitions {
+            if partition.leader == Some(node) {
+                led_partitions.push(TopicPartition { topic: topic.clone(), partition: *index });
+            }
+        }
+    }
+    led_partitions
 }

@@ -1,5 +1,11 @@
 //! Handles Produce and InitProducerId responses: completes, retries, splits or fails batches and fires their callbacks
 //! (Sender.completeBatch and Sender.failBatch).
+//!
+//! `completed` receives every finished request. For Produce, it derives one [`PartitionResponse`] for each batch, also
+//! if the connection was lost. `complete_batch` then decides what happens to that batch.
+//!
+//! A batch's **waiters** are the `send` calls of its records, in order. A batch is **done** once they have their
+//! replies. A batch that expires or is aborted in flight is done, but keeps its memory until its request completes.
 
 use super::batch::BatchId;
 use super::idempotence::{ProducerIdAndEpoch, State};
@@ -15,6 +21,16 @@ use crate::wire;
 use crate::wire::ErrorCode;
 use crate::wire::messages::init_producer_id::InitProducerIdResponse;
 use crate::wire::messages::produce::{PartitionProduceResponse, ProduceResponse};
+
+/// The offset or timestamp that stands for "not known".
+const UNKNOWN: i64 = -1;
+
+/// How a rejected batch is sent again.
+#[derive(Clone, Copy)]
+enum Retry {
+    Whole,
+    Split,
+}
 
 /// The result of one attempt to send a batch (Kafka's ProduceResponse.PartitionResponse).
 pub(super) struct PartitionResponse {
@@ -32,9 +48,9 @@ impl PartitionResponse {
         PartitionResponse {
             error,
             message,
-            base_offset: -1,
-            log_append_time_ms: -1,
-            log_start_offset: -1,
+            base_offset: UNKNOWN,
+            log_append_time_ms: UNKNOWN,
+            log_start_offset: UNKNOWN,
             record_errors: BTreeMap::new(),
         }
     }
@@ -207,7 +223,6 @@ impl Producer {
         sent_by: EventId,
         outbox: &mut Outbox<'_>,
     ) {
-        let now_ms = outbox.now_ms();
         let Some(batch) = self.accumulator.batch_mut(id) else { return };
         batch.in_flight = false;
         let error = result.error;
@@ -217,24 +232,12 @@ impl Producer {
             // The batch expired or was aborted while in flight. Only its memory remains to be released.
             self.accumulator.remove(id);
         } else if error == ErrorCode::MESSAGE_TOO_LARGE && batch.waiters.len() > 1 {
-            self.log_retry(id, ("in", "splitting and retrying"), &result, outbox);
+            self.log_retry(id, Retry::Split, &result, outbox);
             self.split(id, outbox);
-        } else if !error.is_error()
-            || (error == ErrorCode::DUPLICATE_SEQUENCE_NUMBER && !self.can_retry(id, &result, now_ms))
-        {
-            // DUPLICATE_SEQUENCE_NUMBER means that an earlier attempt was written, so it counts as success.
+        } else if !error.is_error() {
             self.succeed(id, &result, sent_by, outbox);
-        } else if self.can_retry(id, &result, now_ms) {
-            let in_sequence = self.idempotence.is_some();
-            self.accumulator.reenqueue(id, in_sequence, now_ms, outbox.event());
-            self.log_retry(id, ("with", "retrying"), &result, outbox);
-            self.remove_in_flight(id, &partition);
-            if let Some(batch) = self.accumulator.batch(id) {
-                let note = Note::BatchRetried { batch: id, attempt: batch.attempts, error_code: error.0 };
-                outbox.note(&[sent_by, batch.created_by], note);
-            }
         } else {
-            self.fail_with_error(id, &result, outbox);
+            self.on_batch_rejected(id, &partition, &result, sent_by, outbox);
         }
 
         if error.invalidates_metadata() {
@@ -245,15 +248,41 @@ impl Producer {
         }
     }
 
-    /// Logs a retry or a split. Kafka's two log lines differ only in the words `(preposition, action)`.
-    fn log_retry(
-        &self,
+    /// Retries a batch that has an error, or else ends it.
+    fn on_batch_rejected(
+        &mut self,
         id: BatchId,
-        (preposition, action): (&str, &str),
+        partition: &TopicPartition,
         result: &PartitionResponse,
+        sent_by: EventId,
         outbox: &mut Outbox<'_>,
     ) {
+        let now_ms = outbox.now_ms();
+        let should_retry = self.decide_retry(id, result, now_ms);
+        if should_retry {
+            let in_sequence = self.idempotence.is_some();
+            self.accumulator.reenqueue(id, in_sequence, now_ms, outbox.event());
+            self.log_retry(id, Retry::Whole, result, outbox);
+            self.remove_in_flight(id, partition);
+            if let Some(batch) = self.accumulator.batch(id) {
+                let note = Note::BatchRetried { batch: id, attempt: batch.attempts, error_code: result.error.0 };
+                outbox.note(&[sent_by, batch.created_by], note);
+            }
+        } else if result.error == ErrorCode::DUPLICATE_SEQUENCE_NUMBER {
+            // An earlier attempt was written, so the batch has succeeded.
+            self.succeed(id, result, sent_by, outbox);
+        } else {
+            self.fail_with_error(id, result, outbox);
+        }
+    }
+
+    /// Logs a retry or a split, in Kafka's words.
+    fn log_retry(&self, id: BatchId, retry: Retry, result: &PartitionResponse, outbox: &mut Outbox<'_>) {
         let Some(batch) = self.accumulator.batch(id) else { return };
+        let (preposition, action) = match retry {
+            Retry::Whole => ("with", "retrying"),
+            Retry::Split => ("in", "splitting and retrying"),
+        };
         let message = result.message.as_deref().unwrap_or_default();
         Logger::SENDER.warn(outbox, format_args!(
             "Got error produce response {preposition} correlation id {} on topic-partition {}, {action} ({} attempts \
@@ -266,7 +295,8 @@ impl Producer {
         ));
     }
 
-    fn can_retry(&mut self, id: BatchId, result: &PartitionResponse, now_ms: i64) -> bool {
+    /// Decides whether a rejected batch is retried. After a sequence error, this may also request an epoch bump.
+    fn decide_retry(&mut self, id: BatchId, result: &PartitionResponse, now_ms: i64) -> bool {
         let Some(batch) = self.accumulator.batch(id) else { return false };
         let retries = u32::try_from(self.config.retries).unwrap_or(0);
         let is_expired = batch.has_reached_delivery_timeout(self.config.delivery_timeout_ms, now_ms);
@@ -292,6 +322,7 @@ impl Producer {
         }
     }
 
+    /// Replaces a batch that is too large with smaller ones. A `flush()` that waited for it now waits for its parts.
     fn split(&mut self, id: BatchId, outbox: &mut Outbox<'_>) {
         let Some(batch) = self.accumulator.batch(id) else { return };
         let partition = batch.partition.clone();
@@ -328,14 +359,14 @@ impl Producer {
         let note = Note::BatchCompleted { batch: id, base_offset: result.base_offset };
         outbox.note(&[sent_by, batch.created_by], note);
 
-        // With acks=0 there is no base offset (−1). The log append time is −1 unless the topic uses LogAppendTime.
+        // With acks=0 the base offset is unknown. So is the log append time, unless the topic uses LogAppendTime.
         let last_call = batch.waiters.last().map(|waiter| waiter.call);
         for (index, waiter) in (0..).zip(&batch.waiters) {
             let metadata = RecordMetadata {
                 partition: partition.clone(),
-                offset: if result.base_offset < 0 { -1 } else { result.base_offset.saturating_add(index) },
+                offset: if result.base_offset < 0 { UNKNOWN } else { result.base_offset.saturating_add(index) },
                 timestamp: match result.log_append_time_ms {
-                    -1 => waiter.timestamp,
+                    UNKNOWN => waiter.timestamp,
                     time => time,
                 },
             };
@@ -382,8 +413,8 @@ impl Producer {
     }
 
     /// Fires each record's callback with the exception that `of_record` gives for its index. `failure` is that of the
-    /// whole batch. For `adjust_sequences`, see `Idempotence::failed`. The batch keeps its memory until
-    /// `Accumulator::remove`.
+    /// whole batch. With `adjust_sequences`, the batch's sequences count as a gap, so an idempotent producer bumps its
+    /// epoch. The batch keeps its memory until `Accumulator::remove`.
     pub(super) fn fail_batch(
         &mut self,
         id: BatchId,
@@ -451,7 +482,7 @@ impl Producer {
 
 /// The metadata that interceptors receive for a failed record.
 pub(super) fn without_offset(partition: &TopicPartition) -> RecordMetadata {
-    RecordMetadata { partition: partition.clone(), offset: -1, timestamp: -1 }
+    RecordMetadata { partition: partition.clone(), offset: UNKNOWN, timestamp: UNKNOWN }
 }
 
 fn partition_response(partition: PartitionProduceResponse) -> PartitionResponse {

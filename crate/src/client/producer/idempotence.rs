@@ -2,14 +2,18 @@
 //! TransactionManager, KIP-98 and KIP-360).
 //!
 //! A batch gets its sequence when it is first drained and keeps it across retries, unless an epoch bump resets the
-//! A sequence is "unresolved" if its batch expired without a response, so that the broker may or may not have it.
 //! partition's sequences. After a failure, the in-flight batch with the lowest sequence must be retried first.
+//!
+//! - A batch is **in flight** here from its first drain until it succeeds or fails, even while it waits for a retry.
+//! - A **gap** is a range of sequences that the broker has not written. The broker rejects the batches after a gap.
+//! - An **epoch bump** removes a gap: the producer increments its epoch, and the partition's sequences restart at 0.
+//! - A sequence is **unresolved** if its batch expired without a response, so the broker may or may not have it.
 
 use super::accumulator::Accumulator;
 use super::batch::{BatchId, ProducerBatch};
 use crate::node::{Exception, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID, ProducerIdentity, add_to_sequence};
+use crate::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID, NO_SEQUENCE, ProducerIdentity, add_to_sequence};
 use crate::wire::ErrorCode;
 
 /// Identifies a producer session.
@@ -40,7 +44,7 @@ pub(super) enum State {
 struct PartitionEntry {
     id: ProducerIdAndEpoch,
     next_sequence: i32,
-    /// The last sequence that was acknowledged, or −1 until there is one.
+    /// The last sequence that was acknowledged, or `NO_SEQUENCE` until there is one.
     last_acked_sequence: i32,
     last_acked_offset: i64,
     /// The unfinished batches, keyed by producer id, epoch and base sequence. Some may be queued for a retry.
@@ -52,7 +56,7 @@ impl Default for PartitionEntry {
         PartitionEntry {
             id: ProducerIdAndEpoch::NONE,
             next_sequence: 0,
-            last_acked_sequence: -1,
+            last_acked_sequence: NO_SEQUENCE,
             last_acked_offset: -1,
             in_flight: BTreeMap::new(),
         }
@@ -71,6 +75,7 @@ pub(super) struct Idempotence {
     bump_required: bool,
 }
 
+/// The key of a batch in `PartitionEntry::in_flight`.
 fn key(batch: &ProducerBatch) -> (ProducerIdAndEpoch, i32) {
     let id = ProducerIdAndEpoch { producer_id: batch.producer.producer_id, epoch: batch.producer.producer_epoch };
     (id, batch.producer.base_sequence)
@@ -155,7 +160,7 @@ impl Idempotence {
             let entry = self.entry(&batch.partition);
             entry.id = id;
             entry.next_sequence = 0;
-            entry.last_acked_sequence = -1;
+            entry.last_acked_sequence = NO_SEQUENCE;
         }
 
         let count = i32::try_from(batch.waiters.len()).unwrap_or(i32::MAX);
@@ -274,7 +279,7 @@ impl Idempotence {
 
             entry.id = id;
             entry.next_sequence = sequence;
-            entry.last_acked_sequence = -1;
+            entry.last_acked_sequence = NO_SEQUENCE;
             entry.in_flight = rewritten;
             self.unresolved.remove(&partition);
         }
@@ -293,14 +298,14 @@ impl Idempotence {
                 true
             }
             ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER => {
-                let unresolved = self.unresolved.get(partition).copied();
-                let is_next = self.is_next_sequence(partition, batch.producer.base_sequence);
-                if unresolved.is_none() && (batch.sequence_was_reset || !is_next) {
-                    // An earlier batch is unacknowledged or the sequence was already reset, so a retry can succeed.
-                    return true;
-                }
-                // Behind an unresolved sequence, only the batch that directly follows it proves that there is a gap.
-                if unresolved.is_none_or(|next| next == batch.producer.base_sequence) {
+                let sequence = batch.producer.base_sequence;
+                let proves_gap = match self.unresolved.get(partition) {
+                    // Only the batch that directly follows the unresolved sequence proves that there is a gap.
+                    Some(after_unresolved) => sequence == *after_unresolved,
+                    // A plain retry can succeed if the sequence was reset, or an earlier batch is unacknowledged.
+                    None => !batch.sequence_was_reset && self.is_next_sequence(partition, sequence),
+                };
+                if proves_gap {
                     self.request_bump(partition);
                 }
                 true
@@ -324,7 +329,7 @@ impl Idempotence {
         let last = self
             .partitions
             .get(partition)
-            .map_or(-1, |entry| entry.last_acked_sequence);
+            .map_or(NO_SEQUENCE, |entry| entry.last_acked_sequence);
         sequence.wrapping_sub(last) == 1
     }
 }

@@ -42,13 +42,26 @@ pub fn murmur2(data: &[u8]) -> i32 {
     h as i32
 }
 
+/// The number of batches that are queued for a partition.
+pub(super) struct QueueLength {
+    pub partition: i32,
+    pub batches: u64,
+}
+
+/// A partition, and the sum of its weight and the weights of the partitions before it.
+#[derive(Debug, Clone, PartialEq)]
+struct CumulativeWeight {
+    partition: i32,
+    sum: u64,
+}
+
 /// Partitions one topic's keyless records. Switches partition after about batch.size bytes.
 #[derive(Debug, Clone, Default)]
 pub(super) struct StickyPartitioner {
     current: Option<i32>,
     produced_bytes: u64,
     /// The cumulative weight of each partition. `None` if the choice is uniform.
-    load: Option<Vec<(u64, i32)>>,
+    load: Option<Vec<CumulativeWeight>>,
 }
 
 impl StickyPartitioner {
@@ -76,11 +89,11 @@ impl StickyPartitioner {
     /// If none has a leader, all partitions are candidates.
     fn next(&self, topic: &TopicMetadata, rng: &mut Rng) -> i32 {
         if let Some(load) = &self.load {
-            let random = rng.below(load.last().map_or(0, |(sum, _)| *sum));
+            let random = rng.below(load.last().map_or(0, |weight| weight.sum));
             return load
                 .iter()
-                .find(|(sum, _)| random < *sum)
-                .map_or(0, |(_, partition)| *partition);
+                .find(|weight| random < weight.sum)
+                .map_or(0, |weight| weight.partition);
         }
 
         let available: Vec<i32> = topic
@@ -118,25 +131,25 @@ impl StickyPartitioner {
 
     /// Updates the weights from the queue length of each partition with a leader: shorter queues are chosen more often.
     /// The choice is uniform if `queues` is `None` or all `partition_count` queues are equally long.
-    pub fn update_load(&mut self, queues: Option<&[(i32, u64)]>, partition_count: usize) {
+    pub fn update_load(&mut self, queues: Option<&[QueueLength]>, partition_count: usize) {
         self.load = queues.and_then(|queues| cumulative_weights(queues, partition_count));
     }
 }
 
 /// The running sum of the weights, each with its partition, or `None` if the choice is uniform. The longest queue has
 /// the weight 1, and a queue that is n batches shorter has n + 1.
-fn cumulative_weights(queues: &[(i32, u64)], partition_count: usize) -> Option<Vec<(u64, i32)>> {
-    let longest = queues.iter().map(|(_, length)| *length).max()?;
-    let is_even = queues.len() == partition_count && queues.iter().all(|(_, length)| *length == longest);
+fn cumulative_weights(queues: &[QueueLength], partition_count: usize) -> Option<Vec<CumulativeWeight>> {
+    let longest = queues.iter().map(|queue| queue.batches).max()?;
+    let is_even = queues.len() == partition_count && queues.iter().all(|queue| queue.batches == longest);
     if partition_count < 2 || is_even {
         return None;
     }
 
     let mut sum = 0;
     let mut weights = Vec::with_capacity(queues.len());
-    for (partition, length) in queues {
-        sum += longest + 1 - length;
-        weights.push((sum, *partition));
+    for queue in queues {
+        sum += longest + 1 - queue.batches;
+        weights.push(CumulativeWeight { partition: queue.partition, sum });
     }
     Some(weights)
 }
@@ -174,7 +187,8 @@ mod tests {
     fn a_longer_queue_is_chosen_less_often() {
         let topic = topic(&[Some(1), Some(2)]);
         let mut sticky = StickyPartitioner::default();
-        sticky.update_load(Some(&[(0, 3), (1, 0)]), 2);
+        let uneven = [QueueLength { partition: 0, batches: 3 }, QueueLength { partition: 1, batches: 0 }];
+        sticky.update_load(Some(&uneven), topic.partitions.len());
         let mut rng = Rng::new(5);
         let mut chosen = [0, 0];
         for _ in 0..500 {
@@ -183,7 +197,9 @@ mod tests {
         }
         // Weights 1 and 4.
         assert!((60..140).contains(&chosen[0]), "{chosen:?}");
-        sticky.update_load(Some(&[(0, 2), (1, 2)]), 2);
+
+        let even = [QueueLength { partition: 0, batches: 2 }, QueueLength { partition: 1, batches: 2 }];
+        sticky.update_load(Some(&even), topic.partitions.len());
         assert_eq!(sticky.load, None);
     }
 }
