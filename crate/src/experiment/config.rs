@@ -1,11 +1,11 @@
 //! Builds the Kafka configuration of each node and client of an experiment, and defines the errors of invalid ones.
 //!
-//! In this file, `Client` is the state machine of a running client, and `super::Client` is a client as the experiment
-//! file declares it.
+//! A [`DeclaredClient`] is a client as the experiment file describes it. [`ClientConfig::read`] parses its settings,
+//! and [`ClientConfig::make`] creates a [`Client`] from them, which is the state machine that runs.
 
 use std::fmt;
 
-use super::{ClientKind, Experiment, Role, ServerNode};
+use super::{Client as DeclaredClient, ClientKind, Experiment, Role, ServerNode};
 use crate::broker::{Server, ServerConfig};
 use crate::client::config::KnownKey;
 use crate::client::{
@@ -27,8 +27,8 @@ pub(crate) const INITIAL_REBALANCE_DELAY_KEY: &str = "group.initial.rebalance.de
 /// Kafka's default for [`INITIAL_REBALANCE_DELAY_KEY`]. An experiment uses a delay of 0, unless its file sets the key.
 pub(crate) const KAFKA_INITIAL_REBALANCE_DELAY: Duration = Duration::from_ms(3000);
 
-/// The settings of internal topics. In an experiment, each defaults to the number of brokers, up to the limit that is
-/// listed with its key.
+/// The settings of internal topics, each with its upper limit. In an experiment, such a setting defaults to the number
+/// of brokers, up to that limit.
 pub(crate) const INTERNAL_TOPIC_KEYS: [(&str, usize); 5] = [
     ("offsets.topic.replication.factor", 3),
     ("transaction.state.log.replication.factor", 3),
@@ -91,7 +91,7 @@ impl InvalidConfig {
         InvalidConfig { of: message!("file-node", id = node.id), why }
     }
 
-    pub(super) fn of_client(client: &super::Client, error: &ConfigError) -> InvalidConfig {
+    pub(super) fn of_client(client: &DeclaredClient, error: &ConfigError) -> InvalidConfig {
         let why = match misplaced_group_key(client) {
             Some((_, advice)) => advice,
             None => error.to_message(),
@@ -156,7 +156,7 @@ impl ServerNode {
             ("process.roles", roles.join(",")),
             ("listeners", listeners.join(",")),
             ("controller.quorum.voters", voters.join(",")),
-            // The settings with which experiments are recorded on Apache Kafka.
+            // Experiments are recorded on Apache Kafka with this setting too.
             (INITIAL_REBALANCE_DELAY_KEY, "0".to_string()),
         ] {
             properties.insert(key.to_string(), value);
@@ -196,7 +196,7 @@ impl Experiment {
     }
 
     /// The clients as they are configured before the run starts.
-    pub(crate) fn initial_clients(&self) -> impl Iterator<Item = super::Client> {
+    pub(crate) fn initial_clients(&self) -> impl Iterator<Item = DeclaredClient> {
         self.clients
             .iter()
             .map(|client| client.before_run(self.is_created_by_program(&client.name)))
@@ -233,7 +233,7 @@ impl Experiment {
         Ok(Server::new(config, MemoryDisk::new(), 0))
     }
 
-    pub(crate) fn simulated_client_config(&self, client: &super::Client) -> Result<ClientConfig, InvalidConfig> {
+    pub(crate) fn simulated_client_config(&self, client: &DeclaredClient) -> Result<ClientConfig, InvalidConfig> {
         ClientConfig::read(self, client, &self.simulated_bootstrap())
             .map_err(|error| InvalidConfig::of_client(client, &error))
     }
@@ -259,14 +259,14 @@ impl ClientKind {
     }
 }
 
-impl super::Client {
+impl DeclaredClient {
     /// The client as it is configured before the run starts.
     ///
     /// A Java program creates its clients later, with its own settings. Such a client is a raw client without settings
     /// until then.
-    pub(crate) fn before_run(&self, is_created_by_program: bool) -> super::Client {
+    pub(crate) fn before_run(&self, is_created_by_program: bool) -> DeclaredClient {
         if is_created_by_program {
-            super::Client { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() }
+            DeclaredClient { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() }
         } else {
             self.clone()
         }
@@ -275,7 +275,7 @@ impl super::Client {
 
 /// Finds a key in a share consumer's `config` that belongs to its group, such as `auto.offset.reset`. Returns the key,
 /// and a message with the statement that sets it on the group.
-pub(super) fn misplaced_group_key(client: &super::Client) -> Option<(&str, Message)> {
+pub(super) fn misplaced_group_key(client: &DeclaredClient) -> Option<(&str, Message)> {
     if client.kind != ClientKind::ShareConsumer {
         return None;
     }
@@ -294,7 +294,11 @@ impl ClientConfig {
     ///
     /// A producer or a consumer is first parsed into the basic config type. If that type cannot hold the settings, they
     /// are parsed again into the extended type. Only an error of that second parse is reported.
-    pub fn read(experiment: &Experiment, client: &super::Client, bootstrap: &str) -> Result<ClientConfig, ConfigError> {
+    pub fn read(
+        experiment: &Experiment,
+        client: &DeclaredClient,
+        bootstrap: &str,
+    ) -> Result<ClientConfig, ConfigError> {
         let mut given = client.config.clone();
         given.insert("bootstrap.servers".to_string(), bootstrap.to_string());
         let program = experiment.program_of(&client.name);

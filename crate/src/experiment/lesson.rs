@@ -1,6 +1,12 @@
 //! A lesson: an experiment with knobs, which are choices that the reader can change. It is compiled into one variant
 //! for each combination of knob values, and each variant says how the page presents it.
 //!
+//! A [`Lesson`] has its [`Knob`]s and [`Variant`]s. A variant has an [`Experiment`], which is what runs, and a
+//! [`Presentation`], which is what the page shows. Most types in this file are parts of a presentation.
+//!
+//! The *lab* is the part of the page that shows a run. A *step* is one caption of the narration, with the event that it
+//! describes. A *fact* is a claim about a run, with an expected value.
+//!
 //! `docs/reference/lessons.md` describes the file. The page fetches [`Lesson::to_bytes`].
 
 use std::fmt;
@@ -80,20 +86,17 @@ pub(crate) struct Details(pub Vec<Detail>);
 
 impl Default for Details {
     fn default() -> Details {
-        use Detail::{
-            CommittedOffsets, Controls, Epochs, HighWatermarks, Isr, Keys, PartitionNumbers, Positions, Program,
-        };
         Details(vec![
             Detail::Elr,
-            Positions,
-            CommittedOffsets,
-            HighWatermarks,
-            Isr,
-            Epochs,
-            Program,
-            Controls,
-            Keys,
-            PartitionNumbers,
+            Detail::Positions,
+            Detail::CommittedOffsets,
+            Detail::HighWatermarks,
+            Detail::Isr,
+            Detail::Epochs,
+            Detail::Program,
+            Detail::Controls,
+            Detail::Keys,
+            Detail::PartitionNumbers,
         ])
     }
 }
@@ -466,17 +469,17 @@ impl Presentation {
 }
 
 /// Whether the client only takes measurements, and so is not drawn by default. That is an admin client, or a consumer
-/// that reads only with `drain`.
+/// that reads only with the script statement `drain`.
 fn only_measures(experiment: &Experiment, client: &Client) -> bool {
-    let steps = experiment
+    let statements = experiment
         .program_of(&client.name)
         .map_or(&[][..], |program| &program.steps);
-    let drains = steps
+    let drains = statements
         .iter()
-        .any(|step| matches!(step.what, StatementKind::Drain { .. }));
-    let polls = steps
-        .iter()
-        .any(|step| matches!(step.what, StatementKind::Poll(_) | StatementKind::Consumer(ConsumerCall::PollUntil(_))));
+        .any(|statement| matches!(statement.what, StatementKind::Drain { .. }));
+    let polls = statements.iter().any(|statement| {
+        matches!(statement.what, StatementKind::Poll(_) | StatementKind::Consumer(ConsumerCall::PollUntil(_)))
+    });
     client.kind == ClientKind::Admin || (drains && !polls)
 }
 

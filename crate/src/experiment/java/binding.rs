@@ -1,4 +1,10 @@
-//! Makes listings from outside an experiment's file the programs of its clients.
+//! Binds Java listings from outside an experiment's file to its clients: each listing becomes its client's program.
+//!
+//! A client's declared settings reach a program in two ways. They are in the `props` that are *supplied* to a listing
+//! which uses that name without declaring it. And those that are *fixed* apply even to a program with its own `props`.
+//!
+//! A listing may also call the supplied `handle(record)`. That adds the record to the program's named *results*, which
+//! the experiment's facts can check.
 
 use serde::{Deserialize, Serialize};
 
@@ -39,13 +45,13 @@ impl Lesson {
             for listing in listings {
                 // A file that has a `main` may still be given only because another listing uses its classes.
                 // It then needs no client of its own.
-                let names_no_client = variant.experiment.client(&listing.client).is_none();
-                if names_no_client && listing.is_used_by_any(listings) {
+                let has_client = variant.experiment.client(&listing.client).is_some();
+                if !has_client && listing.is_used_by_any(listings) {
                     continue;
                 }
 
-                let named = |why| Message::verbatim(&listing.client).with_detail(&why);
-                variant.experiment.bind(listing).map_err(named)?;
+                let with_client_name = |why| Message::verbatim(&listing.client).with_detail(&why);
+                variant.experiment.bind(listing).map_err(with_client_name)?;
             }
         }
         Ok(self)
@@ -61,6 +67,7 @@ impl Experiment {
             return Err(message!("listing-unknown-client", names));
         };
 
+        // If the client already has a Java program, the listing keeps that program's options, such as its start time.
         let mut java = self
             .java_program(name)
             .cloned()
@@ -74,7 +81,9 @@ impl Experiment {
             new.arguments.clone_from(&old.arguments);
         }
 
-        let compiled = executable(&files, &config, &config)
+        // `executable` refuses a setting that the program would ignore. Passing all as fixed turns that check off.
+        let fixed = &config;
+        let compiled = executable(&files, &config, fixed)
             .map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n"))?;
         if !can_be_drawn_as(compiled.kind, client.kind) {
             return Err(message!("file-java-kind", kind = client.kind.name(), found = compiled.kind.name()));

@@ -1,6 +1,13 @@
-//! Compiles listings with the class library and a Kafka application's customary names.
+//! Compiles Java listings with the class library, and describes what the program does with Kafka.
 //!
-//! Results are cached, because a replay executes the control that started a program again.
+//! A *listing* is one piece of Java source, which need not be a whole file. It may use the *customary* names, such as
+//! `props`, `producer` and `handle`, without declaring them. Their declarations are then *supplied*: [`Analysis`]
+//! type-checks the listings, and generates that code as [`Customs`].
+//!
+//! The check also gives a [`Reference`] for each use of a variable or a method, from which a [`Compilation`] derives
+//! its description. `reference.calls("a b")` is true for a call of the method `a` or `b`.
+//!
+//! Results are cached, because each replay of a run starts its programs again.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -24,7 +31,7 @@ use crate::ordered::BTreeSet;
 /// The most compilations in the cache. It is more than a chapter has listings.
 const CACHED_MAX: usize = 48;
 
-/// A program with several clients is drawn as the first of these kinds that it creates.
+/// The views draw a program as one client. If it creates several, the first of these kinds is chosen.
 const KINDS: [ClientKind; 3] = [ClientKind::Consumer, ClientKind::ShareConsumer, ClientKind::Producer];
 
 type Compiled = Result<Arc<Compilation>, Vec<CompileError>>;
@@ -71,10 +78,13 @@ pub(crate) struct Compilation {
     pub(super) code: OnceLock<Result<Arc<Bytecode>, Vec<CompileError>>>,
 }
 
+/// All that a compilation depends on.
 #[derive(Debug)]
 struct Input {
     files: Vec<Source>,
+    /// The settings in the supplied `props`.
     config: Config,
+    /// The topics to which a supplied consumer subscribes.
     topics: ReadableTopics,
 }
 
@@ -92,6 +102,7 @@ impl Compilation {
 
         let usage = &analysis.usage;
         let mut customs = analysis.customs(&listings, &input.config, &input.topics, Runtime::Interpreter);
+        // The reader is told if code is missing from the listing: where `...` stands, or after its end.
         if !outline.ellipses.is_empty() {
             let lines = Message::list(outline.ellipses.iter().map(Message::verbatim).collect());
             customs.notes.push(message!("fragment-ellipsis", lines));
@@ -133,10 +144,12 @@ impl Compilation {
         with_library(|library| Compilation::new(library, &input)).map_err(CompileError::at_start)?
     }
 
+    /// The program's bytecode, which the first call generates.
     pub fn code(&self) -> Result<Arc<Bytecode>, Vec<CompileError>> {
         self.code.get_or_init(|| finish(self.generate()?)).clone()
     }
 
+    /// Begins to generate the bytecode. [`finish`] completes it.
     pub(super) fn generate(&self) -> Result<Generation, Vec<CompileError>> {
         let generate = |library: &Library| library.read(&self.input.files)?.generate(&self.customs.contexts);
         with_library(generate).map_err(CompileError::at_start)?
@@ -174,7 +187,8 @@ fn map_constants(references: &[Reference]) -> Vec<String> {
 fn counted_polls(outline: &Outline<'_>, references: &[Reference]) -> Vec<u32> {
     let mut lines = Vec::new();
     for poll in references {
-        let is_poll = poll.source == 0 && poll.calls("poll") && client_kind(&poll.owner).is_some();
+        let is_in_first_listing = poll.source == 0;
+        let is_poll = is_in_first_listing && poll.calls("poll") && client_kind(&poll.owner).is_some();
         if !is_poll || poll.is_in_open_loop {
             continue;
         }
@@ -198,6 +212,7 @@ fn may_send_for_ever(references: &[Reference]) -> bool {
     })
 }
 
+/// Completes the generation of bytecode. A program without an entry point is an error.
 pub(super) fn finish(generation: Generation) -> Result<Arc<Bytecode>, Vec<CompileError>> {
     let code = with_library(|library| library.finish(generation)).map_err(CompileError::at_start)??;
     code.map(Arc::new).ok_or_else(no_main)

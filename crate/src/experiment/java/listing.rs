@@ -1,7 +1,11 @@
 //! Checks a Java listing for the page and for `steplog run`, and prepares it to run.
 //!
-//! The listing may be one of several in a text, such as a chapter. It can use the classes of the others, and names
-//! that it lacks are supplied.
+//! A *listing* is one piece of Java source. It may be one of several in a text, such as a chapter, and can use the
+//! classes of the others.
+//!
+//! A name that the listing uses without declaring it is *supplied*. The compiler always supplies the *customary* names,
+//! such as `props` and `producer`. If the listing still does not compile, [`supply`] looks for declarations of the
+//! other names, and stores them with the listing's [`Source`].
 
 use std::sync::Arc;
 
@@ -14,7 +18,7 @@ use super::demos::Demo;
 use super::library::with_library;
 use super::limits::{ErrorCause, cause_of};
 use super::settings::ListedSetting;
-use super::supply::{SuppliedName, supply};
+use super::supply::{Supplied, SuppliedName, supply};
 use crate::experiment::ClientKind;
 use crate::java::{CompileError, OtherListings, Outline, Source, is_only_classes};
 use crate::message::{Message, message};
@@ -53,54 +57,44 @@ pub struct JavaCheck {
 impl JavaCheck {
     /// The first source is the program, and the others have only classes for it.
     pub fn of(sources: Vec<Source>) -> JavaCheck {
-        let earlier_listings = 0;
-        JavaCheck::in_text(sources, Some(earlier_listings))
+        let earlier_count = 0;
+        JavaCheck::in_text(sources, Some(earlier_count))
     }
 
-    /// Checks a listing of a text. The first source is the program. `earlier` is the number of sources after it that
-    /// precede it in the text, with the nearest first.
+    /// Checks a listing of a text. The first of `all` is the program. It is followed by the `earlier_count` listings
+    /// that precede it in the text, the nearest first, and then by any others.
     ///
-    /// If `earlier` is `None`, the program gets only the customary names, as an experiment's program does. With any
-    /// number, even 0, other names that it lacks are supplied too.
-    pub(crate) fn in_text(mut all: Vec<Source>, earlier: Option<usize>) -> JavaCheck {
-        // Code that an earlier check supplied is removed, and supplied anew. Classes in that code become sources.
-        let mut previous = Vec::new();
-        for source in &mut all {
-            previous.append(&mut source.supplied);
-        }
-        let classes = previous.iter().filter(|code| is_only_classes(code));
-        all.extend(classes.map(|code| Source::new("Listing.java".into(), code, "")));
-
+    /// If `earlier_count` is `None`, the program gets only the customary names, as an experiment's program does. With
+    /// any number, even 0, other names that it lacks are supplied too.
+    pub(crate) fn in_text(mut all: Vec<Source>, earlier_count: Option<usize>) -> JavaCheck {
+        let supplied_before = take_supplied(&mut all);
         let mut check = JavaCheck { sources: needed(&mut all), ..JavaCheck::default() };
         let mut compiled = compile(&check.sources, &Config::new());
-        // If the program does not compile as it is, try to declare the names that it lacks.
+
         if compiled.is_err()
-            && let Some(earlier) = earlier
-            && let [program, others @ ..] = &all[..]
-            && let Ok(Some(result)) =
-                with_library(|library| supply(library, program, &OtherListings::new(others), earlier, &previous))
+            && let Some(earlier_count) = earlier_count
+            && let Some(Supplied { sources, names, errors }) = supply_names(&all, earlier_count, &supplied_before)
         {
-            check.sources = result.sources;
-            check.supplied = result.names;
-            compiled =
-                if result.errors.is_empty() { compile(&check.sources, &Config::new()) } else { Err(result.errors) };
+            check.sources = sources;
+            check.supplied = names;
+            compiled = if errors.is_empty() { compile(&check.sources, &Config::new()) } else { Err(errors) };
         }
 
-        match compiled {
-            Ok(compilation) => {
-                // The reader may expect `props` to be those of an earlier listing. A note says that they are not.
-                let mut earlier_listings = all.iter().skip(1).take(earlier.unwrap_or(0));
-                let uses_props = compilation.customs.names.contains(&"props") && compilation.kind != ClientKind::Admin;
-                let hides_props = uses_props && earlier_listings.any(declares_props);
+        let compilation = match compiled {
+            Ok(compilation) => compilation,
+            Err(errors) => return check.with_errors(errors),
+        };
 
-                let mut check = check.with_compilation(compilation);
-                if hides_props {
-                    check.notes.push(message!("fragment-other-props"));
-                }
-                check
-            }
-            Err(errors) => check.with_errors(errors),
+        // The reader may expect `props` to be those of an earlier listing. A note says that they are not.
+        let mut earlier_listings = all.iter().skip(1).take(earlier_count.unwrap_or(0));
+        let uses_props = compilation.customs.names.contains(&"props") && compilation.kind != ClientKind::Admin;
+        let hides_props = uses_props && earlier_listings.any(declares_props);
+
+        let mut check = check.with_compilation(compilation);
+        if hides_props {
+            check.notes.push(message!("fragment-other-props"));
         }
+        check
     }
 
     fn with_compilation(self, compilation: Arc<Compilation>) -> JavaCheck {
@@ -141,6 +135,27 @@ impl JavaCheck {
     }
 }
 
+/// Removes and returns the declarations that an earlier check has supplied, so that they can be supplied anew. The
+/// classes among them are appended to `all`, as sources of their own.
+fn take_supplied(all: &mut Vec<Source>) -> Vec<String> {
+    let mut supplied = Vec::new();
+    for source in all.iter_mut() {
+        supplied.append(&mut source.supplied);
+    }
+
+    let no_setup = "";
+    let classes = supplied.iter().filter(|code| is_only_classes(code));
+    all.extend(classes.map(|code| Source::new("Listing.java".into(), code, no_setup)));
+    supplied
+}
+
+/// Tries to declare the names that the first of `all` lacks.
+fn supply_names(all: &[Source], earlier_count: usize, supplied_before: &[String]) -> Option<Supplied> {
+    let (program, others) = all.split_first()?;
+    with_library(|library| supply(library, program, &OtherListings::new(others), earlier_count, supplied_before))
+        .ok()?
+}
+
 fn declares_props(source: &Source) -> bool {
     let outline = Outline::of_text(&source.text);
     outline
@@ -150,9 +165,10 @@ fn declares_props(source: &Source) -> bool {
 }
 
 /// The first source, followed by those of the others that it depends on.
+///
+/// A source's *set-up* is hidden code that runs before it. A set-up that has only classes is removed from `all`. A
+/// page's set-up blocks are also among the sources, so those classes are found there.
 pub(crate) fn needed(all: &mut [Source]) -> Vec<Source> {
-    // A set-up that has only classes is not needed: a page's set-up blocks are also among the sources, where those
-    // classes are found.
     for source in all.iter_mut() {
         if is_only_classes(&source.setup) {
             source.setup.clear();

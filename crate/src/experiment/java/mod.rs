@@ -1,4 +1,10 @@
-//! An experiment's programs in Java: those that are written in it, and the translation of the others.
+//! An experiment's programs in Java: those that are written in Java, and the translation of scripts into it.
+//!
+//! A Java program may use the *customary* names, such as `props`, `consumer` and `handle`, without declaring them.
+//! Their declarations are then *supplied*, and the `props` have the settings that the experiment declares for the
+//! client. A program that does not use them gets only its *fixed* settings.
+//!
+//! A program belongs to one declared client. It can also name a second declared client as its `producer`.
 
 mod answer;
 mod binding;
@@ -144,6 +150,7 @@ impl Experiment {
             .ok_or_else(not_java)?;
         let mut java = program.source().java().ok_or_else(not_java)?.clone();
 
+        // The first file is the program, and the others have classes for it.
         text.clone_into(&mut java.files[0].text);
         // If the new text does not use the supplied `props`, the declared settings no longer reach its clients.
         if !compile(&java.files, &config)?.customs.takes_config {

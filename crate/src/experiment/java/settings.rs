@@ -1,5 +1,9 @@
 //! Extracts the client settings from a listing that only configures a client, so that they can be shown with Kafka's
 //! defaults.
+//!
+//! [`listed_settings`] finds them among the listing's [`Reference`]s, which are its resolved uses of variables and
+//! methods. `call.calls("a b")` is true for a call of the method `a` or `b`, and an argument is `Some` if it is a
+//! constant. [`ClientKeys`] has the keys and defaults with which the settings are compared.
 
 use serde::Serialize;
 
@@ -124,6 +128,7 @@ pub(super) fn listed_settings(
     mistakes: &mut Vec<Message>,
 ) -> Vec<ListedSetting> {
     let last_line = source.last_line();
+    // Only the first source counts, without the code that is added after its last line.
     let in_listing = references
         .iter()
         .filter(|call| call.source == 0 && call.at.line <= last_line);

@@ -1,4 +1,10 @@
 //! Reads the `[cluster]` and `[[topic]]` tables of an experiment file.
+//!
+//! A [`Section`] is one table. Its `given` reads an optional key, and `checked` a required one. Both report an error
+//! and return `None`, so that reading continues with a default. `finish` reports the keys that nothing has read.
+//!
+//! An [`At`] is a value with its `byte` position in the file. Kafka's settings are not validated here. They are
+//! collected in [`Settings`] with their positions, and checked once the whole experiment is known.
 
 use super::limits::{NODES_MAX, PARTITIONS_MAX};
 use super::scenario::Reader;
@@ -55,6 +61,7 @@ impl<'a> Reader<'a> {
         cluster
     }
 
+    /// Reads one `[[cluster.node]]` into `nodes`. Its own settings override the `shared` ones.
     fn add_node(
         &self,
         mut section: Section<'a>,
@@ -97,7 +104,7 @@ impl<'a> Reader<'a> {
                 return Err(error(message!("file-unknown-feature", name).suggesting(name, known)));
             };
             match level.value.parse() {
-                Ok(level) if (feature.min..=feature.max).contains(&level) => Ok((name.clone(), level)),
+                Ok(number) if (feature.min..=feature.max).contains(&number) => Ok((name.clone(), number)),
                 _ => Err(error(message!("file-feature-level", name, min = feature.min, max = feature.max))),
             }
         };
@@ -116,7 +123,7 @@ impl<'a> Reader<'a> {
             .collect();
 
         let mut topics = Vec::new();
-        let mut names = BTreeSet::new();
+        let mut taken_names = BTreeSet::new();
         let mut total_partitions = 0;
         for mut section in root.sections("topic", "[[topic]]") {
             let name = section.checked("name", Section::text);
@@ -145,7 +152,7 @@ impl<'a> Reader<'a> {
             section.finish();
 
             let Some(At { value: name, byte }) = name else { continue };
-            if let Err(message) = check_new_topic_name(name, &mut names) {
+            if let Err(message) = check_new_topic_name(name, &mut taken_names) {
                 self.source.report_at(byte, message);
             }
             topics.push(Topic {
@@ -185,9 +192,10 @@ impl<'a> Reader<'a> {
             return Err(self.source.error_at(byte, message!("file-unknown-broker", unknown)));
         }
 
-        let replicas = assignment.first().map_or(0, Vec::len);
-        let is_valid = |list: &Vec<i32>| list.len() == replicas && BTreeSet::from_iter(list).len() == replicas;
-        if replicas == 0 || !assignment.iter().all(is_valid) {
+        // Each partition must have the same number of replicas, on different brokers.
+        let replica_count = assignment.first().map_or(0, Vec::len);
+        let is_valid = |ids: &Vec<i32>| ids.len() == replica_count && BTreeSet::from_iter(ids).len() == replica_count;
+        if replica_count == 0 || !assignment.iter().all(is_valid) {
             let message = message!("file-invalid-assignment");
             return Err(self.source.error_at(byte, message));
         }

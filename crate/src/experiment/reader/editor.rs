@@ -39,6 +39,7 @@ pub struct Vocabulary {
     pub functions: Vec<String>,
 }
 
+/// The keys of a table that says where the items of an exercise's requirement come from.
 const ITEM_SOURCES: &str = "values topic table handled acknowledged";
 
 /// Each table's dotted path, and its keys, separated by spaces.
@@ -100,21 +101,22 @@ pub fn vocabulary() -> Vocabulary {
 /// All errors of `text` in the order of their positions, or if there are none, its warnings.
 pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnostic> {
     const FILE: &str = "experiment.toml";
-    let checked = check_lesson("", FILE, text, catalog, &[]);
+    let no_name = "";
+    let checked = check_lesson(no_name, FILE, text, catalog, &[]);
     let is_warning = checked.is_ok();
     let errors = match checked {
         Ok(lesson) => lesson.translated_warnings(),
         Err(errors) => errors,
     };
 
-    let offset = |byte: usize| text[..byte].encode_utf16().count() as u32;
+    let utf16_offset = |byte: usize| text[..byte].encode_utf16().count() as u32;
     let diagnostic = |error: ReadError| {
         // An error in another file has no range here, so its message names the position.
         let (range, message) =
             if error.file == FILE { (span(text, &error), error.message) } else { (0..0, error.to_message()) };
         Diagnostic {
-            from: offset(range.start),
-            to: offset(range.end),
+            from: utf16_offset(range.start),
+            to: utf16_offset(range.end),
             message: message.to_string(),
             text: message,
             is_warning,
@@ -125,12 +127,13 @@ pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnost
 
 /// The bytes of the token that an error points at. It is empty at the end of a line.
 pub(crate) fn span(text: &str, error: &ReadError) -> Range<usize> {
-    let mut rest = text.strip_prefix('\u{feff}').unwrap_or(text);
+    // Positions do not count a byte order mark.
+    let mut from_line = text.strip_prefix('\u{feff}').unwrap_or(text);
     for _ in 1..error.line {
-        rest = rest.split_once('\n').map_or("", |(_, after)| after);
+        from_line = from_line.split_once('\n').map_or("", |(_, after)| after);
     }
 
-    let line = rest.lines().next().unwrap_or("");
+    let line = from_line.lines().next().unwrap_or("");
     let token_offset = line
         .char_indices()
         .nth((error.column as usize).saturating_sub(1))
@@ -146,7 +149,7 @@ pub(crate) fn span(text: &str, error: &ReadError) -> Range<usize> {
         None => from_token.strip_prefix(|_| true).unwrap_or(""),
     };
 
-    let line_start = text.len() - rest.len();
+    let line_start = text.len() - from_line.len();
     let start = line_start + token_offset;
     start..start + from_token.len() - after_token.len()
 }

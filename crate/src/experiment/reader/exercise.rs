@@ -1,4 +1,11 @@
 //! Reads the `[exercise]` table of an experiment file into an [`Exercise`].
+//!
+//! An exercise names a client whose Java program the reader rewrites, the faults that the program must survive, and the
+//! *requirements* that must hold afterwards. Most requirements are about *items*, which are strings such as the values
+//! in a topic or the keys in a table of the program's database.
+//!
+//! A [`Section`] is one TOML table, and its `finish` reports the keys that nothing has read. An error that is returned
+//! ends the reading of its table. After an error that goes to `source.report` or `source.recover`, reading continues.
 
 use super::scenario::untranslated;
 use super::section::{Section, translations, trimmed};
@@ -57,6 +64,7 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[K
 
     let faults = faults(&mut section, experiment)?;
 
+    // An exercise cannot have a script with an endless loop.
     let endless = experiment
         .programs
         .iter()
@@ -167,24 +175,24 @@ fn items(section: &mut Section<'_>, key: &'static str, experiment: &Experiment) 
             .error_at(section.byte_of(key), message!("file-exercise-no-items", key)));
     }
 
-    let mut section = section.section(key, &format!("`{key}`"))?;
-    let source = section.source;
+    let mut sources = section.section(key, &format!("`{key}`"))?;
+    let file = sources.source;
     let items = Items {
-        values: section
+        values: sources
             .optional("values", Section::one_or_more_texts)?
             .unwrap_or_default(),
-        topics: names(&mut section, "topic", |name| declared_topic(source, name, experiment))?,
-        tables: names(&mut section, "table", |name| declared_table(source, name, experiment))?,
-        handled: section.boolean("handled", false)?,
-        acknowledged: section.boolean("acknowledged", false)?,
+        topics: names(&mut sources, "topic", |name| declared_topic(file, name, experiment))?,
+        tables: names(&mut sources, "table", |name| declared_table(file, name, experiment))?,
+        handled: sources.boolean("handled", false)?,
+        acknowledged: sources.boolean("acknowledged", false)?,
     };
 
     if items == Items::default() {
-        let error = section.error(message!("file-exercise-no-items", key));
-        section.finish();
+        let error = sources.error(message!("file-exercise-no-items", key));
+        sources.finish();
         return Err(error);
     }
-    section.finish();
+    sources.finish();
     Ok(items)
 }
 

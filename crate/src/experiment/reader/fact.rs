@@ -1,4 +1,10 @@
 //! Reads each `[[fact]]` of an experiment file into a [`Fact`]: an expression, and the value that it must have.
+//!
+//! A fact is *judged* if a run compares it with that value. The value holds only for certain values of the lesson's
+//! knobs, so the fact is not judged for others. A fact can also say where its value was [`Recorded`] on Apache Kafka.
+//!
+//! A [`Section`] is one TOML table. Its `given` reads an optional key, and `checked` a required one. Both report an
+//! error and return `None`, as `source.recover` does for any result, so that reading continues.
 
 use super::knobs::Condition;
 use super::presentation::type_of;
@@ -7,6 +13,7 @@ use super::section::{Node, ONLY_KEY, Section, int_of, literal};
 use super::source::{At, Read};
 use crate::experiment::{Book, Expected, Fact, FactKind, Source as Recorded};
 use crate::message::{Argument, Message, message};
+use crate::node::Duration;
 use crate::script::Names;
 use crate::script::expression::{self, Expr, Type, Value};
 use crate::script::syntax::duration;
@@ -89,7 +96,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads the value or range that an expression of type `found` is compared with.
+    /// Reads the value or range that an expression is compared with. `found` is the type of that expression.
     fn expected(&self, node: &'a Node<'a>, found: Type) -> Read<Expected> {
         let mismatch = |given: &dyn Argument, fix: Option<Message>| {
             let message = message!("file-expected-type", given, found);
@@ -99,6 +106,7 @@ impl<'a> Reader<'a> {
             };
             self.source.error_at(node.span().start, message)
         };
+        // A list cannot be compared with a number, but its `count(…)` can.
         let use_count = matches!(found, Type::List | Type::Texts).then(|| message!("file-use-count"));
 
         if node.get_ref().is_table() {
@@ -120,6 +128,7 @@ impl<'a> Reader<'a> {
         }))
     }
 
+    /// Reads `{ min = …, max = … }`. Either end may be absent.
     fn range(&self, mut section: Section<'a>) -> Read<Expected> {
         let mut end = |key: &'static str| {
             let Some(node) = section.value(key) else { return Ok(None) };
@@ -141,6 +150,7 @@ impl<'a> Reader<'a> {
         Ok(Expected::Range { min, max })
     }
 
+    /// Reads the figure that the book publishes for the fact.
     fn book(&self, mut section: Section<'a>) -> Read<Book> {
         let value = literal(self.source, section.required("value", &message!("file-book-figure"))?)?;
         let source = self.recorded(section.text("source")?)?;
@@ -165,6 +175,9 @@ impl<'a> Reader<'a> {
 /// A whole number, or a duration in whole milliseconds.
 fn number(node: &Node<'_>) -> Option<i64> {
     let Some(text) = node.get_ref().as_str() else { return int_of(node) };
-    let span = duration(text).filter(|span| span.0.is_multiple_of(1000))?;
+    let span = duration(text)?;
+    if Duration::from_ms(span.as_ms()) != span {
+        return None;
+    }
     i64::try_from(span.as_ms()).ok()
 }

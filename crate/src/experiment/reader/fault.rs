@@ -1,4 +1,18 @@
 //! Reads each `[[fault]]` of an experiment file into a [`Fault`].
+//!
+//! The key `kind` selects what the other keys mean. A fault has a target, a start, and often an end or a restart:
+//!
+//! ```toml
+//! [[fault]]
+//! kind = "kill"
+//! node = 1                 # A node's id, or an expression that gives one.
+//! at = "2 s"               # Or `when`, with a condition.
+//! dying_ms = 300           # The node is paused this long before it is killed.
+//! start_after = "5 s"      # Or `start_at`, or `start_when`.
+//! ```
+//!
+//! A [`Section`] is one TOML table, whose `finish` reports the keys that nothing has asked for. [`Names`] has the
+//! nodes, clients and topics that a fault may refer to. A [`Party`] is a node or a client.
 
 use super::cluster::ROLES;
 use super::scenario::Reader;
@@ -17,11 +31,14 @@ use crate::script::program::Program;
 use crate::sim::{FrameAction, Verb};
 use crate::wire::api;
 
+/// Reads the keys that say how a node stops.
+type ReadStopMode = fn(&mut Section<'_>) -> Read<StopMode>;
+
 /// The value of `kind`, which decides what other keys a fault has.
 #[derive(Clone, Copy)]
 enum Kind {
-    /// A node stops. The function reads the keys that say how.
-    Down(fn(&mut Section<'_>) -> Read<StopMode>),
+    /// A node stops.
+    Down(ReadStopMode),
     Pause,
     CutLink,
     LogDir,
@@ -58,38 +75,47 @@ impl<'a> Reader<'a> {
             Kind::CutLink => {
                 let between = self.link(&mut section, names)?;
                 let one_way = section.boolean("one_way", false)?;
-                let begins = self.when(&mut section, None, names)?;
+                let begins = self.begins(&mut section, None, names)?;
                 (begins, FaultKind::CutLink { between, one_way, ends: self.ends(&mut section, names)? })
             }
             Kind::Pause => {
                 let node = self.node_selector(&mut section, names)?;
-                let begins = self.when(&mut section, None, names)?;
+                let begins = self.begins(&mut section, None, names)?;
                 (begins, FaultKind::Pause { node, ends: self.ends(&mut section, names)? })
             }
             Kind::LogDir => {
                 let node = self.node_selector(&mut section, names)?;
                 let log_dir = self.log_dir(&mut section, &node, nodes)?;
-                (self.when(&mut section, None, names)?, FaultKind::LogDir { node, log_dir })
+                (self.begins(&mut section, None, names)?, FaultKind::LogDir { node, log_dir })
             }
-            Kind::Down(read_stop_mode) => {
-                let node = self.node_selector(&mut section, names)?;
-                let begins = match self.when(&mut section, None, names) {
-                    Ok(begins) => begins,
-                    Err(error) => {
-                        // The restart is still read, with placeholder values, so that an error in its keys is
-                        // reported too.
-                        let restart = self.restart(&mut section, &When::At(Duration::ZERO), &StopMode::Shutdown, names);
-                        self.source.recover(restart);
-                        return Err(error);
-                    }
-                };
-                let how = read_stop_mode(&mut section)?;
-                let restart = self.restart(&mut section, &begins, &how, names)?;
-                (begins, FaultKind::Down { node, how, restart })
-            }
+            Kind::Down(read_stop_mode) => self.stopping_fault(&mut section, read_stop_mode, names)?,
         };
         section.finish();
         Ok(Fault { begins, what })
+    }
+
+    /// Reads a fault that stops a node, and may restart it.
+    fn stopping_fault(
+        &self,
+        section: &mut Section<'a>,
+        read_stop_mode: ReadStopMode,
+        names: &Names<'_>,
+    ) -> Read<(When, FaultKind)> {
+        let node = self.node_selector(section, names)?;
+        let begins = match self.begins(section, None, names) {
+            Ok(begins) => begins,
+            Err(error) => {
+                // The restart is still read, with placeholder times, so that an error in its keys is reported too.
+                let restart = self.restart(section, &When::At(Duration::ZERO), Duration::ZERO, names);
+                self.source.recover(restart);
+                return Err(error);
+            }
+        };
+
+        let how = read_stop_mode(section)?;
+        let time_to_stop = if let StopMode::Kill { dying } = how { dying } else { Duration::ZERO };
+        let restart = self.restart(section, &begins, time_to_stop, names)?;
+        Ok((begins, FaultKind::Down { node, how, restart }))
     }
 
     /// Reads a fault that names a client. It can only kill a Java program.
@@ -112,7 +138,7 @@ impl<'a> Reader<'a> {
             return Err(self.source.error_at(kind.byte, message!("file-client-fault")));
         }
 
-        let begins = self.when(section, None, names)?;
+        let begins = self.begins(section, None, names)?;
         let delay = section.duration("delay", Some(Duration::ZERO))?.value;
         if section.has("boot_ms") {
             return Err(self
@@ -122,9 +148,9 @@ impl<'a> Reader<'a> {
 
         // A restart is timed from the kill, which comes `delay` after the fault's start.
         let killed = if let When::At(at) = begins { &When::At(at + delay) } else { &begins };
-        // `restart` uses the stop mode only for the time that stopping takes. `Shutdown` has none, like this kill.
+        let time_to_stop = Duration::ZERO;
         let restart = self
-            .restart(section, killed, &StopMode::Shutdown, names)?
+            .restart(section, killed, time_to_stop, names)?
             .map(|restart| restart.when);
         Ok((begins, FaultKind::KillClient { client: client.value.to_owned(), delay, restart }))
     }
@@ -190,24 +216,25 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads when the node restarts, if it does. At most one of `start_at`, `start_after` and `start_when` may be set.
+    ///
+    /// The node is down `time_to_stop` after the fault `begins`, and cannot restart before that.
     fn restart(
         &self,
         section: &mut Section<'a>,
         begins: &When,
-        how: &StopMode,
+        time_to_stop: Duration,
         names: &Names<'_>,
     ) -> Read<Option<Restart>> {
         let boot = section.milliseconds("boot_ms")?;
-        let dying = if let StopMode::Kill { dying } = how { *dying } else { Duration::ZERO };
 
-        // Reads a time, and returns how long after `from` it is. The node must have stopped by then.
+        // Reads a time, and returns how long after `from` it is.
         let mut read_delay = |key, from: Duration| {
             if section.value(key).is_none() {
                 return Ok(None);
             }
             let start = section.duration(key, None)?;
             let after = Duration(start.value.0.saturating_sub(from.0));
-            if after <= dying {
+            if after <= time_to_stop {
                 return Err(self
                     .source
                     .error_at(start.byte, message!("file-restart-too-early", key)));
@@ -216,7 +243,7 @@ impl<'a> Reader<'a> {
         };
 
         // `start_at` is converted to a delay after the fault's start, so it is valid only if that start is a fixed
-        // time.
+        // time. Otherwise the key is not asked for, and `finish` reports it.
         let start_at = if let When::At(at) = begins { read_delay("start_at", *at)? } else { None };
         let start_after = read_delay("start_after", Duration::ZERO)?;
         let start_when = section
@@ -235,6 +262,7 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Reads a fault on the `nth` request or response of one API between a `client` and a `node`.
     fn frame_fault(
         &self,
         section: &mut Section<'a>,
@@ -258,19 +286,19 @@ impl<'a> Reader<'a> {
             return Err(self.source.error_at(nth.byte, message!("file-nth-is-zero")));
         }
 
-        let begins = self.when(section, Some(Duration::ZERO), names)?;
+        let begins = self.begins(section, Some(Duration::ZERO), names)?;
         let action = self.frame_action(section, direction)?;
         let fault = FrameFault { action, client: client.value, node, listener, api_key, direction, nth: nth.value };
         Ok((begins, FaultKind::Frame(fault)))
     }
 
     fn frame_action(&self, section: &mut Section<'a>, direction: Direction) -> Read<FrameAction> {
-        let word = section.text("action")?;
+        let action_byte = section.text("action")?.byte;
         let verb = section.word("action", &ACTIONS.map(|verb| (verb.name(), verb)))?;
         let span = match verb {
             Verb::SendAgain if direction == Direction::Response => {
                 let message = message!("file-duplicate-response");
-                return Err(self.source.error_at(word.byte, message));
+                return Err(self.source.error_at(action_byte, message));
             }
             Verb::SendAgain => return Ok(FrameAction::SendAgain),
             // Only a hold must say for how long.
@@ -278,11 +306,11 @@ impl<'a> Reader<'a> {
             _ => section.duration("for", Some(Duration::ZERO))?.value,
         };
         verb.on_frame(span)
-            .ok_or_else(|| self.source.error_at(word.byte, message!("file-not-a-frame-action")))
+            .ok_or_else(|| self.source.error_at(action_byte, message!("file-not-a-frame-action")))
     }
 
-    /// Reads when a fault starts, from `when` or `at`. `default` is for a fault that may have neither.
-    fn when(&self, section: &mut Section<'a>, default: Option<Duration>, names: &Names<'_>) -> Read<When> {
+    /// Reads when a fault starts, from `when` or `at`. If it has neither, it starts at `default`, or else is an error.
+    fn begins(&self, section: &mut Section<'a>, default: Option<Duration>, names: &Names<'_>) -> Read<When> {
         if section.has("when") {
             return self.condition(section, "when", names).map(When::Once);
         }
@@ -302,6 +330,7 @@ fn kill(section: &mut Section<'_>) -> Read<StopMode> {
     Ok(StopMode::Kill { dying: section.milliseconds("dying_ms")?.value })
 }
 
+/// Reads a power cut, which loses either whole `batches` or, as a torn write, some `bytes`.
 fn power_cut(section: &mut Section<'_>) -> Read<StopMode> {
     if section.value("bytes").is_none() {
         let batches = section.optional("batches", |section, key| section.int(key, None))?;

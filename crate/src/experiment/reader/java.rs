@@ -1,4 +1,10 @@
 //! Reads the keys of a `[[client]]` whose program is Java, and compiles that program.
+//!
+//! [`read`] first reads all [`Keys`], whether or not the client has Java, and checks how they are combined. It then
+//! compiles the program, and reports the compiler's errors at their positions in the experiment file.
+//!
+//! A program can call `handle(record)`, which adds the record to named *results* that the experiment's facts can check.
+//! A [`Section`] is one TOML table. Its `given` reads an optional key, and returns `None` after reporting an error.
 
 use std::sync::Arc;
 
@@ -30,6 +36,100 @@ const DEPENDENT_KEYS: [&str; 13] = [
     "fixed",
     "use",
 ];
+
+/// The values of a client's keys for Java. A key that is absent or invalid has its default.
+struct Keys<'a> {
+    /// The strings of `java`, which together are the program.
+    parts: Option<Vec<At<&'a str>>>,
+    /// Hidden code that runs before the program.
+    setup: Option<At<&'a str>>,
+    arguments: Vec<At<&'a str>>,
+    classes: Vec<At<&'a str>>,
+    start_at: Duration,
+    stop_at: Option<Duration>,
+    min_poll: Duration,
+    is_endless: bool,
+    restart_after: Vec<Duration>,
+    processing: Vec<Duration>,
+    /// The names of the results to which `handle` adds records.
+    handle_as: Vec<At<&'a str>>,
+    tables: Vec<String>,
+    /// The keys of the client's settings that apply even if the program has its own `props`.
+    fixed: Vec<At<&'a str>>,
+    /// The declared client that is the program's producer.
+    producer: Option<String>,
+}
+
+impl<'a> Keys<'a> {
+    fn read(section: &mut Section<'a>) -> Keys<'a> {
+        Keys {
+            parts: section.given("java", Section::text_or_texts),
+            setup: section.given("setup", Section::text),
+            arguments: section.given("args", Section::texts).unwrap_or_default(),
+            classes: section.given("classes", Section::texts).unwrap_or_default(),
+            start_at: optional_duration(section, "start_at").unwrap_or(Duration::ZERO),
+            stop_at: optional_duration(section, "stop_at"),
+            min_poll: optional_duration(section, "min_poll").unwrap_or(Duration::ZERO),
+            is_endless: section
+                .given("endless", |section, key| section.boolean(key, false))
+                .unwrap_or_default(),
+            restart_after: section
+                .given("restart_after", Section::one_or_more_durations)
+                .unwrap_or_default(),
+            processing: section
+                .given("processing", Section::one_or_more_durations)
+                .unwrap_or_default(),
+            handle_as: section.given("handle_as", Section::texts).unwrap_or_default(),
+            tables: section
+                .given("tables", Section::one_or_more_texts)
+                .unwrap_or_default(),
+            fixed: section.given("fixed", Section::texts).unwrap_or_default(),
+            // A knob switches `use` off with the empty name.
+            producer: section
+                .given("use", Section::text)
+                .filter(|name| !name.value.is_empty())
+                .map(|name| name.value.to_owned()),
+        }
+    }
+
+    /// Reports keys that contradict each other.
+    fn check(&self, section: &Section<'_>, origin: JavaOrigin) {
+        let source = section.source;
+        if origin == JavaOrigin::None {
+            for key in DEPENDENT_KEYS.into_iter().filter(|key| section.has(key)) {
+                source.report_at(section.byte_of(key), message!("file-needs-java", key));
+            }
+        } else if section.has("program") {
+            source.report_at(section.byte_of("java"), message!("file-java-and-program"));
+        } else if self.stop_at.is_some_and(|stop_at| stop_at <= self.start_at) {
+            source.report_at(section.byte_of("stop_at"), message!("file-java-stops-early"));
+        }
+    }
+}
+
+/// Where a client's Java comes from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum JavaOrigin {
+    /// The client has the key `java`.
+    ExperimentFile,
+    /// The client has no program yet. It gets one later, from a listing outside the experiment file.
+    OutsideListing,
+    /// The client has a script, or no program at all.
+    None,
+}
+
+impl JavaOrigin {
+    fn of(section: &Section<'_>, client: Option<&Client>) -> JavaOrigin {
+        let has_outside_listing = client.is_some_and(|client| section.source.listed.contains(&client.name));
+        if section.has("java") {
+            JavaOrigin::ExperimentFile
+        } else if has_outside_listing && !section.has("program") {
+            JavaOrigin::OutsideListing
+        } else {
+            JavaOrigin::None
+        }
+    }
+}
 
 /// The Java texts of a client, with their positions in the file.
 struct Listing<'a> {
@@ -71,88 +171,51 @@ impl Listing<'_> {
 
 /// Reads a client's Java program, and adds the names in its `handle_as` to `results`.
 ///
-/// Returns `None` if the client has no `java`. `client` is absent if its name or kind is invalid.
+/// Returns `None` if the client has no Java. `client` is absent if its name or kind is invalid.
 pub(super) fn read<'a>(
     source: Source<'a>,
     section: &mut Section<'a>,
     client: Option<&Client>,
     results: &mut Vec<At<&'a str>>,
 ) -> Option<Program> {
-    let parts = section.given("java", Section::text_or_texts);
-    let setup = section.given("setup", Section::text);
-    let arguments = section.given("args", Section::texts).unwrap_or_default();
-    let classes = section.given("classes", Section::texts).unwrap_or_default();
-    let start_at = optional_duration(section, "start_at").unwrap_or(Duration::ZERO);
-    let stop_at = optional_duration(section, "stop_at");
-    let min_poll = optional_duration(section, "min_poll").unwrap_or(Duration::ZERO);
-    let is_endless = section
-        .given("endless", |section, key| section.boolean(key, false))
-        .unwrap_or_default();
-    let restart_after = section
-        .given("restart_after", Section::one_or_more_durations)
-        .unwrap_or_default();
-    let processing = section
-        .given("processing", Section::one_or_more_durations)
-        .unwrap_or_default();
-    let handle_as = section.given("handle_as", Section::texts).unwrap_or_default();
-    results.extend(&handle_as);
-    let tables = section
-        .given("tables", Section::one_or_more_texts)
-        .unwrap_or_default();
-    let fixed = section.given("fixed", Section::texts).unwrap_or_default();
-    let producer = section.given("use", Section::text).map(|name| name.value.to_owned());
-    // A knob switches `use` off with the empty name.
-    let producer = producer.filter(|name| !name.is_empty());
-
-    // A client in `source.listed` may have no program in the file. It gets one later, from a listing outside the file.
-    let has_java = section.has("java");
-    let has_script = section.has("program");
-    let is_listed = client.is_some_and(|client| source.listed.contains(&client.name));
-    let awaits_listing = is_listed && !has_java && !has_script;
-    let is_java_client = has_java || awaits_listing;
-    if !is_java_client {
-        for key in DEPENDENT_KEYS.into_iter().filter(|key| section.has(key)) {
-            source.report_at(section.byte_of(key), message!("file-needs-java", key));
-        }
-    } else if has_script {
-        source.report_at(section.byte_of("java"), message!("file-java-and-program"));
-    } else if stop_at.is_some_and(|stop_at| stop_at <= start_at) {
-        source.report_at(section.byte_of("stop_at"), message!("file-java-stops-early"));
-    }
+    let keys = Keys::read(section);
+    results.extend(&keys.handle_as);
+    let origin = JavaOrigin::of(section, client);
+    keys.check(section, origin);
 
     let client = client?;
-    let parts = if awaits_listing { Vec::new() } else { parts? };
-    let listing = Listing { parts, setup, classes };
+    let parts = if origin == JavaOrigin::OutsideListing { Vec::new() } else { keys.parts? };
+    let listing = Listing { parts, setup: keys.setup, classes: keys.classes };
     let mut files = listing.files(&client.name);
-    files[0].arguments = arguments.iter().map(|argument| argument.value.to_owned()).collect();
-    let fixed = fixed_settings(source, &fixed, client);
+    files[0].arguments = Vec::from_iter(keys.arguments.iter().map(|argument| argument.value.to_owned()));
+    let fixed = fixed_settings(source, &keys.fixed, client);
 
-    let may_call_handle = if awaits_listing {
+    let may_call_handle = if origin == JavaOrigin::OutsideListing {
         true
     } else {
-        let code = compile(section, &listing, &files, client, &fixed);
-        code.is_some_and(|code| code.calls_handle)
+        let compilation = compile(section, &listing, &files, client, &fixed);
+        compilation.is_some_and(|compilation| compilation.calls_handle)
     };
     // `handle` adds its records to the results named in `handle_as`, or else to the default result.
     let records = |name: &str| (name.to_owned(), QueryKind::Records);
-    let mut kept: Vec<_> = handle_as.iter().map(|name| records(name.value)).collect();
-    if kept.is_empty() && may_call_handle {
-        kept.push(records(HANDLED));
+    let mut kept_results: Vec<_> = keys.handle_as.iter().map(|name| records(name.value)).collect();
+    if kept_results.is_empty() && may_call_handle {
+        kept_results.push(records(HANDLED));
     }
 
     let java = JavaProgram {
         files,
-        start_at,
-        stop_at,
-        is_endless,
-        restart_after,
-        processing,
-        min_poll,
-        producer,
-        tables,
+        start_at: keys.start_at,
+        stop_at: keys.stop_at,
+        is_endless: keys.is_endless,
+        restart_after: keys.restart_after,
+        processing: keys.processing,
+        min_poll: keys.min_poll,
+        producer: keys.producer,
+        tables: keys.tables,
         fixed,
     };
-    Some(Program { kept, ..java.into_program(&client.name) })
+    Some(Program { kept: kept_results, ..java.into_program(&client.name) })
 }
 
 fn optional_duration(section: &mut Section<'_>, key: &'static str) -> Option<Duration> {

@@ -1,4 +1,10 @@
 //! `[[knob]]`: the knobs of a file, their combinations, and conditions on them such as `only = { acks = "all" }`.
+//!
+//! A *knob* is a choice that the reader can change, such as `acks` with the values `0`, `1` and `all`. The file is
+//! compiled into one *variant* for each combination of values, which is a [`Choices`].
+//!
+//! A [`Section`] is one TOML table, and a [`Node`] is one TOML value. A `byte` is a position in the file, at which an
+//! error is reported.
 
 use toml::de::{DeTable, DeValue};
 
@@ -36,8 +42,9 @@ pub(super) fn describe(choices: &Choices) -> String {
 #[derive(Default)]
 pub(super) struct Knobs {
     pub all: Vec<Knob>,
-    /// Where each knob is declared.
+    /// The position in the file at which each knob of `all` is declared.
     bytes: Vec<usize>,
+    /// At most one knob can select twins.
     twins: Option<Twins>,
 }
 
@@ -130,6 +137,7 @@ impl Knobs {
         Ok(())
     }
 
+    /// Checks that a knob has this name and this value.
     pub fn check(&self, name: &str, value: &str) -> Result<(), UnknownChoice> {
         check_choice(&self.all, name, value)
     }
@@ -209,8 +217,8 @@ impl Knobs {
         Ok(condition)
     }
 
-    /// Whether a fact is judged for these choices. Each knob that `condition` names must have one of the listed values,
-    /// and every other knob must have its default.
+    /// Whether a fact is judged, which is to compare it with its expected value. For that, each knob that `condition`
+    /// names must have one of the listed values in `choices`, and every other knob must have its default.
     pub fn judges(&self, condition: &Condition, choices: &Choices) -> bool {
         let mut unnamed = self.all.iter().filter(|knob| !condition.contains_key(&knob.name));
         matches(condition, choices) && unnamed.all(|knob| choices.get(&knob.name) == Some(&knob.default))

@@ -1,13 +1,20 @@
 //! Reads an `experiment.toml`. Every error in a file is found here and reported with its line and column, so that
 //! a compiled experiment is valid.
 //!
-//! The file is parsed once. For each combination of knob values, [`switch`] resolves the TOML tree, then [`scenario`]
-//! reads the [`Experiment`] from it and [`presentation`] the rest. An error is recorded in the [`Source`], and reading
-//! continues with the next key or table.
+//! A file has a *scenario*, which is what runs, and a *presentation*, which is what the page shows. It may also have
+//! *knobs*, which are choices that the reader can change. Knobs affect the file in two ways:
 //!
-//! A switch is a value that depends on a knob. A twin is another scenario, which a knob value selects in place of the
-//! file's own. It is a `[twin.NAME]` table or a built-in experiment.
+//! - A *switch* is a TOML value that depends on a knob.
+//! - A *twin* is another scenario, which a knob value selects in place of the file's own. It is a `[twin.NAME]` table
+//!   or a built-in experiment.
+//!
+//! The file is parsed once, into a [`Document`]. Each combination of knob values then gives one [`Variant`]: [`switch`]
+//! resolves the TOML tree, [`scenario`] reads the [`Experiment`] from it, and [`presentation`] reads the rest.
+//!
+//! An error is recorded in the [`Source`], and reading continues with the next key or table. `source.recover` does that
+//! for a `Result`, and turns it into an `Option`.
 
+mod clients;
 mod cluster;
 mod console;
 pub(crate) mod editor;
@@ -21,6 +28,7 @@ mod limits;
 mod narration;
 mod presentation;
 mod references;
+mod run_modes;
 mod scenario;
 mod section;
 mod settings;
@@ -129,7 +137,7 @@ pub(crate) fn read_default(name: &str, file: &str, text: &str, catalog: Option<C
     })
 }
 
-/// Parses the text and calls `read`. Returns its result, or at least one error.
+/// Parses the text and calls `read`. Returns its result, or at least one error, in the order in which they were found.
 fn read_with<T>(
     name: &str,
     file: &str,
@@ -182,7 +190,7 @@ struct Document<'a> {
     knobs: Knobs,
 }
 
-/// The value of `full_size`, if the file has one.
+/// The value of `full_size`, if the file has one. It names the large experiment of which this is a small version.
 type FullSize = Option<At<String>>;
 
 impl<'a> Document<'a> {
@@ -266,7 +274,7 @@ impl<'a> Document<'a> {
 
     /// Every variant, if none has an error.
     fn variants(&self) -> Option<Vec<(Variant, FullSize)>> {
-        // Each variant's errors are collected apart from the others.
+        // The source's list of errors is emptied before each variant, so that it shows which variant has which errors.
         let errors_so_far = self.source.errors.take();
         let combinations = self.knobs.combinations();
         let mut variants = Vec::new();
@@ -332,11 +340,12 @@ impl<'a> Document<'a> {
         let is_presentation_key = |key: &str| key != "knob" && key != "twin" && LESSON_KEYS.contains(&key);
         let table = switch::resolve(self.source, &self.knobs, choices, &self.table, is_presentation_key)?;
 
+        // The scenario's reader calls `present`, because the presentation can use the names that the scenario declares.
         let mut full_size = None;
         let present = |experiment: &Experiment, names: &Names<'_>| {
-            let (presentation, name) =
+            let (presentation, named_full_size) =
                 presentation::read(Section::root(self.source, &table), experiment, names, &self.knobs.all);
-            full_size = name;
+            full_size = named_full_size;
             presentation
         };
         let variant = match self.knobs.twin(choices) {
@@ -373,7 +382,9 @@ impl<'a> Document<'a> {
             .table
             .get("twin")
             .and_then(|twins| twins.get_ref().get(name.value)?.get_ref().as_table());
-        let (file, text);
+        // `file` is what errors call the twin. It and `text` are declared here, because the twin borrows them.
+        let file;
+        let text;
         let twin = if let Some(table) = in_this_file {
             file = format!("[twin.{}]", name.value);
             Document::new(name.value, self.source, None, table.clone())?

@@ -1,5 +1,12 @@
 //! Reads the tables that make up a [`Presentation`]: `[lesson]`, `[[counter]]`, `[[bar]]`, `[[step]]`, `[challenge]`,
 //! `[exercise]` and `[console]`.
+//!
+//! A presentation is what the page shows of a run. Its *steps* are the captions of the narration, each with the event
+//! that it describes. A *challenge* is a goal for the reader to reach.
+//!
+//! A [`Section`] is one TOML table, and its `finish` reports the keys that nothing has read. Its `optional` returns the
+//! error of an optional key. Its `given` reports that error and returns `None`, as `source.recover` does for any
+//! result, so that reading continues.
 
 use std::ops::RangeInclusive;
 
@@ -57,7 +64,7 @@ const DETAILS: [(&str, Detail); 21] = [
     ("elr", Detail::Elr),
 ];
 
-/// The presentation of `experiment`, and the value of `full_size`.
+/// The presentation of `experiment`, and the value of `full_size`, which names a large version of the experiment.
 pub(super) fn read(
     mut root: Section<'_>,
     experiment: &Experiment,
@@ -95,16 +102,19 @@ pub(super) fn read(
 struct Reader<'a> {
     source: Source<'a>,
     experiment: &'a Experiment,
+    /// The nodes, topics, clients and results that an expression may name.
     names: &'a Names<'a>,
     knobs: &'a [Knob],
+    /// Whether the Chart tab has anything to show.
     has_bars: bool,
+    /// With a challenge, all expressions are parsed by the rules for challenges.
     has_challenge: bool,
 }
 
 impl Reader<'_> {
     /// Applies the keys of `[lesson]` that say what is drawn.
     fn lesson(&self, section: &mut Section<'_>, presentation: &mut Presentation) {
-        if let Some(Some(view)) = self.source.recover(self.view(section)) {
+        if let Some(view) = self.source.recover(self.view(section)).flatten() {
             presentation.view = view;
         }
         if let Some(cells) = section.given("cells", |section, key| section.word(key, &CELLS)) {
@@ -113,11 +123,12 @@ impl Reader<'_> {
             presentation.details.0.retain(|detail| *detail != Detail::Keys);
         }
 
-        let clients = self.experiment.clients.iter().map(|client| client.name.as_str());
-        if let Some(Some(clients)) = self.source.recover(section.names("clients", clients)) {
+        let declared_clients = self.experiment.clients.iter().map(|client| client.name.as_str());
+        let listed_clients = section.names("clients", declared_clients);
+        if let Some(clients) = self.source.recover(listed_clients).flatten() {
             presentation.clients = clients;
         }
-        if let Some(Some(topics)) = self.source.recover(self.topics(section)) {
+        if let Some(topics) = self.source.recover(self.topics(section)).flatten() {
             presentation.topics = topics;
         }
 
@@ -150,7 +161,7 @@ impl Reader<'_> {
         parse(text.value, self.names).map_err(|error| self.source.error_in_string(text, &error))
     }
 
-    /// The expression under `key`, which must have this type.
+    /// The expression under `key`, which must have the type `wanted`. `subject` is what an error calls it.
     fn typed(&self, section: &mut Section<'_>, key: &'static str, wanted: Type, subject: Message) -> Read<Expr> {
         let text = section.text(key)?;
         let (expr, found) = self.expression(text)?;
@@ -189,6 +200,7 @@ impl Reader<'_> {
     fn counter(&self, mut section: Section<'_>) -> Read<Counter> {
         let label = section.localized("label")?;
         let alarm = section.boolean("alarm", false)?;
+        // An alarm highlights a value above zero, so it needs a number. Any other counter can show any type.
         let is = if alarm {
             self.typed(&mut section, "is", Type::Number, message!("file-an-alarm-counter"))?
         } else {
@@ -240,18 +252,25 @@ impl Reader<'_> {
         Ok(challenge)
     }
 
-    fn steps(&self, sections: Vec<Section<'_>>) -> Vec<NarrationStep> {
+    /// Reports a narration with too many steps at the first extra step, and one with too few at its last step. A file
+    /// without any step is valid.
+    fn check_step_count(&self, sections: &[Section<'_>]) {
         let count = sections.len();
-        // Too many steps are reported at the first extra step, and too few at the last step. Having none is valid.
-        if !STEPS.contains(&count)
-            && let Some(section) = sections.get(*STEPS.end()).or(sections.last())
-        {
-            let fix = if count < *STEPS.start() { message!("file-add-step") } else { message!("file-remove-step") };
-            let (min, max) = STEPS.into_inner();
-            self.source
-                .report(section.error(message!("file-step-count", min, max, count, fix)));
+        if STEPS.contains(&count) {
+            return;
         }
 
+        let (min, max) = STEPS.into_inner();
+        let Some(section) = sections.get(max).or(sections.last()) else { return };
+        let fix = if count < min { message!("file-add-step") } else { message!("file-remove-step") };
+        self.source
+            .report(section.error(message!("file-step-count", min, max, count, fix)));
+    }
+
+    fn steps(&self, sections: Vec<Section<'_>>) -> Vec<NarrationStep> {
+        self.check_step_count(&sections);
+
+        let count = sections.len();
         let mut steps: Vec<NarrationStep> = Vec::new();
         for (index, section) in sections.into_iter().enumerate() {
             let byte = section.byte;
@@ -313,6 +332,7 @@ impl Reader<'_> {
         Ok(step)
     }
 
+    /// Reads what the Files tab shows at a step.
     fn files(&self, mut section: Section<'_>) -> Read<FilesFocus> {
         let name = section.text("partition")?;
         let partition = self.names.parse_partition(&mut Cursor::new(1, name.value));
@@ -349,6 +369,7 @@ impl Reader<'_> {
         Ok(focus)
     }
 
+    /// Reads which frame the Sequence tab selects at a step.
     fn frame(&self, mut section: Section<'_>) -> Read<FrameFocus> {
         let api_key = fault::api_key(&mut section)?;
         let direction = fault::direction(&mut section)?;

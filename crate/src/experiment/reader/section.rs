@@ -1,8 +1,16 @@
 //! A TOML table that is read key by key. A key that nothing reads is an error that names the nearest valid key.
 //!
-//! Methods such as [`Section::text`] and [`Section::int`] read one type of value, and return an error. Three methods
-//! wrap them: `optional` allows the key to be absent, `checked` reports the error so that reading continues, and
-//! `given` does both.
+//! Methods such as [`Section::text`] and [`Section::int`] read one type of value. They return a [`Read`], which has an
+//! error if the key is missing or has another type. Three methods take such a method, and change that:
+//!
+//! | Method     | If the key is absent         | If the value is invalid      |
+//! | ---------- | ---------------------------- | ---------------------------- |
+//! | `optional` | `Ok(None)`                   | Returns the error            |
+//! | `checked`  | Reports it, and gives `None` | Reports it, and gives `None` |
+//! | `given`    | `None`                       | Reports it, and gives `None` |
+//!
+//! For example, `section.given("title", Section::text)` reads an optional title. A reported error is recorded in the
+//! [`Source`], and reading continues. An [`At`] is a value with its `byte` position in the file.
 
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -17,7 +25,7 @@ use crate::script::expression::Value;
 use crate::script::syntax;
 use crate::spelling::{excerpt, nearest};
 
-/// The key with which a table in a list exists only for some knob values.
+/// The key with which a table in a list exists only for some values of a knob, which is a choice of the reader.
 pub(super) const ONLY_KEY: &str = "only";
 
 /// A TOML value with its position in the file.
@@ -40,7 +48,7 @@ pub(super) struct Section<'a> {
     table: &'a DeTable<'a>,
     /// The table's position in the file.
     pub byte: usize,
-    /// The keys that have been asked for, and are therefore valid.
+    /// The keys that have been asked for, whether or not the table has them. These are the valid keys.
     known: Vec<&'static str>,
     /// The positions of the keys that were reported as misspellings of a required key.
     misspelt: Vec<usize>,
@@ -86,12 +94,12 @@ impl<'a> Section<'a> {
                 continue;
             }
 
-            let message = message!("file-unknown-key", table = self.name, key = excerpt(key.get_ref()));
-            let message = match nearest(key.get_ref(), valid()) {
-                Some(nearest) => message!("did-you-mean", message, nearest),
-                None => message.with_detail(&message!("file-its-keys", keys = self.known.join(", "))),
+            let unknown = message!("file-unknown-key", table = self.name, key = excerpt(key.get_ref()));
+            let with_advice = match nearest(key.get_ref(), valid()) {
+                Some(nearest) => message!("did-you-mean", message = unknown, nearest),
+                None => unknown.with_detail(&message!("file-its-keys", keys = self.known.join(", "))),
             };
-            self.source.report_at(key.span().start, message);
+            self.source.report_at(key.span().start, with_advice);
         }
     }
 
@@ -244,6 +252,7 @@ impl<'a> Section<'a> {
         self.optional(key, |section, key| Ok(section.words(key, &valid)?.into_iter().map(str::to_string).collect()))
     }
 
+    /// A required array. `what` describes it in an error.
     pub fn list(&mut self, key: &'static str, what: &Message) -> Read<At<&'a [Node<'a>]>> {
         let value = self.required(key, what)?;
         let DeValue::Array(array) = value.get_ref() else { return Err(self.type_error(key, value, what)) };
@@ -265,6 +274,7 @@ impl<'a> Section<'a> {
         if self.is_text(key) { Ok(vec![self.text(key)?]) } else { self.texts(key) }
     }
 
+    /// Like [`Section::text_or_texts`], without the positions.
     pub fn one_or_more_texts(&mut self, key: &'static str) -> Read<Vec<String>> {
         Ok(self
             .text_or_texts(key)?
@@ -332,6 +342,7 @@ impl<'a> Section<'a> {
             .map(|ms| At { value: Duration(ms.value.saturating_mul(1000)), byte: ms.byte })
     }
 
+    /// The table under `key`, to be read key by key. `name` is what errors call it.
     pub fn section(&mut self, key: &'static str, name: &str) -> Read<Section<'a>> {
         let byte = self.required(key, &message!("file-a-table"))?.span().start;
         Ok(Section::new(self.source, name.to_message(), self.table(key)?, byte))
@@ -371,6 +382,7 @@ impl<'a> Section<'a> {
         self.translations(key).map(trimmed)
     }
 
+    /// Like [`Section::localized`], but the English and the Chinese text keep their positions and their whitespace.
     pub fn translations(&mut self, key: &'static str) -> Read<[At<&'a str>; 2]> {
         translations(self.source, quoted(key), self.required(key, &message!("file-a-localized-string"))?)
     }
@@ -451,9 +463,9 @@ pub(super) fn translations<'a>(source: Source<'a>, name: Message, node: &'a Node
         return Ok([At { value, byte }; 2]);
     }
 
-    let section = Section::of(source, name.clone(), node);
-    let mut section =
-        section.map_err(|_| source.error_at(byte, must_be(&name, &message!("file-a-localized-string"))))?;
+    let Ok(mut section) = Section::of(source, name.clone(), node) else {
+        return Err(source.error_at(byte, must_be(&name, &message!("file-a-localized-string"))));
+    };
 
     let zh = section.optional("zh", Section::text)?;
     let en = match zh {
@@ -496,10 +508,7 @@ pub(super) fn scalar_text(node: &Node<'_>) -> Option<String> {
 
 /// A value that an expression can be compared with.
 pub(super) fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
-    let wrong = || {
-        let wanted = message!("file-expected-literal");
-        source.error_at(node.span().start, wanted)
-    };
+    let wrong = || source.error_at(node.span().start, message!("file-expected-literal"));
     match node.get_ref() {
         DeValue::Boolean(truth) => Ok(Value::Bool(*truth)),
         DeValue::String(text) => Ok(Value::Text(text.to_string())),

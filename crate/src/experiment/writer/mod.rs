@@ -1,5 +1,7 @@
-//! Writes an [`Experiment`] as an `experiment.toml` that the reader compiles to the same value. A program is written
-//! from its lines.
+//! Writes an [`Experiment`] as an `experiment.toml`, which compiles to the same value when it is read again.
+//!
+//! [`Experiment::to_labeled_toml`], at the end of this file, has the order of the tables. [`Writer`] has a method for
+//! each kind of table, and the functions before it format single TOML values.
 
 mod expression;
 
@@ -84,22 +86,25 @@ impl ConsoleSetup {
                 writer.text(&string(path), text);
             }
         }
-        writer.0
+        writer.toml
     }
 }
 
-/// The TOML text that has been written so far.
 #[derive(Default)]
-struct Writer(String);
+struct Writer {
+    /// The text that has been written so far.
+    toml: String,
+}
 
 impl Writer {
     fn table(&mut self, header: &str) {
-        self.0 += &format!("\n{header}\n");
+        self.toml += &format!("\n{header}\n");
     }
 
+    /// Writes a key with a value that is already formatted as TOML.
     fn value(&mut self, key: &str, value: impl Display) {
         // Writing to a string cannot fail.
-        let _ = writeln!(self.0, "{key} = {value}");
+        let _ = writeln!(self.toml, "{key} = {value}");
     }
 
     fn text(&mut self, key: &str, text: &str) {
@@ -121,7 +126,8 @@ impl Writer {
         }
     }
 
-    fn header(&mut self, experiment: &Experiment) {
+    /// Writes the top-level keys, and the small tables that describe the whole experiment.
+    fn general(&mut self, experiment: &Experiment) {
         let Experiment { title, about, seed, focus, opening, links, .. } = experiment;
         self.value("title", localized(title));
         self.value("about", localized(about));
@@ -219,6 +225,7 @@ impl Writer {
 
         match experiment.program_of(&client.name).map(Program::source) {
             Some(ProgramSource::Java(program)) => {
+                // `handle_as` names the results to which the program adds records. It is not needed for the default.
                 let results = experiment.results_of(&client.name);
                 if results.iter().any(|(name, _)| name != HANDLED) {
                     self.value("handle_as", list(results.iter().map(|(name, _)| string(name))));
@@ -249,7 +256,7 @@ impl Writer {
 
         for (key, time) in [("start_at", start_at), ("min_poll", min_poll)] {
             if *time > Duration::ZERO {
-                self.text(key, &duration(*time));
+                self.duration(key, *time);
             }
         }
         if let Some(stop_at) = stop_at {
@@ -277,7 +284,8 @@ impl Writer {
             self.value("args", list(main.arguments.iter().map(|argument| string(argument))));
         }
 
-        // The file has no key for supplied declarations, so they become part of the set-up.
+        // The file has no key for the declarations that steplog has supplied to the program. So they become part of
+        // `setup`, which is hidden code before the program.
         let setup = String::from_iter(main.supplied.iter().flat_map(|code| [code, "\n"])) + &main.setup;
         if !setup.is_empty() {
             self.value("setup", multiline(setup.trim_end()));
@@ -322,15 +330,17 @@ impl Writer {
             FaultKind::Down { .. } | FaultKind::Pause { .. } | FaultKind::LogDir { .. } => {}
         }
 
-        if let FaultKind::Down { restart: Some(restart), .. } = what {
-            self.until("start_after", "start_when", &restart.when);
-            if restart.boot != Duration::ZERO {
-                self.value("boot_ms", restart.boot.as_ms());
+        match what {
+            FaultKind::Down { restart: Some(restart), .. } => {
+                self.until("start_after", "start_when", &restart.when);
+                if restart.boot != Duration::ZERO {
+                    self.value("boot_ms", restart.boot.as_ms());
+                }
             }
-        } else if let FaultKind::KillClient { restart: Some(restart), .. } = what {
-            self.until("start_after", "start_when", restart);
-        } else if let Some(ends) = what.ends() {
-            self.until("lasts", "until", ends);
+            FaultKind::KillClient { restart: Some(restart), .. } => self.until("start_after", "start_when", restart),
+            FaultKind::Pause { ends, .. } | FaultKind::CutLink { ends, .. } => self.until("lasts", "until", ends),
+            // The other faults never end.
+            _ => {}
         }
 
         match begins {
@@ -339,6 +349,7 @@ impl Writer {
         }
     }
 
+    /// Writes the end of a fault, under the first key if it is a duration, and under the second if it is a condition.
     fn until(&mut self, duration_key: &str, condition_key: &str, until: &Until) {
         match until {
             Until::After(after) => self.duration(duration_key, *after),
@@ -400,12 +411,12 @@ impl Experiment {
     /// Like [`Experiment::to_toml`], with the labels that `presentation` gives the clients.
     pub(crate) fn to_labeled_toml(&self, presentation: &Presentation) -> String {
         let mut writer = Writer::default();
-        writer.header(self);
+        writer.general(self);
         writer.cluster(self);
         for topic in &self.topics {
             writer.topic(topic);
         }
-        // The reader adds the admin client of the warm-up.
+        // The admin client that creates the topics is left out, because reading the file adds it again.
         for client in self.clients.iter().filter(|client| client.name != ADMIN) {
             writer.client(client, presentation.label(&client.name), self);
         }
@@ -415,6 +426,6 @@ impl Experiment {
         for fact in &self.facts {
             writer.fact(fact);
         }
-        writer.0
+        writer.toml
     }
 }

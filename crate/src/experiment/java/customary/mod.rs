@@ -1,9 +1,15 @@
 //! Supplies the customary names: those that a fragment of a Kafka application commonly uses without declaring them,
-//! such as `props`, `producer` and `log`. A fragment is a listing that is not a whole Java file.
+//! such as `props`, `producer` and `log`.
 //!
-//! [`Analysis::of`] first type-checks each listing with a plain declaration, which has only the right type, for each
-//! such name that it mentions. The resolved references show which names are really used, and how.
-//! [`Analysis::customs`] then generates the real declarations. The code that is added to a listing is its [`Context`].
+//! A *listing* is one piece of Java source, and a *fragment* is a listing that is not a whole file. The first listing
+//! is the *program*, and the others only have classes for it. The code that is generated around a listing is its
+//! [`Context`], and a reference that `is_to_context()` means a name from that code.
+//!
+//! There are two passes:
+//!
+//! 1. [`Analysis::of`] type-checks each listing with a *plain* declaration, which has only the right type, for each
+//!    customary name that it mentions. The resolved references show which names are really used, and how.
+//! 2. [`Analysis::customs`] generates the real declarations of those names. Its result is a [`Customs`].
 
 mod clients;
 mod topics;
@@ -92,7 +98,9 @@ const SHUTDOWN_HOOK: &str = r#"static {
 /// What a listing needs to be supplied with, apart from the behaviour of its clients.
 #[derive(Clone, PartialEq, Eq)]
 struct Needs {
+    /// The listing gets a context. A whole file counts as a fragment too, if it lacks a name that can be supplied.
     is_fragment: bool,
+    /// The customary names that get a plain declaration.
     names: Vec<&'static str>,
     /// The listing calls `get` with a timeout, so `TimeoutException` means the JDK's class, and not Kafka's.
     has_timed_get: bool,
@@ -139,7 +147,7 @@ impl Needs {
     }
 }
 
-/// The context for completion, which needs only the types of the names.
+/// The context for code completion in the editor, which needs only the types of the names.
 pub(super) fn plain_context(outline: &Outline<'_>) -> Context {
     Needs::assumed(outline, &[]).plain_context(outline)
 }
@@ -148,6 +156,7 @@ pub(super) fn plain_context(outline: &Outline<'_>) -> Context {
 pub(super) struct Analysis {
     pub usage: Usage,
     pub errors: Vec<CompileError>,
+    /// The needs with which each listing was checked, in the order of the listings.
     needs: Vec<Needs>,
     /// The statements that run the first listing's tests, after its own.
     pub tests: Option<String>,
@@ -177,19 +186,7 @@ impl Analysis {
         let outlines = &listings.outlines;
         let mut needs = Vec::from_iter(outlines.iter().map(|outline| Needs::assumed(outline, outlines)));
         loop {
-            let contexts = needs
-                .iter()
-                .zip(outlines)
-                .map(|(needs, outline)| needs.plain_context(outline));
-            let (usage, mut errors) = listings.check(&Vec::from_iter(contexts));
-            let tests = test_statements(&usage.classes);
-            if tests.is_some()
-                && let Some(refusal) = outlines.first().and_then(test_refusal)
-            {
-                errors.extend(CompileError::at_start(refusal));
-            }
-
-            let analysis = Analysis { usage, errors, needs, tests };
+            let analysis = Analysis::check_once(listings, needs);
             needs = outlines
                 .iter()
                 .enumerate()
@@ -200,6 +197,24 @@ impl Analysis {
                 return analysis;
             }
         }
+    }
+
+    /// Type-checks the listings with the plain declarations that `needs` asks for.
+    fn check_once(listings: &Listings<'_>, needs: Vec<Needs>) -> Analysis {
+        let outlines = &listings.outlines;
+        let contexts = needs
+            .iter()
+            .zip(outlines)
+            .map(|(needs, outline)| needs.plain_context(outline));
+        let (usage, mut errors) = listings.check(&Vec::from_iter(contexts));
+
+        let tests = test_statements(&usage.classes);
+        if tests.is_some()
+            && let Some(refusal) = outlines.first().and_then(test_refusal)
+        {
+            errors.extend(CompileError::at_start(refusal));
+        }
+        Analysis { usage, errors, needs, tests }
     }
 
     fn references(&self, source: usize) -> impl Iterator<Item = &Reference> {
@@ -321,7 +336,8 @@ fn member(name: &str, outline: &Outline<'_>, config: &Config, topics: &ReadableT
         "running" => {
             // A flag on which a method is called, as in `running.get()`, is an `AtomicBoolean`.
             let is_atomic = outline.has(&[name, "."]);
-            running_flag(name, is_atomic, true)
+            let initial = true;
+            running_flag(name, is_atomic, initial)
         }
         "handle" => if is_jvm { JVM_HANDLE } else { HANDLE }.to_owned(),
         "db" => if is_jvm { JVM_DATABASE.trim_end() } else { DATABASE }.to_owned(),

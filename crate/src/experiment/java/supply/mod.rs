@@ -4,27 +4,29 @@
 //! the text, or nowhere. The customary names, which are common ones such as `props` and `producer`, are left to
 //! [`super::customary`].
 //!
-//! [`Supplier`] takes one unresolved name at a time, and tries declarations for it until the compiler accepts one. It
-//! first tries a copy from an [`earlier`] listing, and then the [`samples`] that suit the name's use. A declaration may
-//! itself lack names, which are declared in the same way.
+//! The compiler's errors name what is unresolved. [`Supplier`] works through them in these steps:
 //!
-//! An invented value must not decide what the program does. Such a declaration is not used: the name stays an error,
-//! and the declaration is offered to the reader as a correction.
+//! 1. `declare_all` takes one unresolved name at a time.
+//! 2. `candidates` lists the declarations that may suit it: first a copy from an [`earlier`] listing, then the guesses
+//!    of [`samples`], and last a placeholder with a dummy value.
+//! 3. `best_trial` compiles the listing with each candidate, and keeps the one that causes the least trouble. A
+//!    candidate may itself lack names, so `declare_dependencies` repeats steps 2 and 3 for those. For example, a copy
+//!    of `topics = List.of(topic)` needs `topic`, which is then declared before it.
+//! 4. [`outcome`] decides which declarations stay. An invented value must not decide what the program does, so such a
+//!    declaration is only *offered*: the name stays an error, whose correction adds the declaration to the listing.
+//!
+//! A *handler* is a generated method that prints its arguments. It stands for a method such as `process(record)`.
 
 mod earlier;
 mod flags;
+mod outcome;
 mod samples;
 
 use serde::Serialize;
 
 use self::samples::Samples;
 use super::customary::{Analysis, NAMES, client_kind};
-use crate::java::{
-    CompileError, Correction, Library, OtherListings, Outline, Position, ReferenceKind, Role, Source, Unresolved,
-    offer_repair,
-};
-use crate::message::message;
-use crate::sorting::SharedSort;
+use crate::java::{CompileError, Library, OtherListings, Outline, Position, ReferenceKind, Role, Source, Unresolved};
 use crate::spelling::is_typo;
 
 /// Limits the work for one listing: the tokens that all checks together may process. Each check counts the tokens of
@@ -117,13 +119,6 @@ struct Insertion<'e> {
 struct Trial {
     declarations: Vec<Declaration>,
     analysis: Analysis,
-}
-
-/// An error that is reported to the reader.
-struct ReportedError {
-    error: CompileError,
-    /// The declaration to offer for the error's unresolved name, if one has been tried.
-    offered_code: Option<String>,
 }
 
 struct Supplier<'a> {
@@ -275,13 +270,13 @@ impl Supplier<'_> {
             return None;
         }
 
-        let mut offset = line.checked_sub(self.first_line)? as usize;
+        let mut lines_to_skip = line.checked_sub(self.first_line)? as usize;
         for (index, declaration) in self.declarations.iter().enumerate() {
-            let lines = declaration.candidate.code.split('\n').count();
-            if offset < lines {
+            let line_count = declaration.candidate.code.split('\n').count();
+            if lines_to_skip < line_count {
                 return Some(index);
             }
-            offset -= lines;
+            lines_to_skip -= line_count;
         }
         None
     }
@@ -290,6 +285,7 @@ impl Supplier<'_> {
         self.declarations.iter().any(|declaration| declaration.name == name)
     }
 
+    /// Appends a declaration without trying it first.
     fn add(&mut self, name: &str, code: String, origin: Origin) {
         let candidate = Candidate { code, origin, is_certain: true };
         self.declarations
@@ -335,18 +331,20 @@ impl Supplier<'_> {
 
     /// Supplies a `handle` that takes any arguments, if that fixes an error. The customary one takes only a record.
     fn widen_handle(&mut self, analysis: &Analysis) -> Option<Analysis> {
-        let is_customary = self.outline.needs("handle") && !self.has_declared("handle");
-        if !is_customary || self.samples.has_tests {
+        let uses_customary_handle = self.outline.needs("handle") && !self.has_declared("handle");
+        // A handler that accepts anything could make a test pass.
+        if !uses_customary_handle || self.samples.has_tests {
             return None;
         }
-        let error = new_error(analysis, &[])?;
+        let unfixable = new_error(analysis, &[])?;
 
-        self.add("handle", format!("static {}", samples::handler("handle", "")), Origin::Usual);
-        let next = self.check().filter(|next| !next.errors.contains(error));
-        if next.is_none() {
+        let no_receiver = "";
+        self.add("handle", format!("static {}", samples::handler("handle", no_receiver)), Origin::Usual);
+        let improved = self.check().filter(|widened| !widened.errors.contains(unfixable));
+        if improved.is_none() {
             self.declarations.pop();
         }
-        next
+        improved
     }
 
     /// Copies the classes of another listing into this one, so that the names which they lack can be supplied too.
@@ -458,24 +456,24 @@ impl Supplier<'_> {
             .any(|reference| reference.source != MAIN_SOURCE && client_kind(&reference.owner).is_some());
 
         // For each declaration, whether it uses a client.
-        let mut uses = vec![false; self.declarations.len()];
+        let mut uses_client = vec![false; self.declarations.len()];
         // The references are in the order of the text, and a declaration follows those that it uses.
         for reference in references {
             let Some(user) = self.declaration_at(reference.source, reference.at.line) else { continue };
-            uses[user] |= match reference.declared_at {
+            uses_client[user] |= match reference.declared_at {
                 // A customary name.
                 Some(_) if reference.is_to_context() => matches!(&*reference.name, "producer" | "consumer"),
                 // A name that another supplied declaration may declare.
                 Some(at) => self
                     .declaration_at(MAIN_SOURCE, at.line)
-                    .is_some_and(|other| uses[other]),
+                    .is_some_and(|used| uses_client[used]),
                 // Which of another listing's methods use its clients is not known.
                 None if !reference.is_to_library => reference.kind == ReferenceKind::Call && has_other_clients,
                 // A member of the library.
                 None => client_kind(&reference.owner).is_some(),
             };
         }
-        uses[index]
+        uses_client[index]
     }
 
     /// The known name that an unresolved one is probably a typo of: a name in the listing, a customary name, or one of
@@ -524,6 +522,8 @@ impl Supplier<'_> {
         let listing_count = if name.is_method { self.other_outlines.len() } else { self.earlier_count };
         let listings = &self.other_outlines[..listing_count];
         let samples = self.samples.suiting(name);
+        // The search begins at `search_start`, and then covers all listings. An editor that does not have the other
+        // listings keeps the copy that was supplied before the edit.
         let copy = earlier::declaration(listings, search_start, name)
             .or_else(|| earlier::declaration(listings, NEAREST_LISTING, name))
             .or_else(|| earlier::kept(self.supplied_before_edit, &samples, name));
@@ -543,113 +543,5 @@ impl Supplier<'_> {
     /// Whether the listing declares this variable itself, but uses it outside its scope.
     fn is_out_of_scope(&self, error: &CompileError, name: &Unresolved) -> bool {
         error.source == MAIN_SOURCE && !name.is_method && self.outline.means_own_variable(&name.name, error.at())
-    }
-
-    /// The indexes of the declarations whose values can decide a branch of the program. The branches inside a
-    /// declaration of [`Origin::Usual`], such as a handler, do not count.
-    fn deciding_declarations(&self, analysis: &Analysis) -> Vec<usize> {
-        let is_ignored = |line| {
-            self.declaration_at(MAIN_SOURCE, line)
-                .is_some_and(|index| self.declarations[index].candidate.origin == Origin::Usual)
-        };
-        let lines = analysis.usage.flow.deciding_lines(&is_ignored);
-        lines
-            .into_iter()
-            .filter_map(|line| self.declaration_at(MAIN_SOURCE, line))
-            .collect()
-    }
-
-    /// Divides the declarations into those that stay, and those that are only offered along with their errors.
-    fn finish(self, analysis: Analysis) -> Supplied {
-        let deciding = self.deciding_declarations(&analysis);
-
-        let mut names = Vec::new();
-        let mut reported = Vec::new();
-        for (index, Declaration { name, candidate, error }) in self.declarations.iter().enumerate() {
-            let is_only_offered = match candidate.origin {
-                Origin::Placeholder => true,
-                Origin::Invented | Origin::InventedTopic => deciding.contains(&index),
-                Origin::Copied { .. } | Origin::Usual => false,
-            };
-            if is_only_offered && let Some(error) = error {
-                reported.push(ReportedError { error: error.clone(), offered_code: Some(candidate.code.clone()) });
-            } else {
-                names.push(SuppliedName {
-                    name: name.clone(),
-                    is_from_earlier: matches!(candidate.origin, Origin::Copied { .. }),
-                    invents_topic: candidate.origin == Origin::InventedTopic,
-                    code: candidate.code.clone(),
-                });
-            }
-        }
-
-        // A declaration that is only offered may have the wrong type, and so cause errors of its own. Those would
-        // mislead the reader, so only the fixable errors are reported beside an offer.
-        let has_offer = !reported.is_empty();
-        for error in analysis.errors {
-            if !has_offer || is_fixable(&error) {
-                reported.push(ReportedError { error, offered_code: None });
-            }
-        }
-        reported.shared_sort_by_key(|ReportedError { error, .. }| (error.source, error.at()));
-
-        let sources = self.sources();
-        Supplied { errors: offer_repair(&sources, self.with_advice(reported)), sources, names }
-    }
-
-    /// Adds advice to the errors about unresolved names, and to the last one a correction that declares them all.
-    fn with_advice(&self, reported: Vec<ReportedError>) -> Vec<CompileError> {
-        let mut errors = Vec::new();
-        let mut offered_names = Vec::new();
-        // The offered declarations, each followed by a line break.
-        let mut offered_text = String::new();
-        // The index in `errors` of the last error whose declaration is offered.
-        let mut last_offer = None;
-        for ReportedError { mut error, offered_code } in reported {
-            let Some(name) = error.unresolved.take() else {
-                errors.push(error);
-                continue;
-            };
-            if name.role == Role::Class {
-                errors.push(error);
-                continue;
-            }
-            if offered_names.contains(&name.name) {
-                continue;
-            }
-
-            let missing = if name.is_method {
-                message!("fragment-unknown-method", name = name.name)
-            } else {
-                message!("fragment-unknown-variable", name = name.name)
-            };
-            error.message = if self.is_out_of_scope(&error, &name) {
-                message!("fragment-out-of-scope", missing)
-            } else if let Some(nearest) = self.intended_name(&name) {
-                message!("did-you-mean", message = missing, nearest)
-            } else if error.source != MAIN_SOURCE {
-                message!("fragment-declare-there", missing)
-            } else {
-                let code = offered_code.unwrap_or_else(|| self.samples.offer(&name));
-                offered_names.push(name.name.clone());
-                offered_text.push_str(&code);
-                offered_text.push('\n');
-                last_offer = Some(errors.len());
-                message!("fragment-declare", missing, code = first_line(&code))
-            };
-            errors.push(error);
-        }
-
-        if let Some(last_offer) = last_offer {
-            // The corrected text has the offered declarations between the listing's head and the rest of it.
-            let (head, rest) = self.listing.text.split_at(self.outline.head_length());
-            let separator = if head.is_empty() { "" } else { "\n" };
-            errors[last_offer].correction = Some(Correction {
-                needs_edit: true,
-                label: message!("fragment-add-declarations", count = offered_names.len()),
-                text: format!("{head}{separator}{offered_text}{rest}"),
-            });
-        }
-        errors
     }
 }

@@ -1,6 +1,14 @@
 //! Guesses declarations for an unresolved name, from the name itself and from how the listing uses it.
 //!
-//! For example, `log.info(…)` suggests a `Logger`. Most guesses are rows of the table in `samples.txt`.
+//! For example, `log.info(…)` suggests a `Logger`. There are three sources of guesses:
+//!
+//! - Most are [`Row`]s of the table in `samples.txt`. `matching_rows` ranks them, and `template` makes the declaration.
+//! - `special_candidate` has those that no row can express, such as a *handler*: a method that prints its arguments.
+//! - A *placeholder* has a dummy value. No program runs with it; it is offered to the reader to edit.
+//!
+//! The compiler describes an [`Unresolved`] name by its [`Role`], which is how the listing uses it, and by the types
+//! that are `wanted` there. Each guess has an [`Origin`]. `Usual` means that it behaves as the real thing, as a client
+//! does. `Invented` means made-up data, which is used only if it does not decide a branch of the program.
 
 use super::flags::flag;
 use super::{Candidate, Origin};
@@ -22,7 +30,8 @@ const SERVICES: &str = "service dao repository repo handler processor mapper sto
 /// A row of `samples.txt`, whose first lines explain the columns. Lists are separated by spaces.
 #[derive(Clone, Copy)]
 struct Row {
-    /// `client`, `usual`, `polled`, `invented`, `empty` or `topic`.
+    /// `client`, `usual` (see [`Origin::Usual`]), `polled` (a statement polls the value), `invented`, `empty` (an empty
+    /// collection) or `topic` (a value with an invented topic name).
     kind: &'static str,
     type_name: &'static str,
     /// The last words of the names that the row suits.
@@ -31,6 +40,7 @@ struct Row {
     methods: &'static str,
     /// The row fits where the compiler wants a type whose name begins with one of these.
     fits: &'static str,
+    /// Java code, in which [`Samples::expand_variables`] replaces `$N` and the like.
     value: &'static str,
 }
 
@@ -53,9 +63,33 @@ impl Row {
         self.kind != "polled" && !self.value.contains("\\n")
     }
 
-    /// Whether the value names a topic, a group or an address. A string of sample data contains `$N` instead.
+    /// Whether the value names a topic, a group or an address. A string of sample data contains `$N` instead, which
+    /// stands for the variable's name.
     fn is_label(&self) -> bool {
         self.type_name == "String" && !self.value.contains("$N")
+    }
+
+    /// Whether the row suits the way in which a name is used, or `None` if that use rules the row out.
+    ///
+    /// `setting` is the Kafka setting in a call such as `name.put(key, …)` or `props.put(key, name)`.
+    fn suits_use(&self, role: &Role, setting: Option<&str>) -> Option<bool> {
+        match (role, setting) {
+            // `name.put("acks", …)`
+            (Role::Receiver { .. }, Some(_)) => Some(self.type_name == "Properties"),
+            // `name.method(…)`. The row of `AdminClient` lists prefixes of its methods.
+            (Role::Receiver { method, .. }, None) => Some(
+                contains_word(self.methods, method)
+                    || (self.type_name == "AdminClient" && contains_prefix_of(self.methods, method)),
+            ),
+            // `props.put("group.id", name)`. Only a string that is named like the setting can be its value.
+            (Role::Argument(_), Some(key)) if self.type_name == "String" && is_named(self.words, key) => Some(true),
+            (Role::Argument(_), Some(_)) => None,
+            // `method(name)`, where the names of the method's parameters say what it expects.
+            (Role::Argument(parameters), None) => {
+                Some(parameters.iter().any(|parameter| is_named(self.words, parameter)))
+            }
+            _ => Some(false),
+        }
     }
 
     /// Whether a value of the row's type can stand where this type is wanted.
@@ -270,6 +304,7 @@ impl<'a> Samples<'a> {
             }
         }
 
+        // A variable that the listing assigns needs only the type of the assigned value.
         if let (Role::Assigned, [type_name]) = (&unresolved.role, &unresolved.wanted[..]) {
             all.push(Candidate {
                 code: format!("static {type_name} {name};"),
@@ -311,24 +346,12 @@ impl<'a> Samples<'a> {
 
     /// The rows that suit a name, its wanted type or its use, the best first.
     fn matching_rows(&self, Unresolved { name, role, wanted, key, .. }: &Unresolved) -> Vec<RowMatch> {
-        // The Kafka setting in a call such as `name.put(key, …)` or `props.put(key, name)`.
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
         let mut found = Vec::new();
         for row in rows() {
             let suits_name = is_named(row.words, name);
             let fits_wanted_prefix = wanted.iter().any(|type_name| contains_prefix_of(row.fits, type_name));
-            let suits_use = match (role, setting) {
-                (Role::Receiver { .. }, Some(_)) => row.type_name == "Properties",
-                (Role::Receiver { method, .. }, None) => {
-                    contains_word(row.methods, method)
-                        || (row.type_name == "AdminClient" && contains_prefix_of(row.methods, method))
-                }
-                (Role::Argument(_), Some(key)) if row.type_name == "String" && is_named(row.words, key) => true,
-                // No other row can be the value of a known setting.
-                (Role::Argument(_), Some(_)) => continue,
-                (Role::Argument(parameters), None) => parameters.iter().any(|parameter| is_named(row.words, parameter)),
-                _ => false,
-            };
+            let Some(suits_use) = row.suits_use(role, setting) else { continue };
             if !suits_name && !fits_wanted_prefix && !suits_use {
                 continue;
             }
@@ -351,7 +374,7 @@ impl<'a> Samples<'a> {
         let Unresolved { name, role, wanted, key, is_method, .. } = unresolved;
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
         let (code, origin) = match role {
-            Role::Class => self.constants(name)?,
+            Role::Class => self.class_of_constants(name)?,
             // An assertion is imported from JUnit. A handler in its place would let any test pass.
             _ if *is_method && (name.starts_with("assert") || contains_word("fail verify", name)) => {
                 (format!("import static org.junit.jupiter.api.Assertions.{name};"), Origin::Usual)
@@ -361,17 +384,7 @@ impl<'a> Samples<'a> {
             _ if *is_method => return None,
             // A variable that is updated, as in `count++`, starts at zero.
             Role::Updated => (declaration(unresolved, wanted.first()?, "0"), Origin::Invented),
-            // A setting's value gets the setting's default, and an `…Options` argument gets a new object.
-            Role::Argument(_) => match setting {
-                Some(key) => {
-                    let default = self.keys.default_of(key).filter(|default| !default.is_empty())?;
-                    (declaration(unresolved, "String", &string_literal(&default)), Origin::Invented)
-                }
-                None => {
-                    let options = wanted.iter().find(|type_name| type_name.ends_with("Options"))?;
-                    (declaration(unresolved, options, &format!("new {options}()")), Origin::Usual)
-                }
-            },
+            Role::Argument(_) => self.argument_value(unresolved, setting)?,
             // A service gets a handler for each method that is called on it.
             Role::Receiver { .. } if is_named(SERVICES, name) && name != "executorService" && !self.has_tests => {
                 (self.object(name, &|method| handler(method, &format!("{name}."))), Origin::Usual)
@@ -384,12 +397,28 @@ impl<'a> Samples<'a> {
             }
             _ => return None,
         };
-        Some(Candidate { code, origin, is_certain: *role == Role::Statement || is_named(SERVICES, name) })
+        let is_certain = *role == Role::Statement || is_named(SERVICES, name);
+        Some(Candidate { code, origin, is_certain })
+    }
+
+    /// Declares a name that is passed as an argument. The value of a `setting` gets that setting's default, and an
+    /// `…Options` argument gets a new object.
+    fn argument_value(&self, unresolved: &Unresolved, setting: Option<&str>) -> Option<(String, Origin)> {
+        if let Some(key) = setting {
+            let default = self.keys.default_of(key).filter(|default| !default.is_empty())?;
+            return Some((declaration(unresolved, "String", &string_literal(&default)), Origin::Invented));
+        }
+
+        let options = unresolved
+            .wanted
+            .iter()
+            .find(|type_name| type_name.ends_with("Options"))?;
+        Some((declaration(unresolved, options, &format!("new {options}()")), Origin::Usual))
     }
 
     /// Declares a class that the listing uses only as in `getLogger(App.class)`, or for constants that name topics,
     /// groups and addresses, as in `Config.TOPIC`. Returns `None` if the class has any other use.
-    fn constants(&self, class: &str) -> Option<(String, Origin)> {
+    fn class_of_constants(&self, class: &str) -> Option<(String, Origin)> {
         let mut origin = Origin::Invented;
         let tokens = &self.outline.tokens;
         let mut fields = Vec::new();
@@ -446,9 +475,9 @@ impl<'a> Samples<'a> {
             .find(|name| name.starts_with(char::is_lowercase) && is_named("consumer", name))
     }
 
-    /// Whether the set-up can get a value of this type by polling.
+    /// Whether supplied code, which runs before the listing's statements, can get a value of this type by polling.
     fn can_poll(&self, type_name: &str) -> bool {
-        // Set-up runs first, so it cannot poll a consumer that the listing has yet to prepare.
+        // The supplied code cannot poll a consumer that the listing has yet to prepare.
         let preparations = ["subscribe", "assign", "props", "ConsumerConfig", "KafkaConsumer"];
         if !self.outline.has_statements() || preparations.iter().any(|word| self.outline.has(&[word])) {
             return false;
@@ -461,7 +490,8 @@ impl<'a> Samples<'a> {
         }
     }
 
-    /// Replaces the `$` variables of a row's code.
+    /// Replaces the variables of a row's code: `$N` by the name, `$T` by a topic that is named after it, `$C` by the
+    /// consumer's name, and `$P` and `$R` by the type arguments of the produced and the consumed records.
     fn expand_variables(&self, code: &str, name: &str) -> String {
         // `inputTopic2` becomes `input-topic2`.
         let mut topic_words = words(name);
