@@ -1,4 +1,11 @@
-//! Records of aborted transactions that a group fetches, before or after the abort, because it is `read_uncommitted`.
+//! Records of aborted transactions that a group fetches, because it is `read_uncommitted`.
+//!
+//! The fetch can come before or after the abort. So each partition has the offsets that are aborted, and those that
+//! each group has fetched. Whenever one of the two grows, the new offsets are compared with the other.
+//!
+//! A method that returns `Option<()>` does so only to return early with `?`.
+
+use std::ops::Range;
 
 use super::ranges::Ranges;
 use super::writes::Writes;
@@ -6,8 +13,12 @@ use super::{ClientKey, Context, Finding, FindingKind};
 use crate::node::{Note, Observation, TopicPartition};
 use crate::ordered::BTreeMap;
 
+const ALL_OFFSETS: Range<i64> = 0..i64::MAX;
+
 #[derive(Default)]
-pub(super) struct Aborted(BTreeMap<TopicPartition, Offsets>);
+pub(super) struct Aborted {
+    partitions: BTreeMap<TopicPartition, Offsets>,
+}
 
 #[derive(Default)]
 struct Offsets {
@@ -24,14 +35,28 @@ struct GroupFetches {
     offsets: Ranges,
 }
 
+impl Offsets {
+    /// Forgets the offsets from a new leader's `log_end` on, because other records will get them.
+    fn truncate(&mut self, log_end: i64) {
+        self.aborted.remove(log_end..i64::MAX);
+        for ranges in self.open.values_mut() {
+            ranges.remove(log_end..i64::MAX);
+        }
+        for fetched in self.fetches.values_mut() {
+            fetched.offsets.remove(log_end..i64::MAX);
+        }
+    }
+}
+
 impl Aborted {
     pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note, writes: &Writes) -> Option<()> {
         match note {
             Note::Appended { partition, base_offset, last_offset, .. } => {
+                // Only the leader's append counts, and only that of a batch in a transaction.
                 cx.led_by(cx.process, partition)?;
                 let producer_id = writes.transaction_at(partition, *base_offset)?;
 
-                let offsets = self.0.entry(partition.clone()).or_default();
+                let offsets = self.partitions.entry(partition.clone()).or_default();
                 offsets
                     .open
                     .entry(producer_id)
@@ -47,7 +72,7 @@ impl Aborted {
                 is_read_committed: false,
                 ..
             }) => {
-                let Offsets { aborted, fetches, .. } = self.0.get_mut(partition)?;
+                let Offsets { aborted, fetches, .. } = self.partitions.get_mut(partition)?;
                 let reader = (cx.process, *client);
                 let fetched = fetches
                     .entry(group.clone())
@@ -62,30 +87,22 @@ impl Aborted {
             }
             // The coordinator has decided a transaction's outcome: the state is PrepareCommit or PrepareAbort.
             Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
-                for (partition, Offsets { open, aborted, fetches }) in &mut self.0 {
+                for (partition, Offsets { open, aborted, fetches }) in &mut self.partitions {
                     let Some(ended) = open.remove(producer_id) else { continue };
                     if state == "PrepareCommit" {
                         continue;
                     }
 
-                    ended.within(0..i64::MAX).for_each(|range| aborted.insert(range));
+                    ended.within(ALL_OFFSETS).for_each(|range| aborted.insert(range));
                     for (group, fetched) in &*fetches {
                         report_overlap(cx, partition, group, fetched.reader, &ended, &fetched.offsets);
                     }
                 }
             }
-            // After an election, new records reuse the offsets beyond the new leader's log end, so those are forgotten.
             Note::BecameLeader { partition, .. } => {
-                let Offsets { open, aborted, fetches } = self.0.get_mut(partition)?;
-                let log_end = cx.led_by(cx.process, partition)?.log.log_end_offset();
-
-                aborted.remove(log_end..i64::MAX);
-                for ranges in open.values_mut() {
-                    ranges.remove(log_end..i64::MAX);
-                }
-                for fetched in fetches.values_mut() {
-                    fetched.offsets.remove(log_end..i64::MAX);
-                }
+                let offsets = self.partitions.get_mut(partition)?;
+                let leader = cx.led_by(cx.process, partition)?;
+                offsets.truncate(leader.log.log_end_offset());
             }
             _ => {}
         }
@@ -96,7 +113,7 @@ impl Aborted {
     /// Removes from `offsets` what a `read_committed` consumer cannot read: aborted records, and everything from the
     /// first offset of an open transaction on.
     pub fn remove_unreadable(&self, partition: &TopicPartition, offsets: &mut Ranges) {
-        let Some(Offsets { open, aborted, .. }) = self.0.get(partition) else { return };
+        let Some(Offsets { open, aborted, .. }) = self.partitions.get(partition) else { return };
         offsets.subtract(aborted);
         open.values()
             .filter_map(Ranges::first)
@@ -106,14 +123,14 @@ impl Aborted {
     /// Whether the offset is in an aborted or an open transaction.
     #[cfg(target_arch = "wasm32")]
     pub fn is_uncommitted(&self, partition: &TopicPartition, offset: i64) -> bool {
-        let Some(Offsets { open, aborted, .. }) = self.0.get(partition) else { return false };
+        let Some(Offsets { open, aborted, .. }) = self.partitions.get(partition) else { return false };
         open.values()
             .chain([aborted])
             .any(|ranges| ranges.count_in(offset..offset + 1) > 0)
     }
 
     pub fn forget(&mut self, topic: &str) {
-        self.0.retain(|partition, _| partition.topic != topic);
+        self.partitions.retain(|partition, _| partition.topic != topic);
     }
 }
 
@@ -126,7 +143,7 @@ fn report_overlap(
     one: &Ranges,
     other: &Ranges,
 ) {
-    for range in one.within(0..i64::MAX).flat_map(|range| other.within(range)) {
+    for range in one.within(ALL_OFFSETS).flat_map(|range| other.within(range)) {
         cx.report(Finding {
             group: Some(group.to_owned()),
             partition: Some(partition.clone()),

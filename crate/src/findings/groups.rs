@@ -1,4 +1,10 @@
 //! Members that time out, and groups that rebalance repeatedly.
+//!
+//! A group that grows or shrinks must rebalance, which is no finding. A rebalance counts as a *repeat* only if a new
+//! member has replaced a removed one, or if the members have not changed at all.
+//!
+//! A *real* client is an application on a socket, as opposed to a simulated client. Only real clients get findings. A
+//! function that returns `Option<()>` does so only to return early with `?`.
 
 use super::burst::Burst;
 use super::{Context, Finding, FindingCause, FindingKind, Severity};
@@ -10,9 +16,13 @@ use crate::ordered::BTreeMap;
 const REBALANCES_MIN: usize = 5;
 /// The window is long enough for that many default session timeouts of 45 s.
 const WINDOW: Duration = Duration::from_ms(300_000);
+/// A cooperative assignor takes two rebalances for one change of members.
+const REBALANCES_PER_CHANGE_MAX: u32 = 2;
 
 #[derive(Default)]
-pub(super) struct Groups(BTreeMap<String, Group>);
+pub(super) struct Groups {
+    by_id: BTreeMap<String, Group>,
+}
 
 #[derive(Default)]
 struct Group {
@@ -27,7 +37,8 @@ struct Group {
     has_replacement: bool,
     /// How many rebalances have completed since a member last joined or was removed.
     rebalances_with_same_members: u32,
-    rebalances: Burst,
+    /// The recent repeats.
+    repeats: Burst,
 }
 
 struct Member {
@@ -63,7 +74,8 @@ fn report_timeout(
     let cause = timeout_of(cx, member_id, reason)?;
     let real = cx.lab.real_member(member_id);
 
-    // Neither a killed process nor a client that starts over after a cut connection can leave its group.
+    // Neither a killed process nor a client that starts over after a cut connection can leave its group. Such a timeout
+    // is no fault of the application.
     let is_disconnected = real.is_some_and(|member| member.connections.is_empty());
     let is_restart = is_disconnected && cause != FindingCause::PollTimeout;
 
@@ -87,25 +99,27 @@ impl Groups {
     pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
         match note {
             Note::MemberJoined { group, member_id, client_id } => {
-                self.0
+                self.by_id
                     .entry(group.clone())
                     .or_default()
                     .join(cx, member_id, client_id);
             }
             Note::MemberAssigned { group, member_id, partitions, .. } => {
-                let member = self.0.get_mut(group)?.members.get_mut(member_id)?;
+                let member = self.by_id.get_mut(group)?.members.get_mut(member_id)?;
                 member.partitions.clone_from(partitions);
             }
             Note::MemberRemoved { group: id, member_id, reason } => {
-                let group = self.0.get_mut(id)?;
+                let group = self.by_id.get_mut(id)?;
                 group.vacancies += 1;
                 group.rebalances_with_same_members = 0;
                 let client_id = group.members.remove(member_id)?.client_id;
                 report_timeout(cx, id, member_id, client_id, *reason)?;
             }
-            Note::GroupStateChanged { group, state: GroupState::Dead, .. } => _ = self.0.remove(group),
+            Note::GroupStateChanged { group, state: GroupState::Dead, .. } => {
+                self.by_id.remove(group);
+            }
             Note::GroupStateChanged { group, state: GroupState::Stable, generation } => {
-                self.0.get_mut(group)?.complete_rebalance(cx, group, *generation);
+                self.by_id.get_mut(group)?.complete_rebalance(cx, group, *generation);
             }
             _ => {}
         }
@@ -114,12 +128,14 @@ impl Groups {
     }
 
     pub fn partitions_of(&self, group: &str, member_id: &str) -> Option<&[TopicPartition]> {
-        Some(&self.0.get(group)?.members.get(member_id)?.partitions)
+        Some(&self.by_id.get(group)?.members.get(member_id)?.partitions)
     }
 
     /// Whether the group has ever had a simulated member, whose fetches are not observed.
     pub fn has_had_simulated_member(&self, group: &str) -> bool {
-        self.0.get(group).is_some_and(|group| group.has_had_simulated_member)
+        self.by_id
+            .get(group)
+            .is_some_and(|group| group.has_had_simulated_member)
     }
 }
 
@@ -146,12 +162,12 @@ impl Group {
         self.stable_generation = generation;
 
         self.rebalances_with_same_members += 1;
-        // A cooperative assignor takes two rebalances for one change of members.
-        let is_repeat = self.has_replacement || self.rebalances_with_same_members > 2;
+        let is_repeat = self.has_replacement || self.rebalances_with_same_members > REBALANCES_PER_CHANGE_MAX;
         self.has_replacement = false;
 
-        if is_repeat && !self.members.is_empty() && !is_share_group(cx, id) {
-            let count = self.rebalances.add(cx.event.at, REBALANCES_MIN, WINDOW);
+        let has_real_member = !self.members.is_empty();
+        if is_repeat && has_real_member && !is_share_group(cx, id) {
+            let count = self.repeats.add(cx.event.at, REBALANCES_MIN, WINDOW);
             cx.report(Finding { group: Some(id.into()), ..cx.finding(FindingKind::RepeatedRebalances, None, count) });
         }
     }

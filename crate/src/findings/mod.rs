@@ -3,6 +3,8 @@
 //! Each submodule is a rule that observes the events, and reports through a [`Context`]. Where a rule's method returns
 //! `Option<()>`, that only lets it return early with `?`, and the result is ignored.
 //!
+//! `traffic` and `record_events` report nothing. They collect data for `steplog sweep`, which runs on the wasm build.
+//!
 //! docs/reference/findings.md states each rule and its threshold.
 
 mod aborted;
@@ -87,10 +89,12 @@ impl Findings {
         }
 
         let cx = &mut Context { event, us: self.us, process, lab, list: &mut self.list };
+        // These two rules look at the event as a whole. Other rules ask `writes` about its batches, so it comes first.
         self.writes.observe(cx);
         self.batching.observe(cx);
 
         for note in event.notes() {
+            // `reads` comes before `groups`, because it needs the partitions of a member that this note removes.
             self.reads.observe(cx, note, &self.groups);
             self.groups.observe(cx, note);
             self.transactions.observe(cx, note);
@@ -113,6 +117,7 @@ impl Findings {
             events.observe(cx, &self.writes);
         }
 
+        // These findings depend on time that has passed, so any event can make them due.
         self.rejections.report_due(cx);
         self.commits.report_due(cx);
         self.moved_back.report_due(cx);

@@ -2,6 +2,10 @@
 //!
 //! A lower commit alone proves nothing. An administrator resets the offsets of a group that is not consuming, and a
 //! consumer that seeks back also fetches the records again.
+//!
+//! So a commit that moves back over fetched records is at first only a [`Suspect`]. The suspect is cleared if the group
+//! fetches those records again, and is judged anew at the group's next commit. Otherwise it is reported after
+//! [`CORRECTION_WITHIN`], or as soon as its consumer exits or its group becomes empty.
 
 use super::aborted::Aborted;
 use super::groups::Groups;
@@ -15,7 +19,7 @@ const CORRECTION_WITHIN: Duration = Duration::from_ms(60_000);
 
 #[derive(Default)]
 pub(super) struct MovedBack {
-    /// What is known of each committed offset, by partition and group id.
+    /// The state of each committed offset, by partition and group id.
     offsets: BTreeMap<TopicPartition, BTreeMap<String, GroupOffset>>,
     /// Each partition and group has at most one suspect.
     suspects: Vec<Suspect>,
@@ -27,7 +31,7 @@ struct GroupOffset {
     reader: Option<ClientKey>,
     /// The last commit that did not move back. A later commit below it is a suspect. It is `None` before the first
     /// commit, and after the group has begun to fetch records below it again.
-    reached: Option<i64>,
+    baseline: Option<i64>,
     pending: Option<PendingCommit>,
 }
 
@@ -58,13 +62,13 @@ impl MovedBack {
         match note {
             Note::Observed(Observation::Fetched { client, group, partition, fetch_offset, .. }) => {
                 if let Some(group) = group {
-                    self.offset(group, partition).reader = Some((cx.process, *client));
+                    self.entry(group, partition).reader = Some((cx.process, *client));
                 }
                 self.accept_replay(cx, group.as_deref(), partition, *fetch_offset);
             }
             Note::OffsetCommitted { group, partition, offset, producer_id } => {
                 // A plain commit also overrides the earlier commit of a transaction that ends later.
-                self.offset(group, partition).pending =
+                self.entry(group, partition).pending =
                     producer_id.map(|producer_id| PendingCommit { producer_id, offset: *offset });
                 if producer_id.is_none() {
                     return vec![Commit { group: group.clone(), partition: partition.clone(), offset: *offset }];
@@ -79,7 +83,7 @@ impl MovedBack {
             }
             Note::GroupStateChanged { group, state: GroupState::Empty, .. } => self.stop_reading(cx, group),
             Note::OffsetDeleted { group, partition } => {
-                *self.offset(group, partition) = GroupOffset::default();
+                *self.entry(group, partition) = GroupOffset::default();
                 self.suspects.retain(|suspect| !suspect.is_about(group, partition));
             }
             _ => {}
@@ -93,19 +97,19 @@ impl MovedBack {
         let Commit { group, partition, offset } = commit;
         clear_suspect(&mut self.suspects, cx, &group, &partition);
 
-        let known = self.offset(&group, &partition);
-        let (Some(reader), Some(reached)) = (known.reader, known.reached) else {
-            known.reached = Some(offset);
+        let state = self.entry(&group, &partition);
+        let (Some(reader), Some(baseline)) = (state.reader, state.baseline) else {
+            state.baseline = Some(offset);
             return;
         };
 
         // A consumer's position can be beyond its last record, because markers and aborted records have offsets too.
-        let mut repeated = reads.fetched_records(&group, &partition, offset..reached);
+        let mut repeated = reads.fetched_records(&group, &partition, offset..baseline);
         aborted.remove_unreadable(&partition, &mut repeated);
         let repeats_nothing = offset < 0 || repeated.count() == 0;
         // A simulated member's fetches are not observed, so it may have replayed the records on purpose.
         if repeats_nothing || groups.has_had_simulated_member(&group) {
-            known.reached = Some(offset);
+            state.baseline = Some(offset);
             return;
         }
 
@@ -113,7 +117,7 @@ impl MovedBack {
             group: Some(group),
             partition: Some(partition),
             offset: Some(offset),
-            previous_offset: Some(reached),
+            previous_offset: Some(baseline),
             ..cx.finding(FindingKind::CommitMovedBack, None, repeated.count())
         };
         self.suspects
@@ -132,11 +136,11 @@ impl MovedBack {
         self.offsets.retain(|partition, _| partition.topic != topic);
         self.suspects.retain(|suspect| {
             let partition = suspect.finding.partition.as_ref();
-            partition.is_none_or(|known| known.topic != topic)
+            partition.is_none_or(|partition| partition.topic != topic)
         });
     }
 
-    fn offset(&mut self, group: &str, partition: &TopicPartition) -> &mut GroupOffset {
+    fn entry(&mut self, group: &str, partition: &TopicPartition) -> &mut GroupOffset {
         self.offsets
             .entry(partition.clone())
             .or_default()
@@ -149,11 +153,11 @@ impl MovedBack {
     ///
     /// `fetcher` is the group that fetches. If it is unknown, the fetch counts for every group.
     fn accept_replay(&mut self, cx: &mut Context<'_>, fetcher: Option<&str>, partition: &TopicPartition, from: i64) {
-        for (group, known) in self.offsets.get_mut(partition).into_iter().flatten() {
+        for (group, state) in self.offsets.get_mut(partition).into_iter().flatten() {
             let is_fetcher = fetcher.is_none_or(|fetcher| fetcher == group);
-            let is_replay = known.reached.is_some_and(|reached| from < reached);
+            let is_replay = state.baseline.is_some_and(|baseline| from < baseline);
             if is_fetcher && is_replay {
-                known.reached = None;
+                state.baseline = None;
                 clear_suspect(&mut self.suspects, cx, group, partition);
             }
         }
@@ -162,8 +166,8 @@ impl MovedBack {
     fn take_pending(&mut self, producer_id: i64) -> Vec<Commit> {
         let mut commits = Vec::new();
         for (partition, groups) in &mut self.offsets {
-            for (group, known) in groups {
-                if let Some(pending) = known.pending.take_if(|pending| pending.producer_id == producer_id) {
+            for (group, state) in groups {
+                if let Some(pending) = state.pending.take_if(|pending| pending.producer_id == producer_id) {
                     commits.push(Commit { group: group.clone(), partition: partition.clone(), offset: pending.offset });
                 }
             }
@@ -175,8 +179,8 @@ impl MovedBack {
     /// Handles a group that has become empty. No member is left to correct an offset, so its suspects are due at once.
     /// Its next commit may be an administrator's reset, so that commit is not judged.
     fn stop_reading(&mut self, cx: &Context<'_>, group: &str) {
-        for known in self.offsets.values_mut().filter_map(|groups| groups.get_mut(group)) {
-            known.reader = None;
+        for state in self.offsets.values_mut().filter_map(|groups| groups.get_mut(group)) {
+            state.reader = None;
         }
 
         for suspect in &mut self.suspects {

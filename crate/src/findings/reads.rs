@@ -1,4 +1,15 @@
 //! Records that a group skips or fetches again: compares its fetches with its commits.
+//!
+//! [`Progress`] holds both for one group and partition. There are two findings:
+//!
+//! - **Skipped**: the group has fetched and committed past an offset that it never fetched.
+//! - **FetchedAgain**: the group fetches a record for the second time. A committed record always counts. An uncommitted
+//!   one may only have been prefetched and discarded, so it counts only after an *interruption*: a failed commit, or
+//!   the timeout of the member that had the partition. A commit can also fail after another member has taken over, so
+//!   a [`Handover`] keeps the repeated offsets until then.
+//!
+//! A *marker* is the control record that ends a transaction. It has an offset, but no application sees it. Only the
+//! fetches of real clients are observed, so a group with a simulated member is never reported for skipping.
 
 use std::ops::Range;
 
@@ -11,7 +22,9 @@ use crate::record::MARKER_BYTES;
 use crate::wire::{ApiKey, ErrorCode};
 
 #[derive(Default)]
-pub(super) struct Reads(BTreeMap<TopicPartition, PartitionReads>);
+pub(super) struct Reads {
+    partitions: BTreeMap<TopicPartition, PartitionReads>,
+}
 
 #[derive(Default)]
 struct PartitionReads {
@@ -60,36 +73,27 @@ impl Reads {
                 records,
                 ..
             }) => {
-                let reads = self.partition(partition);
                 let offsets = *fetch_offset.max(&0)..*next_offset;
+                let reads = self.partition(partition);
                 let Some(group) = group else {
                     reads.exempt.insert(offsets);
                     return None;
                 };
 
+                let client = (cx.process, *client);
                 let progress = reads.groups.entry(group.clone()).or_default();
-                progress.check_repeat(cx, (cx.process, *client), group, partition, offsets.clone(), *records);
-                progress.fetch((cx.process, *client), offsets);
+                progress.check_repeat(cx, client, group, partition, offsets.clone(), *records);
+                progress.fetch(client, offsets);
                 progress.check_skip(cx, groups, group, partition, &reads.exempt);
             }
             Note::Observed(Observation::CommitFailed { client, group, partition, offset, error_code }) => {
                 let client = (cx.process, *client);
-                let reads = self.0.get_mut(partition)?;
+                let reads = self.partitions.get_mut(partition)?;
                 let progress = reads.groups.get_mut(group)?;
-                progress.was_removed = ErrorCode(*error_code) == ErrorCode::UNKNOWN_MEMBER_ID;
-                if progress.reader == Some(client) {
-                    progress.interrupt(FindingCause::CommitFailed);
-                }
+                progress.fail_commit(client, ErrorCode(*error_code));
 
-                // A slow member's commit can fail after another member has taken over. The records below its offset
-                // that the successor has already fetched again then prove to be repeats.
-                let mut repeated = progress
-                    .handover
-                    .take_if(|handover| handover.previous_reader == client)?
-                    .repeated;
-                repeated.remove(*offset..i64::MAX);
+                let mut repeated = progress.take_repeated_by_successor(client, *offset)?;
                 repeated.subtract(&reads.exempt);
-
                 cx.report(Finding {
                     group: Some(group.clone()),
                     partition: Some(partition.clone()),
@@ -110,6 +114,7 @@ impl Reads {
                 let reads = self.partition(partition);
                 let progress = reads.groups.entry(group.clone()).or_default();
                 match producer_id {
+                    // The commit of a transaction takes effect only when that transaction commits.
                     Some(producer_id) => {
                         progress.pending = Some(PendingCommit { producer_id: *producer_id, offset: *offset })
                     }
@@ -119,18 +124,23 @@ impl Reads {
             }
             // The coordinator has decided a transaction's outcome: the state is PrepareCommit or PrepareAbort.
             Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
-                self.end_transaction(cx, groups, *producer_id, state == "PrepareCommit");
+                let is_commit = state == "PrepareCommit";
+                self.end_transaction(cx, groups, *producer_id, is_commit);
             }
-            Note::OffsetDeleted { group, partition } => _ = self.0.get_mut(partition)?.groups.remove(group),
+            Note::OffsetDeleted { group, partition } => {
+                self.partitions.get_mut(partition)?.groups.remove(group);
+            }
             // An append of a marker's size that no Produce request caused is a transaction marker.
             Note::Appended { partition, base_offset, size: MARKER_BYTES, .. } if !cx.event.notes().any(is_produce) => {
-                cx.led_by(cx.process, partition)?;
-                let reads = self.partition(partition);
-                reads.exempt.insert(*base_offset..base_offset + 1);
-                reads.markers.insert(*base_offset..base_offset + 1);
+                let is_on_leader = cx.led_by(cx.process, partition).is_some();
+                if is_on_leader {
+                    let reads = self.partition(partition);
+                    reads.exempt.insert(*base_offset..base_offset + 1);
+                    reads.markers.insert(*base_offset..base_offset + 1);
+                }
             }
             Note::BecameLeader { partition, .. } => {
-                let reads = self.0.get_mut(partition)?;
+                let reads = self.partitions.get_mut(partition)?;
                 let leader = cx.led_by(cx.process, partition)?;
                 reads.truncate(leader.log.log_end_offset());
             }
@@ -152,14 +162,18 @@ impl Reads {
     }
 
     fn readers(&self, partition: &TopicPartition, offset: i64) -> impl Iterator<Item = (&String, &Progress)> {
-        let groups = self.0.get(partition).into_iter().flat_map(|reads| &reads.groups);
+        let groups = self
+            .partitions
+            .get(partition)
+            .into_iter()
+            .flat_map(|reads| &reads.groups);
         groups.filter(move |(_, progress)| progress.fetched.count_in(offset..offset + 1) > 0)
     }
 
     /// The offsets in `range` that the group has fetched, without transaction markers.
     pub fn fetched_records(&self, group: &str, partition: &TopicPartition, range: Range<i64>) -> Ranges {
         let mut records = Ranges::default();
-        if let Some(reads) = self.0.get(partition)
+        if let Some(reads) = self.partitions.get(partition)
             && let Some(progress) = reads.groups.get(group)
         {
             progress.fetched.within(range).for_each(|part| records.insert(part));
@@ -169,19 +183,19 @@ impl Reads {
     }
 
     pub fn committed(&self, group: &str, partition: &TopicPartition) -> Option<i64> {
-        self.0.get(partition)?.groups.get(group)?.committed
+        self.partitions.get(partition)?.groups.get(group)?.committed
     }
 
     pub fn forget(&mut self, topic: &str) {
-        self.0.retain(|partition, _| partition.topic != topic);
+        self.partitions.retain(|partition, _| partition.topic != topic);
     }
 
     fn partition(&mut self, partition: &TopicPartition) -> &mut PartitionReads {
-        self.0.entry(partition.clone()).or_default()
+        self.partitions.entry(partition.clone()).or_default()
     }
 
     fn end_transaction(&mut self, cx: &mut Context<'_>, groups: &Groups, producer_id: i64, is_commit: bool) {
-        for (partition, reads) in &mut self.0 {
+        for (partition, reads) in &mut self.partitions {
             for (group, progress) in &mut reads.groups {
                 let Some(pending) = progress.pending.take_if(|pending| pending.producer_id == producer_id) else {
                     continue;
@@ -220,6 +234,7 @@ impl Progress {
             // This is the group's first fetch. Without a commit it may start anywhere, as with
             // auto.offset.reset=latest, so the check for skipped offsets then begins here.
             None => {
+                // `None` is less than any offset, so a group without a commit still has none.
                 self.committed = self.committed.min(Some(offsets.start));
                 self.checked = self.committed.unwrap_or(offsets.start);
             }
@@ -251,6 +266,23 @@ impl Progress {
         self.was_removed = false;
     }
 
+    /// Records that a commit of `client` has failed.
+    fn fail_commit(&mut self, client: ClientKey, error: ErrorCode) {
+        self.was_removed = error == ErrorCode::UNKNOWN_MEMBER_ID;
+        if self.reader == Some(client) {
+            self.interrupt(FindingCause::CommitFailed);
+        }
+    }
+
+    /// Ends the handover from `client`, whose commit of `failed_offset` has failed. Returns the offsets below that one
+    /// which its successor has already fetched again. The failed commit proves that those were not only prefetched.
+    fn take_repeated_by_successor(&mut self, client: ClientKey, failed_offset: i64) -> Option<Ranges> {
+        let handover = self.handover.take_if(|handover| handover.previous_reader == client)?;
+        let mut repeated = handover.repeated;
+        repeated.remove(failed_offset..i64::MAX);
+        Some(repeated)
+    }
+
     /// The severity of records that are fetched again. Any rebalance can make a commit fail, but only a member that is
     /// too slow is removed while it still works.
     fn severity(&self) -> Severity {
@@ -259,7 +291,8 @@ impl Progress {
 
     /// Records why fetched records are left uncommitted, if there are any. The first cause is kept.
     fn interrupt(&mut self, cause: FindingCause) {
-        if self.fetched.last().is_some_and(|last| Some(last) >= self.committed) {
+        let has_uncommitted_records = self.fetched.last().is_some_and(|last| Some(last) >= self.committed);
+        if has_uncommitted_records {
             self.interruption.get_or_insert(cause);
         }
     }

@@ -1,8 +1,12 @@
 //! Records that circulate: a group fetches one, and it is sent again before that group commits it, time after time.
 //!
 //! An example is an error handler that sends a failed record back to the topic from which it came. Records with the
-//! same key and value count as copies of each other, and form a [`Chain`]. A round is one fetch of the newest copy,
-//! followed by a new copy in a topic from which the chain has already been fetched.
+//! same key and value count as copies of each other, and form a [`Chain`]. The hash of a key and value is its
+//! *payload*.
+//!
+//! A group *holds* a copy from when it fetches the copy until it commits past it. A *round* is a new copy that is sent
+//! while a group holds the newest one, to a topic from which the chain has already been fetched. [`ROUNDS_MIN`] rounds
+//! in a row are a finding. It is withdrawn when a new copy no longer qualifies, or when the group commits the newest.
 
 use super::reads::Reads;
 use super::writes::Writes;
@@ -16,7 +20,7 @@ const ROUNDS_MIN: u32 = 20;
 /// A copy is certain to be recognized if at most this many other records were sent since the previous copy.
 const RECORDS_MAX: usize = 4_096;
 
-/// The key of each map is the hash of a record's key and value.
+/// The key of each map is a payload. The chains are kept in two generations, which limits their number.
 #[derive(Default)]
 pub(super) struct Republished {
     recent: BTreeMap<u64, Chain>,
@@ -28,6 +32,7 @@ pub(super) struct Republished {
 /// The records with one key and value.
 struct Chain {
     newest: SentCopy,
+    /// The copy before `newest`.
     previous: Option<SentCopy>,
     source: Source,
     /// The topics from which the record was fetched in its rounds.
@@ -57,8 +62,15 @@ struct SentCopy {
 impl SentCopy {
     /// The partition and offset of the copy, if it is in a log.
     fn locate(self, writes: &Writes) -> Option<(&TopicPartition, i64)> {
-        let (partition, base_offset) = writes.locate((self.client.0, self.batch))?;
+        let (process, _) = self.client;
+        let (partition, base_offset) = writes.locate((process, self.batch))?;
         Some((partition, base_offset? + self.index))
+    }
+
+    /// Whether the copy is in a log, and the group does not hold it.
+    fn is_released_by(self, group: &str, writes: &Writes, reads: &Reads) -> bool {
+        self.locate(writes)
+            .is_some_and(|(partition, offset)| reads.holders(partition, offset).all(|holder| holder != group))
     }
 
     fn is_committed_by(self, group: &str, writes: &Writes, reads: &Reads) -> bool {
@@ -73,27 +85,33 @@ impl Republished {
             Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
                 for (index, record) in (0..).zip(records) {
                     let copy = SentCopy { client: (cx.process, *client), batch: *batch, index };
-                    let known = self
-                        .recent
-                        .remove(&record.payload)
-                        .or_else(|| self.older.remove(&record.payload));
-                    let is_new_copy = known.is_some() && !record.is_retry;
-
-                    let mut chain = known.unwrap_or_else(|| Chain::new(copy));
-                    if is_new_copy {
-                        let finding = chain.extend(cx, copy, &partition.topic, writes, reads);
-                        self.set_finding(cx, record.payload, finding);
-                    }
-
-                    if self.recent.len() == RECORDS_MAX {
-                        self.older = std::mem::take(&mut self.recent);
-                    }
-                    self.recent.insert(record.payload, Chain { newest: copy, ..chain });
+                    let chain = match self.take_chain(record.payload) {
+                        None => Chain::new(copy),
+                        // A producer's retry is no new copy. It only takes the place of the earlier attempt.
+                        Some(chain) if record.is_retry => Chain { newest: copy, ..chain },
+                        Some(mut chain) => {
+                            let finding = chain.extend(cx, copy, &partition.topic, writes, reads);
+                            self.set_finding(cx, record.payload, finding);
+                            chain
+                        }
+                    };
+                    self.store_chain(record.payload, chain);
                 }
             }
             Note::OffsetCommitted { group, .. } => self.withdraw_ended(cx, group, writes, reads),
             _ => {}
         }
+    }
+
+    fn take_chain(&mut self, payload: u64) -> Option<Chain> {
+        self.recent.remove(&payload).or_else(|| self.older.remove(&payload))
+    }
+
+    fn store_chain(&mut self, payload: u64, chain: Chain) {
+        if self.recent.len() == RECORDS_MAX {
+            self.older = std::mem::take(&mut self.recent);
+        }
+        self.recent.insert(payload, chain);
     }
 
     /// Withdraws a group's findings whose newest copy it has committed, because that ends the circulation.
@@ -141,7 +159,8 @@ impl Republished {
 
 impl Chain {
     fn new(first: SentCopy) -> Chain {
-        let source = Source::Once(Some(first.client.0));
+        let (sender, _) = first.client;
+        let source = Source::Once(Some(sender));
         Chain { newest: first, previous: None, source, topics: Vec::new(), rounds: 0 }
     }
 
@@ -154,47 +173,58 @@ impl Chain {
         writes: &Writes,
         reads: &Reads,
     ) -> Option<Finding> {
-        let copy_before_newest = self.previous.replace(self.newest);
-        // Any return without a round resets the count, unless it restores it.
-        let earlier_rounds = std::mem::take(&mut self.rounds);
+        // The last three copies are `before_last`, `last` and the new `copy`.
+        let before_last = self.previous;
+        let last = self.newest;
+        self.previous = Some(last);
+        self.newest = copy;
 
-        let fetched = self
-            .newest
+        let last_fetched = last
             .locate(writes)
             .filter(|(partition, offset)| reads.is_fetched(partition, *offset));
-        let is_from_first_sender = self.source == Source::Once(Some(copy.client.0));
-        if fetched.is_none() || is_from_first_sender {
+        let Some((partition, offset)) = last_fetched else {
+            // Nobody has fetched the last copy, so the new one cannot result from it.
             self.source = Source::Repeating;
-        }
-
-        let (partition, offset) = fetched?;
-
-        // Periodic records also alternate with their fetches, but are not sent just between a fetch and its commit.
-        // So with a repeating source, a round counts only if the group no longer holds the copy before the fetched one.
-        let has_released_previous = |group: &&str| {
-            let previous = copy_before_newest.and_then(|copy| copy.locate(writes));
-            previous.is_some_and(|(partition, offset)| reads.holders(partition, offset).all(|other| other != *group))
-        };
-        let is_repeating = self.source == Source::Repeating;
-        let mut holders = reads.holders(partition, offset);
-        let Some(group) = holders.find(|group| !is_repeating || has_released_previous(group)) else {
-            // This is not a round. A record that was produced once keeps its count, because a periodic commit can
-            // overtake the asynchronous send of its next copy.
-            self.rounds = if is_repeating { 0 } else { earlier_rounds };
+            self.rounds = 0;
             return None;
         };
 
-        if !self.topics.contains(&partition.topic) {
-            self.topics.push(partition.topic.clone());
+        let (sender, _) = copy.client;
+        if self.source == Source::Once(Some(sender)) {
+            self.source = Source::Repeating;
         }
-        let has_returned = self.topics.iter().any(|known| known == topic);
-        self.rounds = if has_returned { earlier_rounds.saturating_add(1) } else { 0 };
+        let is_repeating = self.source == Source::Repeating;
 
+        // Periodic records also alternate with their fetches, but are not sent just between a fetch and its commit.
+        // So with a repeating source, the group must hold the last copy, and no longer the one before it.
+        let is_evidence = |group: &&str| {
+            !is_repeating || before_last.is_some_and(|earlier| earlier.is_released_by(group, writes, reads))
+        };
+        let Some(group) = reads.holders(partition, offset).find(is_evidence) else {
+            // This is not a round. A record that was produced once keeps its count, because a periodic commit can
+            // overtake the asynchronous send of its next copy.
+            if is_repeating {
+                self.rounds = 0;
+            }
+            return None;
+        };
+
+        self.count_round(&partition.topic, topic);
         (self.rounds >= ROUNDS_MIN).then(|| Finding {
             group: Some(group.into()),
             partition: Some(partition.clone()),
             offset: Some(offset),
             ..cx.finding(FindingKind::Republished, Some(copy.client), 1)
         })
+    }
+
+    /// Counts a round if the record returns to a topic from which it has been fetched. Otherwise the count restarts.
+    fn count_round(&mut self, fetched_from: &str, sent_to: &str) {
+        if !self.topics.iter().any(|known| known == fetched_from) {
+            self.topics.push(fetched_from.to_owned());
+        }
+
+        let has_returned = self.topics.iter().any(|known| known == sent_to);
+        self.rounds = if has_returned { self.rounds.saturating_add(1) } else { 0 };
     }
 }

@@ -1,11 +1,20 @@
 //! How many records the real clients have written and fetched, and how far each consumer has come. `steplog sweep`
 //! judges a run by these counts and by its findings.
+//!
+//! Two observers collect the data while the cluster runs: [`SentBatches`] for producers, and [`Consumers`].
+//! [`Findings::traffic`] combines it with what other rules know: `writes` has the place of each batch in its log,
+//! `aborted` the outcome of transactions, and `reads` the committed offsets.
+//!
+//! Records are compared by their *payload*, which is the hash of their key and value.
 
 use super::Findings;
 use super::record_events::RecordEvents;
 use crate::node::{Note, Observation, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::ProcessId;
+
+/// Stands for the group id of share consumers, and of fetches whose group is unknown.
+const NO_GROUP: &str = "";
 
 #[derive(serde::Serialize, tsify::Tsify)]
 pub struct Traffic {
@@ -36,71 +45,93 @@ pub struct ConsumerProgress {
 
 /// The batches that real clients have sent. `None` until a sweep resets the traffic, because nothing else needs them.
 #[derive(Default)]
-pub(super) struct SentBatches(Option<Vec<SentBatch>>);
+pub(super) struct SentBatches {
+    batches: Option<Vec<SentBatch>>,
+}
 
 struct SentBatch {
-    id: (ProcessId, u64),
-    /// The hash of each record's key and value.
+    /// The process that stands for the producer's `client.id`.
+    process: ProcessId,
+    /// The batch's id within that process.
+    id: u64,
     payloads: Vec<u64>,
 }
 
 impl SentBatches {
     pub fn observe(&mut self, process: ProcessId, note: &Note) {
-        if let (Some(batches), Note::Observed(Observation::Batch { batch, records, .. })) = (&mut self.0, note) {
+        if let Some(batches) = &mut self.batches
+            && let Note::Observed(Observation::Batch { batch, records, .. }) = note
+        {
             let payloads = records.iter().map(|record| record.payload).collect();
-            batches.push(SentBatch { id: (process, *batch), payloads });
+            batches.push(SentBatch { process, id: *batch, payloads });
         }
     }
 }
 
+/// What has become of a sent batch.
+enum BatchOutcome<'a> {
+    /// The batch is in no log.
+    Missing,
+    /// The batch is in a log, but its transaction is aborted or still open.
+    Uncommitted,
+    Delivered {
+        topic: &'a String,
+    },
+    /// The batch is too old to be tracked, or its topic is deleted. It is assumed to have been delivered.
+    Untracked,
+}
+
 #[derive(Default)]
 pub(super) struct Consumers {
-    fetched: i64,
-    /// The offsets of each group, by its id, which is empty if it is unknown.
+    /// How many records were fetched, including repeats.
+    fetched_count: i64,
+    /// The offsets of each group, by its id or [`NO_GROUP`].
     groups: BTreeMap<String, BTreeMap<TopicPartition, Offsets>>,
 }
 
+/// The offsets of one group in one partition.
 #[derive(Default, Clone, Copy)]
 struct Offsets {
     /// The offset at which the first fetch began.
     first_fetch: Option<i64>,
     /// The end of the highest fetch.
-    fetched: Option<i64>,
+    fetch_end: Option<i64>,
     /// The highest offset in a commit request, whether or not the commit succeeded.
     sent_commit: Option<i64>,
 }
 
 impl Consumers {
-    pub fn observe(&mut self, note: &Note) -> Option<()> {
+    pub fn observe(&mut self, note: &Note) {
         match note {
             Note::MemberAssigned { group, partitions, .. } => {
-                // An assigned partition counts towards the lag before its first fetch.
+                // An assigned partition counts towards the lag before its first fetch, so it needs an entry.
                 for partition in partitions {
-                    self.offsets(group, partition);
+                    self.offsets_entry(group, partition);
                 }
             }
             Note::Observed(Observation::Fetched { group, partition, fetch_offset, next_offset, records, .. }) => {
-                self.fetched += i64::from(*records);
-                let offsets = self.offsets(group.as_deref().unwrap_or(""), partition);
+                self.fetched_count += i64::from(*records);
+                let offsets = self.offsets_entry(group.as_deref().unwrap_or(NO_GROUP), partition);
                 offsets.first_fetch.get_or_insert(*fetch_offset);
-                offsets.fetched = offsets.fetched.max(Some(*next_offset));
+                offsets.fetch_end = offsets.fetch_end.max(Some(*next_offset));
             }
+            // A share consumer has fetched records.
             Note::Observed(Observation::Acquired { partition, records, newest, .. }) => {
-                self.fetched += i64::from(*records);
-                let offsets = self.offsets("", partition);
-                offsets.fetched = offsets.fetched.max(Some(newest.last()?.offset + 1));
+                self.fetched_count += i64::from(*records);
+                let offsets = self.offsets_entry(NO_GROUP, partition);
+                if let Some(last_record) = newest.last() {
+                    offsets.fetch_end = offsets.fetch_end.max(Some(last_record.offset + 1));
+                }
             }
             Note::Observed(Observation::CommitSent { group, partition, offset: offset @ 0.. }) => {
-                let offsets = self.offsets(group, partition);
+                let offsets = self.offsets_entry(group, partition);
                 offsets.sent_commit = offsets.sent_commit.max(Some(*offset));
             }
             _ => {}
         }
-
-        Some(())
     }
 
-    fn offsets(&mut self, group: &str, partition: &TopicPartition) -> &mut Offsets {
+    fn offsets_entry(&mut self, group: &str, partition: &TopicPartition) -> &mut Offsets {
         self.groups
             .entry(group.to_owned())
             .or_default()
@@ -108,98 +139,131 @@ impl Consumers {
             .or_default()
     }
 
-    fn is_read_by_group(&self, partition: &TopicPartition) -> bool {
+    fn is_read_by_known_group(&self, partition: &TopicPartition) -> bool {
         self.groups
             .iter()
-            .any(|(group, partitions)| !group.is_empty() && partitions.contains_key(partition))
+            .any(|(group, partitions)| group != NO_GROUP && partitions.contains_key(partition))
+    }
+
+    /// The offsets of the partition's fetches that have no known group.
+    fn offsets_without_group(&self, partition: &TopicPartition) -> Offsets {
+        let offsets = self
+            .groups
+            .get(NO_GROUP)
+            .and_then(|partitions| partitions.get(partition));
+        offsets.copied().unwrap_or_default()
     }
 }
 
 impl Findings {
     /// The traffic since the last [`Findings::reset_traffic`].
     pub fn traffic(&self) -> Traffic {
-        let fetched = self.consumers.fetched;
-        let consumers = self.consumer_progress();
         let mut uncommitted = 0;
-        let mut dropped = BTreeSet::<u64>::new();
-        let mut delivered = Vec::new();
         let mut copies = 0;
-        let mut by_topic = BTreeMap::<String, BTreeSet<u64>>::new();
-        for SentBatch { id, payloads } in self.sent.0.iter().flatten() {
-            match self.writes.locate(*id) {
-                // The batch is in no log.
-                Some((_, None)) => dropped.extend(payloads.iter().copied()),
-                Some((partition, Some(offset))) if self.aborted.is_uncommitted(partition, offset) => {
-                    uncommitted += payloads.len();
-                    dropped.extend(payloads.iter().copied());
+        let mut undelivered_payloads = BTreeSet::<u64>::new();
+        let mut delivered_batches = Vec::new();
+        let mut payloads_by_topic = BTreeMap::<String, BTreeSet<u64>>::new();
+        for batch in self.sent.batches.iter().flatten() {
+            match self.outcome_of(batch) {
+                BatchOutcome::Missing => undelivered_payloads.extend(batch.payloads.iter().copied()),
+                BatchOutcome::Uncommitted => {
+                    uncommitted += batch.payloads.len();
+                    undelivered_payloads.extend(batch.payloads.iter().copied());
                 }
-                Some((partition, Some(_))) => {
-                    let known = by_topic.entry(partition.topic.clone()).or_default();
-                    copies += payloads.iter().filter(|payload| !known.insert(**payload)).count();
-                    delivered.push(payloads);
+                BatchOutcome::Delivered { topic } => {
+                    let topic_payloads = payloads_by_topic.entry(topic.clone()).or_default();
+                    for payload in &batch.payloads {
+                        let is_first = topic_payloads.insert(*payload);
+                        if !is_first {
+                            copies += 1;
+                        }
+                    }
+                    delivered_batches.push(batch);
                 }
-                // The batch is no longer tracked, so it is assumed to be delivered.
-                None => delivered.push(payloads),
+                BatchOutcome::Untracked => delivered_batches.push(batch),
             }
         }
 
         // A record is not dropped if another attempt has delivered it.
-        for payload in delivered.into_iter().flatten() {
-            dropped.remove(payload);
+        for payload in delivered_batches.into_iter().flat_map(|batch| &batch.payloads) {
+            undelivered_payloads.remove(payload);
         }
 
-        Traffic { written: self.writes.written, uncommitted, dropped: dropped.len(), copies, fetched, consumers }
+        Traffic {
+            written: self.writes.written,
+            uncommitted,
+            dropped: undelivered_payloads.len(),
+            copies,
+            fetched: self.consumers.fetched_count,
+            consumers: self.consumer_progress(),
+        }
+    }
+
+    fn outcome_of(&self, batch: &SentBatch) -> BatchOutcome<'_> {
+        let Some((partition, base_offset)) = self.writes.locate((batch.process, batch.id)) else {
+            return BatchOutcome::Untracked;
+        };
+        match base_offset {
+            None => BatchOutcome::Missing,
+            Some(offset) if self.aborted.is_uncommitted(partition, offset) => BatchOutcome::Uncommitted,
+            Some(_) => BatchOutcome::Delivered { topic: &partition.topic },
+        }
+    }
+
+    /// Starts the counts again. From the first call on, the sent batches and the record events are collected too.
+    pub fn reset_traffic(&mut self) {
+        self.consumers = Consumers::default();
+        self.writes.written = 0;
+        self.sent = SentBatches { batches: Some(Vec::new()) };
+        self.record_events = Some(RecordEvents::default());
+        self.republished.forget_senders();
     }
 
     pub(crate) fn consumer_progress(&self) -> Vec<ConsumerProgress> {
         self.consumers
             .groups
             .iter()
-            .filter_map(|(group, partitions)| self.progress(group, partitions))
+            .filter_map(|(group, partitions)| self.group_progress(group, partitions))
             .collect()
     }
 
-    pub fn reset_traffic(&mut self) {
-        self.consumers = Consumers::default();
-        self.writes.written = 0;
-        self.sent = SentBatches(Some(Vec::new()));
-        self.record_events = Some(RecordEvents::default());
-        self.republished.forget_senders();
-    }
-
-    fn progress(&self, group: &str, partitions: &BTreeMap<TopicPartition, Offsets>) -> Option<ConsumerProgress> {
-        let commit = |partition, offsets: &Offsets| offsets.sent_commit.max(self.reads.committed(group, partition));
+    /// Adds up a group's progress in its partitions. Returns `None` if no partition counts for the group.
+    ///
+    /// Fetches without a known group count for the groups that read their partition. Only if there is no such group do
+    /// they count as a consumer of their own, under [`NO_GROUP`].
+    fn group_progress(&self, group: &str, partitions: &BTreeMap<TopicPartition, Offsets>) -> Option<ConsumerProgress> {
         let has_commits = partitions
             .iter()
-            .any(|(partition, offsets)| commit(partition, offsets).is_some());
+            .any(|(partition, offsets)| self.highest_commit(group, partition, offsets).is_some());
 
-        let mut progress = None;
-        for (partition, of_group) in partitions {
-            // A fetch whose group is unknown counts for the groups that read its partition, if there are any, and then
-            // not as a consumer of its own.
-            if group.is_empty() && self.consumers.is_read_by_group(partition) {
+        let mut progress = ConsumerProgress { group: group.to_owned(), consumed: 0, lag: 0 };
+        let mut has_partition = false;
+        for (partition, offsets) in partitions {
+            if group == NO_GROUP && self.consumers.is_read_by_known_group(partition) {
                 continue;
             }
+            has_partition = true;
 
-            let without_group = self.consumers.groups.get("").and_then(|all| all.get(partition));
-            let of_unknown_group = without_group.unwrap_or(of_group);
+            let without_group = self.consumers.offsets_without_group(partition);
             let position = if has_commits {
                 // In a partition without a commit, the consumer is still where it began.
-                commit(partition, of_group)
-                    .or(of_group.first_fetch)
-                    .or(of_unknown_group.first_fetch)
+                let start = offsets.first_fetch.or(without_group.first_fetch);
+                self.highest_commit(group, partition, offsets).or(start).unwrap_or(0)
             } else {
-                of_group.fetched.max(of_unknown_group.fetched)
+                offsets.fetch_end.max(without_group.fetch_end).unwrap_or(0)
             };
-            let position = position.unwrap_or(0);
 
-            let mut records = self.writes.committed_offsets(partition);
-            self.aborted.remove_unreadable(partition, &mut records);
-            let sum = progress.get_or_insert_with(|| ConsumerProgress { group: group.to_owned(), consumed: 0, lag: 0 });
-            sum.consumed += records.count_in(0..position);
-            sum.lag += records.count_in(position..i64::MAX);
+            let mut readable = self.writes.offsets_below_high_watermark(partition);
+            self.aborted.remove_unreadable(partition, &mut readable);
+            progress.consumed += readable.count_in(0..position);
+            progress.lag += readable.count_in(position..i64::MAX);
         }
 
-        progress
+        has_partition.then_some(progress)
+    }
+
+    /// The highest offset that the group has committed, or has tried to commit.
+    fn highest_commit(&self, group: &str, partition: &TopicPartition, offsets: &Offsets) -> Option<i64> {
+        offsets.sent_commit.max(self.reads.committed(group, partition))
     }
 }

@@ -1,11 +1,24 @@
 //! Lost, duplicated and reordered records: follows each batch from its request to the log and through elections.
 //!
 //! The gateway numbers a producer's records, and a retry has the numbers of the first attempt. Each attempt is a
-//! [`Batch`] that moves through the values of [`State`]. Duplicates and reordering are reported when the high watermark
-//! passes a batch. A loss is reported when a batch is both acknowledged and missing from the newest leader's log.
+//! [`Batch`], whose [`State`] these methods change:
 //!
-//! Only the newest batches are tracked. A batch's *index* is its place among those, and its *position* is its place
-//! among all batches ever sent, which never changes.
+//! | Event                                   | Method      | New state   | Possible finding     |
+//! | --------------------------------------- | ----------- | ----------- | -------------------- |
+//! | A client sends a request                | `send`      | `Sent`      |                      |
+//! | A broker reads the request              | `mark_read` | `Read`      |                      |
+//! | The leader appends the batch            | `append`    | `Appended`  |                      |
+//! | The high watermark passes the batch     | `commit`    | `Committed` | Duplicate, Reordered |
+//! | A broker without the batch is elected   | `elect`     | `Truncated` | Lost                 |
+//!
+//! A batch is lost if it is both truncated and acknowledged. Either can come first, so `acknowledge` checks for a loss
+//! too. "Committed" always refers to the high watermark here, and never to a transaction or a group's offset.
+//!
+//! Only the newest batches are tracked, and older ones are *forgotten*. Where a forgotten batch could hide a finding,
+//! the findings are reported as incomplete. A batch's *index* is its place among the tracked batches. Its *position* is
+//! its place among all batches ever sent, which never changes. An event's *ordinal* is its number in the run.
+//!
+//! A method that returns `Option<()>` does so only to return early with `?`.
 
 use std::collections::VecDeque;
 
@@ -24,11 +37,11 @@ pub(super) struct Writes {
     /// The batches that are tracked, in the order in which they were sent.
     batches: VecDeque<Batch>,
     /// How many batches were forgotten. A batch's position is this plus its index.
-    forgotten: usize,
+    forgotten_count: usize,
     /// The ordinal of the event that sent the last forgotten batch.
-    forgotten_sent: u64,
+    last_forgotten_send: u64,
     /// The highest record number in the forgotten batches of each `client.id`.
-    forgotten_records: BTreeMap<ProcessId, i64>,
+    highest_forgotten_record: BTreeMap<ProcessId, i64>,
     /// The position of each batch, by its `client.id` and its id.
     positions: BTreeMap<(ProcessId, u64), usize>,
     partitions: BTreeMap<TopicPartition, PartitionWrites>,
@@ -42,7 +55,7 @@ struct Batch {
     id: u64,
     partition: TopicPartition,
     /// The ordinal of the event that sent the request.
-    sent: u64,
+    sent_in: u64,
     /// The numbers of its records.
     records: Ranges,
     acks: i16,
@@ -64,7 +77,7 @@ struct Batch {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
     Sent,
-    /// A broker read the request in this event.
+    /// A broker read the request in the event with this ordinal.
     Read(u64),
     Appended,
     /// Below the high watermark.
@@ -87,7 +100,7 @@ struct PartitionWrites {
     /// The highest record number of each client below the high watermark.
     highest_committed_record: BTreeMap<ClientKey, i64>,
     /// The base offset and leader epoch of the last forgotten batch in the log.
-    last_forgotten: Option<(i64, i32)>,
+    last_forgotten_in_log: Option<(i64, i32)>,
 }
 
 impl Batch {
@@ -105,6 +118,18 @@ impl Batch {
         self.process() == other.process() && self.records.overlaps(&other.records)
     }
 
+    /// Why the producer's idempotence, if it has any, did not prevent a copy.
+    fn cause_of_repeat(&self) -> Option<FindingCause> {
+        if self.has_other_headers {
+            Some(FindingCause::OtherHeaders)
+        } else if self.is_idempotent {
+            Some(FindingCause::NewSequence)
+        } else {
+            None
+        }
+    }
+
+    /// Adds a finding about `count` of the batch's records.
     fn report(&self, cx: &mut Context<'_>, kind: FindingKind, count: i64, cause: Option<FindingCause>) {
         let partition = Some(self.partition.clone());
         let offset = Some(self.base_offset);
@@ -128,9 +153,13 @@ impl Writes {
                         self.commit(cx, index);
                     }
                 }
-                // With acks=0 the offset is −1.
-                Note::BatchCompleted { batch, base_offset: offset @ 0.. } => _ = self.acknowledge(cx, *batch, *offset),
-                Note::BecameLeader { partition, leader_epoch, .. } => _ = self.elect(cx, partition, *leader_epoch),
+                // With acks=0 the offset is −1, and the batch counts as acknowledged from the start.
+                Note::BatchCompleted { batch, base_offset: offset @ 0.. } => {
+                    self.acknowledge(cx, *batch, *offset);
+                }
+                Note::BecameLeader { partition, leader_epoch, .. } => {
+                    self.elect(cx, partition, *leader_epoch);
+                }
                 _ => {}
             }
         }
@@ -140,13 +169,18 @@ impl Writes {
     fn mark_read(&mut self, cx: &mut Context<'_>) {
         let EventKind::Handled { input: Input::Bytes { .. }, .. } = &cx.event.what else { return };
         let Some(cause) = cx.event.cause else { return };
-        let sent = cause.event.ordinal;
-        if sent <= self.forgotten_sent && cx.event.notes().any(is_produce) {
+        // The event that caused these bytes to arrive is the one that sent them.
+        let sent_in = cause.event.ordinal;
+        if sent_in <= self.last_forgotten_send && cx.event.notes().any(is_produce) {
             cx.report_incomplete();
         }
 
-        let first = self.batches.partition_point(|batch| batch.sent < sent);
-        for batch in self.batches.range_mut(first..).take_while(|batch| batch.sent == sent) {
+        let first = self.batches.partition_point(|batch| batch.sent_in < sent_in);
+        for batch in self
+            .batches
+            .range_mut(first..)
+            .take_while(|batch| batch.sent_in == sent_in)
+        {
             if matches!(batch.state, State::Sent | State::Read(_)) {
                 batch.state = State::Read(cx.event.id.ordinal);
             }
@@ -171,7 +205,7 @@ impl Writes {
 
     /// The offsets of the real clients' records below the high watermark.
     #[cfg(target_arch = "wasm32")]
-    pub fn committed_offsets(&self, partition: &TopicPartition) -> Ranges {
+    pub fn offsets_below_high_watermark(&self, partition: &TopicPartition) -> Ranges {
         let mut offsets = Ranges::default();
         for batch in self.indexes_in(partition).map(|index| &self.batches[index]) {
             if batch.state == State::Committed {
@@ -183,7 +217,7 @@ impl Writes {
 
     /// A batch's partition, and its base offset if it is in that log. `None` if it is forgotten, or its topic deleted.
     pub fn locate(&self, batch: (ProcessId, u64)) -> Option<(&TopicPartition, Option<i64>)> {
-        let batch = &self.batches[self.positions.get(&batch)? - self.forgotten];
+        let batch = &self.batches[self.positions.get(&batch)? - self.forgotten_count];
         if batch.state == State::TopicDeleted {
             return None;
         }
@@ -206,7 +240,7 @@ impl Writes {
             .get(partition)
             .into_iter()
             .flat_map(|writes| &writes.all)
-            .map(|position| position - self.forgotten)
+            .map(|position| position - self.forgotten_count)
     }
 
     pub fn forget(&mut self, topic: &str) {
@@ -217,15 +251,16 @@ impl Writes {
     }
 
     fn send(&mut self, cx: &mut Context<'_>, observation: &Observation) {
-        let Observation::Batch { client, batch, partition, acks, producer_id, is_transactional, records } = observation
+        let Observation::Batch { client, batch: id, partition, acks, producer_id, is_transactional, records } =
+            observation
         else {
             return;
         };
         let mut batch = Batch {
             client: (cx.process, *client),
-            id: *batch,
+            id: *id,
             partition: partition.clone(),
-            sent: cx.event.id.ordinal,
+            sent_in: cx.event.id.ordinal,
             records: Ranges::default(),
             acks: *acks,
             is_idempotent: *producer_id >= 0,
@@ -251,9 +286,9 @@ impl Writes {
             self.forget_oldest(cx);
         }
 
-        let position = self.forgotten + self.batches.len();
+        let position = self.forgotten_count + self.batches.len();
         let PartitionWrites { all, unappended, .. } = self.partitions.entry(partition.clone()).or_default();
-        discard_positions_before(unappended, self.forgotten);
+        discard_positions_before(unappended, self.forgotten_count);
         unappended.push_back(position);
         all.push_back(position);
         self.positions.insert((cx.process, batch.id), position);
@@ -262,27 +297,30 @@ impl Writes {
 
     fn forget_oldest(&mut self, cx: &mut Context<'_>) -> Option<()> {
         let batch = self.batches.pop_front()?;
-        self.forgotten += 1;
-        self.forgotten_sent = batch.sent;
+        self.forgotten_count += 1;
+        self.last_forgotten_send = batch.sent_in;
+        // The batch would have been checked for duplicates when the high watermark passed it.
         if batch.is_repeated && batch.state == State::Appended {
             cx.report_incomplete();
         }
 
         self.positions.remove(&(batch.process(), batch.id));
         if let Some(partition) = self.partitions.get_mut(&batch.partition) {
-            partition.all.pop_front_if(|position| *position < self.forgotten);
+            partition
+                .all
+                .pop_front_if(|position| *position < self.forgotten_count);
             if batch.is_in_log() {
-                partition.last_forgotten = partition
-                    .last_forgotten
-                    .max(Some((batch.base_offset, batch.leader_epoch)));
+                let in_log = (batch.base_offset, batch.leader_epoch);
+                partition.last_forgotten_in_log = partition.last_forgotten_in_log.max(Some(in_log));
             }
         }
 
-        let highest = self.forgotten_records.entry(batch.process()).or_default();
+        let highest = self.highest_forgotten_record.entry(batch.process()).or_default();
         *highest = batch.records.last()?.max(*highest);
         Some(())
     }
 
+    /// Handles an append to a broker's log. A follower's append is ignored.
     fn append(
         &mut self,
         cx: &mut Context<'_>,
@@ -294,17 +332,16 @@ impl Writes {
         let partition = self.partitions.get_mut(name)?;
         cx.led_by(cx.process, name)?;
 
-        // The request was read in this event, or in an earlier one if the append had to wait.
-        let is_read_for_append = |batch: &Batch| {
-            let mut events = effect.because.earlier.iter().chain([&cx.event.id]);
-            events.any(|event| batch.state == State::Read(event.ordinal))
+        // The note does not name the batch. It is the oldest one whose request was read in this event, or in one of the
+        // earlier events that caused the append, if the append had to wait.
+        let was_read_for_append = |position: &usize| {
+            let Some(index) = position.checked_sub(self.forgotten_count) else { return false };
+            let mut causes = effect.because.earlier.iter().chain([&cx.event.id]);
+            causes.any(|event| self.batches[index].state == State::Read(event.ordinal))
         };
-        let is_appended = |position: &usize| {
-            let index = position.checked_sub(self.forgotten);
-            index.is_some_and(|index| is_read_for_append(&self.batches[index]))
-        };
-        let slot = partition.unappended.iter().position(is_appended)?;
-        let index = partition.unappended.remove(slot)? - self.forgotten;
+        let place_in_queue = partition.unappended.iter().position(was_read_for_append)?;
+        let position = partition.unappended.remove(place_in_queue)?;
+        let index = position - self.forgotten_count;
 
         let batch = &mut self.batches[index];
         batch.base_offset = base_offset;
@@ -319,21 +356,23 @@ impl Writes {
         batch.state = State::Appended;
         partition.leader = Some(cx.process);
         partition.leader_epoch = leader_epoch;
-        discard_positions_before(&mut partition.uncommitted, self.forgotten);
-        partition.uncommitted.push_back(self.forgotten + index);
+        discard_positions_before(&mut partition.uncommitted, self.forgotten_count);
+        partition.uncommitted.push_back(position);
         Some(())
     }
 
-    /// The index of the next batch that the leader's high watermark has passed.
+    /// The index of the next batch that the leader's high watermark has passed. On the way, it drops from the queue
+    /// the batches that are forgotten, or are already committed or truncated.
     fn next_committed(&mut self, broker: ProcessId, name: &TopicPartition, high_watermark: i64) -> Option<usize> {
         let partition = self
             .partitions
             .get_mut(name)
             .filter(|partition| partition.leader == Some(broker))?;
         loop {
-            let index = partition.uncommitted.front()?.checked_sub(self.forgotten);
-            // Skip the batches that are forgotten, or are already committed or truncated.
-            if let Some(index) = index.filter(|index| self.batches[*index].state == State::Appended) {
+            let position = partition.uncommitted.front()?;
+            if let Some(index) = position.checked_sub(self.forgotten_count)
+                && self.batches[index].state == State::Appended
+            {
                 return (self.batches[index].base_offset < high_watermark).then_some(index);
             }
             partition.uncommitted.pop_front();
@@ -354,35 +393,43 @@ impl Writes {
 
         // An application sends the records of an aborted transaction again on purpose.
         if batch.is_repeated && batch.transaction.is_none() {
-            // An earlier copy may be in a forgotten batch, where it cannot be found.
-            if batch.records.first() <= self.forgotten_records.get(&batch.process()).copied() {
-                cx.report_incomplete();
-            }
-            let first_copies = self.records_only_in(batch, |other| other.state == State::Committed);
-            let cause = if batch.has_other_headers {
-                Some(FindingCause::OtherHeaders)
-            } else if batch.is_idempotent {
-                Some(FindingCause::NewSequence)
-            } else {
-                None
-            };
-            let duplicate_count = batch.records.count() - first_copies.count();
-            // A record is out of order if the log already had a record with a higher number from the same client.
-            let reordered_count = first_copies.count_in(0..highest_before);
-            batch.report(cx, FindingKind::Duplicate, duplicate_count, cause);
-            batch.report(cx, FindingKind::Reordered, reordered_count, cause);
+            self.check_repeated(cx, &self.batches[index], highest_before);
         }
         Some(())
     }
 
+    /// Reports the duplicated and reordered records of a newly committed batch that shares records with another.
+    ///
+    /// `highest_before` is the highest number of its client's records that were committed in its partition before it.
+    fn check_repeated(&self, cx: &mut Context<'_>, batch: &Batch, highest_before: i64) {
+        // An earlier copy may be in a forgotten batch, where it cannot be found.
+        if batch.records.first() <= self.highest_forgotten_record.get(&batch.process()).copied() {
+            cx.report_incomplete();
+        }
+
+        let first_copies = self.records_only_in(batch, |other| other.state == State::Committed);
+        let duplicate_count = batch.records.count() - first_copies.count();
+        // A record is out of order if the log already had a record with a higher number from the same client.
+        let reordered_count = first_copies.count_in(0..highest_before);
+
+        let cause = batch.cause_of_repeat();
+        batch.report(cx, FindingKind::Duplicate, duplicate_count, cause);
+        batch.report(cx, FindingKind::Reordered, reordered_count, cause);
+    }
+
+    /// Handles the response that tells a producer that its batch `id` was written at `base_offset`.
     fn acknowledge(&mut self, cx: &mut Context<'_>, id: u64, base_offset: i64) -> Option<()> {
-        // Only the batches of real clients are tracked.
-        cx.lab.real_client(cx.process, 0)?;
+        // Only the batches of real clients are tracked. A process that has any real client has one with the number 0.
+        let is_real_client = cx.lab.real_client(cx.process, 0).is_some();
+        if !is_real_client {
+            return None;
+        }
+
         let Some(position) = self.positions.get(&(cx.process, id)) else {
             cx.report_incomplete();
             return None;
         };
-        let attempt = &self.batches[position - self.forgotten];
+        let attempt = &self.batches[position - self.forgotten_count];
 
         // The response to an idempotent retry acknowledges the batch that an earlier attempt appended.
         let index = self.indexes_in(&attempt.partition).rfind(|index| {
@@ -407,11 +454,12 @@ impl Writes {
         partition.leader = Some(cx.process);
         partition.leader_epoch = leader_epoch;
 
+        // An offset and a leader epoch identify a batch. One that retention has deleted does not count as missing.
         let is_missing_from_leader = |(offset, epoch)| {
             offset >= leader.log.log_start_offset()
                 && leader.log.leader_epochs().epoch_for_offset(offset) != Some(epoch)
         };
-        if partition.last_forgotten.is_some_and(is_missing_from_leader) {
+        if partition.last_forgotten_in_log.is_some_and(is_missing_from_leader) {
             cx.report_incomplete();
         }
 
