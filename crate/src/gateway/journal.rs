@@ -1,5 +1,9 @@
-//! The journal of an embedded cluster: its host's inputs as an append-only stream of bytes. Each entry is a 4-byte size
-//! followed by its postcard encoding.
+//! The journal of an embedded cluster: the inputs from its *host*, which is the program that owns the real sockets.
+//! Replaying them gives the same run again.
+//!
+//! The journal is an append-only stream of bytes. Each entry is a 4-byte size followed by its postcard encoding. A
+//! *position* is an offset in that stream before compression. In memory, the stream is a list of compressed blocks and
+//! an uncompressed tail. A block ends between two entries.
 //!
 //! Only the engine that wrote a journal reads it, so this is not a stored format.
 
@@ -21,7 +25,8 @@ const FASTEST_LEVEL: i32 = 1;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Entry {
-    /// How many items of the world's queue the host had executed. Unlike the time, this is an exact position.
+    /// How many items of the simulator's queue the host had executed. Unlike the time, this says exactly when a replay
+    /// must apply the entry.
     pub executed: u64,
     pub at: Instant,
     pub kind: EntryKind,
@@ -110,6 +115,7 @@ pub(crate) struct Cursor {
     journal: SharedJournal,
     /// The position in the journal up to which bytes have been read into `buffer`.
     position: usize,
+    /// Splits the bytes into entries, which have a size prefix as Kafka's frames do.
     buffer: FrameSplitter,
     next: Option<Entry>,
 }

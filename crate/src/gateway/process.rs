@@ -1,5 +1,16 @@
-//! The gateway: a simulated process that has one connection to a broker for each of the host's sockets. It sends the
-//! real clients' requests, and passes the responses back to the host. The views show it as a real client.
+//! The gateway: a simulated process through which real clients reach the simulated brokers. The views show it as a real
+//! client.
+//!
+//! The *host* is the program that runs the simulation, and owns the real clients' *sockets*. For each socket, the
+//! gateway has one simulated connection (`conn`) to a broker.
+//!
+//! ```text
+//! real client <-- socket --> host --- GatewayInput ---> gateway <-- conn --> broker
+//!                                 <--- SocketEvent ----
+//! ```
+//!
+//! The gateway's [`FrameObserver`] sees every frame, and derives what the clients do. A request can come with a fault's
+//! [`Action`]. A node cannot inject a fault, so the gateway leaves that to the lab, which owns the simulation.
 
 use std::collections::VecDeque;
 
@@ -51,6 +62,7 @@ pub enum SocketEvent {
     Data(Bytes),
     /// The cluster has taken this many of the socket's bytes in all.
     Forwarded(u64),
+    /// The cluster has closed the connection, or has refused it.
     Closed(CloseReason),
 }
 
@@ -68,6 +80,7 @@ enum Socket {
     Connecting(Vec<GatewayInput>),
     Open {
         conn: ConnId,
+        /// The response bytes that were given to the host since it last resumed.
         unread_bytes: u64,
     },
 }
@@ -125,6 +138,7 @@ impl Gateway {
                 self.sockets.insert(socket, Socket::Connecting(Vec::new()));
                 out.emit(EffectKind::Connect { token: ConnectToken(socket), address: gateway_address(broker) });
             }
+            // The socket has been closed, or is opened twice.
             (None, _) | (Some(_), GatewayInput::Open { .. }) => {}
             (Some(Socket::Connecting(held)), input) => held.push(input),
             (Some(&mut Socket::Open { conn, .. }), GatewayInput::Request(frame, action)) => {
@@ -178,6 +192,7 @@ impl Gateway {
         self.report(socket, SocketEvent::Data(frame));
     }
 
+    /// Queues an event for the host. Nothing is queued in a replay, or if the socket is no longer known.
     fn report(&mut self, socket: Option<SocketId>, event: SocketEvent) {
         if let Some(events) = &mut self.events
             && let Some(socket) = socket

@@ -2,6 +2,9 @@
 //!
 //! A Fetch request does not name its group member. So the first Fetch on a connection is attributed to the member that
 //! is assigned its first partition, and later ones on that connection to the same member.
+//!
+//! A `client` is an index into the clients that share one `client.id`. An [`Exchange`] is a request with its response.
+//! A method that returns `Option<()>` does so only to return early with `?`.
 
 use super::{Exchange, FrameObserver, batches, for_each_record, kept_prefix};
 use crate::experiment::ClientKind;
@@ -38,6 +41,7 @@ impl FrameObserver {
     /// Attributes a Fetch to a client, and returns that client's index.
     pub(super) fn on_fetch(&mut self, conn: ConnId, request: &FetchRequest) -> Option<usize> {
         let client = self.attribute_connection(conn, request)?;
+        // A session epoch of 0 begins a fetch session, and -1 ends it or uses none.
         self.clients.all[client].has_fetch_session = request.session_epoch > 0;
         Some(client)
     }
@@ -94,6 +98,7 @@ impl FrameObserver {
             .any(|state| state.fetcher.client == client)
     }
 
+    /// Notes what a Fetch has returned for each partition.
     pub(super) fn on_fetch_response(
         &mut self,
         request: &FetchRequest,
@@ -115,6 +120,7 @@ impl FrameObserver {
             }
         }
 
+        // The group is named only if it is certain, because findings compare a group's fetches with its commits.
         for topic in exchange.response::<FetchResponse>()?.responses {
             for data in topic.partitions.iter().filter(|data| data.error_code == 0) {
                 let partition = self
@@ -151,7 +157,10 @@ impl FrameObserver {
                 .iter()
                 .filter(|data| !data.acquired_records.is_empty())
             {
-                let partition = self.topics.partition("", topic.topic_id, data.partition_index);
+                let no_topic_name = "";
+                let partition = self
+                    .topics
+                    .partition(no_topic_name, topic.topic_id, data.partition_index);
                 let (records, newest) = read_acquired(&partition, data);
                 out.note(Note::Observed(Observation::Acquired { client, partition, records, newest }));
             }
@@ -162,7 +171,7 @@ impl FrameObserver {
 
 /// The number of acquired records, and the newest of them. The batches may have other members' records too.
 fn read_acquired(partition: &TopicPartition, data: &share::PartitionData) -> (u32, Vec<ConsumerRecord>) {
-    let last = data.acquired_records.last().map_or(0, |range| range.last_offset);
+    let last_offset = data.acquired_records.last().map_or(0, |range| range.last_offset);
     let is_acquired = |offset: i64| {
         data.acquired_records
             .iter()
@@ -175,7 +184,7 @@ fn read_acquired(partition: &TopicPartition, data: &share::PartitionData) -> (u3
         for_each_record(&batch, &mut |record| {
             if is_acquired(record.offset) {
                 count += 1;
-                if record.offset > last - NEWEST_RECORDS {
+                if record.offset > last_offset - NEWEST_RECORDS {
                     newest.push(consumer_record(partition, batch.partition_leader_epoch(), &record));
                 }
             }
@@ -197,13 +206,13 @@ fn read_fetched(partition: &TopicPartition, data: &PartitionData, from: i64) -> 
     let end = batches(data.records.as_ref())
         .last()
         .map_or(from, |batch| batch.next_offset().max(from));
+    let newest_from = end - NEWEST_RECORDS;
 
     let mut count = 0;
     let mut newest = Vec::new();
     for batch in batches(data.records.as_ref()).filter(|batch| !batch.is_control_batch()) {
-        // A batch that lies wholly after `from` and before the newest records is only counted, without decompressing
-        // it.
-        if batch.base_offset() >= from && batch.next_offset() <= end - NEWEST_RECORDS {
+        // A batch between `from` and the newest records is only counted, without decompressing it.
+        if batch.base_offset() >= from && batch.next_offset() <= newest_from {
             count += batch.record_count().unsigned_abs();
             continue;
         }
@@ -211,7 +220,7 @@ fn read_fetched(partition: &TopicPartition, data: &PartitionData, from: i64) -> 
             if record.offset >= from {
                 count += 1;
             }
-            if record.offset >= from.max(end - NEWEST_RECORDS) {
+            if record.offset >= from.max(newest_from) {
                 newest.push(consumer_record(partition, batch.partition_leader_epoch(), &record));
             }
         });

@@ -1,4 +1,7 @@
 //! Follows a real client's assignment and commits, from its requests to the coordinators and their responses.
+//!
+//! A client is identified by its index among those that share one `client.id`. An [`Exchange`] is a request with its
+//! response. A method that returns `Option<()>` does so only to return early with `?`.
 
 use super::{Exchange, FrameObserver, TopicNames};
 use crate::client::decode_assignment;
@@ -104,6 +107,8 @@ impl FrameObserver {
                     }
                 }
             }
+            // The offsets that were sent to a transaction take effect if it commits. An abort discards them, and so
+            // does InitProducerId, which aborts an open transaction.
             ApiKey::END_TXN if request.read::<EndTxnRequest>()?.committed => {
                 client.committed.extend(std::mem::take(&mut client.pending_offsets));
             }
@@ -127,6 +132,7 @@ impl FrameObserver {
     }
 }
 
+/// The partitions of an assignment, which has topic ids and no names.
 fn partitions(topics: &TopicNames, assignment: Assignment) -> Vec<TopicPartition> {
     let mut partitions = Vec::new();
     for topic in assignment.topic_partitions {

@@ -1,4 +1,8 @@
 //! Tells apart the producers and consumers that share a `client.id`: by producer id, transactional id and member id.
+//!
+//! [`Clients`] has a [`RealClient`] for each of them, and its methods return indexes into that list. A request is
+//! attributed by the ids in it. Those ids can be absent or can change, so a client is also recognized by a connection
+//! that it has used before.
 
 use crate::client::POLL_TIMEOUT_REASON;
 use crate::experiment::ClientKind;
@@ -76,8 +80,24 @@ impl RealClient {
     }
 
     /// Whether the client closed in an orderly way without LeaveGroup. The expiry of its session is then normal.
+    ///
+    /// A killed process closes its connections too, but does not end its fetch session first.
     pub fn has_closed_without_leaving(&self) -> bool {
         self.stays_in_group && self.has_exited && !self.has_fetch_session
+    }
+
+    /// Learns from a member's request how the member leaves its group. `text_field` looks up a field of the request.
+    fn observe_group_request(&mut self, api: ApiKey, text_field: &dyn Fn(&str) -> Option<String>) {
+        let is_static = text_field("instance_id").is_some();
+        // The first `name` in a JoinGroup is that of the member's preferred assignor.
+        let is_streams = api == ApiKey::JOIN_GROUP && text_field("name").as_deref() == Some(KAFKA_STREAMS);
+        self.stays_in_group |= is_static || is_streams;
+
+        if api == ApiKey::JOIN_GROUP {
+            self.has_poll_timeout = false;
+        } else if api == ApiKey::LEAVE_GROUP {
+            self.has_poll_timeout = text_field("reason").as_deref() == Some(POLL_TIMEOUT_REASON);
+        }
     }
 
     pub(super) fn connect(&mut self, conn: ConnId) {
@@ -204,6 +224,7 @@ impl Clients {
         }
 
         let (fields, _) = tree::request(request.bytes());
+        // The first text field whose name ends in `name`. This serves all APIs and versions alike.
         let text_field = |name: &str| {
             fields.nodes.iter().find_map(|node| match (node.label, &node.value) {
                 (Label::Field(field), Leaf::Text(text)) if field.ends_with(name) => Some(text.clone()),
@@ -228,16 +249,7 @@ impl Clients {
             }
             api => {
                 let index = self.member(conn, ClientKind::Consumer, group, member_id);
-                let member = &mut self.all[index];
-                let is_static = text_field("instance_id").is_some();
-                let is_streams = api == ApiKey::JOIN_GROUP && text_field("name").as_deref() == Some(KAFKA_STREAMS);
-                member.stays_in_group |= is_static || is_streams;
-
-                if api == ApiKey::JOIN_GROUP {
-                    member.has_poll_timeout = false;
-                } else if api == ApiKey::LEAVE_GROUP {
-                    member.has_poll_timeout = text_field("reason").as_deref() == Some(POLL_TIMEOUT_REASON);
-                }
+                self.all[index].observe_group_request(api, &text_field);
                 Some(index)
             }
         }

@@ -1,8 +1,12 @@
 //! Derives what the real clients with one `client.id` do, by decoding their requests and responses.
 //!
-//! The observer also gets the start and the end of each connection. It keeps a [`RealClient`] for each producer and
-//! consumer, and emits [`Observation`]s. For Produce requests it also emits the notes that a simulated producer would,
-//! so that the views can show both kinds of producer with the same code.
+//! A [`FrameObserver`] gets each frame, and the start and the end of each connection. It keeps a [`RealClient`] for
+//! each producer and consumer, and emits [`Observation`]s. For Produce requests it also emits the notes that a
+//! simulated producer would, so that the views can show both kinds of producer with the same code.
+//!
+//! This file pairs each response with its request, and passes them on: to `sends` for Produce, to `fetches` for Fetch,
+//! and to `groups` for the coordinators' APIs. `identity` decides which client has sent a request. A `client` is an
+//! index into [`FrameObserver::clients`].
 
 mod fetches;
 mod groups;
@@ -75,7 +79,7 @@ pub(crate) struct TopicNames {
 }
 
 impl TopicNames {
-    /// The names that the image has gained since the last merge. `None` unless the image is newer.
+    /// The names that the metadata image has gained since the last [`TopicNames::merge`]. `None` unless it is newer.
     pub fn missing(&self, image: &MetadataImage) -> Option<TopicNames> {
         if image.end_offset <= self.metadata_end {
             return None;
@@ -151,7 +155,9 @@ impl FrameObserver {
         self.sends.disconnect(conn, out);
     }
 
-    /// Observes a request, whose frame must be sent as the next effect. Returns the notes to emit after that effect.
+    /// Observes a request, whose frame must be sent as the next effect.
+    ///
+    /// Returns the notes to emit after that effect, which only a Produce request with `acks=0` has.
     pub(crate) fn on_request(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<Vec<Note>> {
         let request = RequestFrame::new(without_prefix(frame)).ok()?;
         let fetch = if request.api_key() == ApiKey::FETCH { request.read().map(Arc::new) } else { None };
@@ -183,6 +189,7 @@ impl FrameObserver {
         None
     }
 
+    /// Observes a response. The result serves only to return early with `?`.
     pub(crate) fn on_response(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<()> {
         let response = without_prefix(frame);
         let requests = &mut self.connections.get_mut(&conn)?.requests;
@@ -194,9 +201,28 @@ impl FrameObserver {
         }
 
         let client = client?;
+        let error = self.record_error(client, &exchange, out)?;
+
+        match api {
+            ApiKey::PRODUCE => self.on_produce_response(&exchange, out),
+            ApiKey::FETCH => self.on_fetch_response(fetch.as_deref()?, &exchange, out),
+            ApiKey::SHARE_FETCH => self.on_share_fetch_response(client, &exchange, out),
+            ApiKey::OFFSET_COMMIT => self.on_commit_response(client, &exchange, out),
+            _ if !error.is_error() => self.on_group_response(client, &exchange),
+            _ => None,
+        }
+    }
+
+    /// Notes the first error in a response, and keeps it as the client's last error. A response without one clears a
+    /// last error of the same API.
+    ///
+    /// Returns the error, which may be `NONE`. Returns `None` for an unknown client.
+    fn record_error(&mut self, client: usize, exchange: &Exchange, out: &mut Outbox<'_>) -> Option<ErrorCode> {
+        let api = exchange.request.api_key();
         let (fields, _) = tree::response(&exchange.response, api, exchange.request.version());
         // MEMBER_ID_REQUIRED is no failure: every new member of a classic group gets it.
         let error = fields.errors().find(|error| *error != ErrorCode::MEMBER_ID_REQUIRED);
+
         let last_error = &mut self.clients.all.get_mut(client)?.error;
         if let Some(error) = error {
             *last_error = Some((api, error));
@@ -204,15 +230,7 @@ impl FrameObserver {
         } else if last_error.is_some_and(|(failed_api, _)| failed_api == api) {
             *last_error = None;
         }
-
-        match api {
-            ApiKey::PRODUCE => self.on_produce_response(&exchange, out),
-            ApiKey::FETCH => self.on_fetch_response(fetch.as_deref()?, &exchange, out),
-            ApiKey::SHARE_FETCH => self.on_share_fetch_response(client, &exchange, out),
-            ApiKey::OFFSET_COMMIT => self.on_commit_response(client, &exchange, out),
-            _ if error.is_none() => self.on_group_response(client, &exchange),
-            _ => None,
-        }
+        Some(error.unwrap_or(ErrorCode::NONE))
     }
 }
 

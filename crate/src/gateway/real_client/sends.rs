@@ -1,4 +1,16 @@
 //! Follows each record of a real producer from its first request to its acknowledgement.
+//!
+//! Only the producer's frames are visible. From them, [`Sends`] emits the notes that a simulated producer would emit,
+//! so that the views draw both alike. There, a `CallId` stands for one call of `send`.
+//!
+//! An [`Attempt`] is one batch in one Produce request. It is in flight until one of these happens:
+//!
+//! - A response acknowledges it, or rejects it with an error that is not retriable. Its records then have their result.
+//! - It gets a retriable error, its connection closes, or the producer repeats it after a timeout. Its records then
+//!   wait in [`Retries`], which recognizes them in a later attempt. Those that are not retried in time are shown as
+//!   failed.
+//!
+//! A record's *payload* is the hash of its key and value. Its [`Content`] also covers the topic and the headers.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -22,8 +34,8 @@ const ACKNOWLEDGED_MAX: usize = 64;
 pub(crate) struct Sends {
     /// The batches without a response, oldest first. The `Arc`s make it cheap to clone the lab for a keyframe.
     in_flight: VecDeque<Arc<Attempt>>,
-    /// How many batches in flight start with each hash of a key and value. A new batch can repeat one of them only if
-    /// its first hash is here, which avoids searching thousands of batches.
+    /// How many batches in flight start with each payload. A new batch can repeat one of them only if its first
+    /// payload is here, which avoids searching thousands of batches.
     first_payloads: BTreeMap<u64, usize>,
     /// The last acknowledged batches that have sequence numbers, newest first.
     acknowledged: VecDeque<Attempt>,
@@ -44,6 +56,17 @@ enum Precedent {
     SentInParallel(SentRecord),
     /// The record is new.
     None,
+}
+
+/// A new attempt whose records are being observed one by one.
+struct BatchInProgress {
+    attempt: Attempt,
+    observed: Vec<ObservedRecord>,
+    /// The pending records that are retried in another partition. The views show such a retry as a new send, so the
+    /// first send is shown as failed.
+    moved: Vec<Unacknowledged>,
+    /// The failed batch whose retry was noted last.
+    retried_batch: Option<u64>,
 }
 
 impl FrameObserver {
@@ -195,66 +218,13 @@ impl Sends {
         Precedent::None
     }
 
-    /// Adds the records of a batch to `attempt`, and decides for each whether it is new or a retry.
-    fn observe_batch(
-        &mut self,
-        mut attempt: Attempt,
-        records: &Batch<Bytes>,
-        acks: i16,
-        out: &mut Outbox<'_>,
-    ) -> Attempt {
-        let mut observed = Vec::new();
-        // The failed records that are retried in another partition. Their first send is shown as failed.
-        let mut moved = Vec::new();
-        let mut retried_batch = None;
-
-        let is_read = for_each_record(records, &mut |record| {
-            let content = Content::of(&attempt.partition.topic, &record);
-            // The batch's first record shows whether it repeats a batch that has timed out.
-            if observed.is_empty() {
-                self.detect_timeout(content, &attempt, out);
-            }
-
-            // The record keeps these fresh ids unless it repeats an earlier one.
-            let fresh_id = self.record_count;
-            self.record_count += 1;
-            let mut sent = SentRecord { content, id: fresh_id, call: CallId(fresh_id) };
-            let mut has_other_headers = false;
-
-            match self.take_precedent(&record, content, &attempt) {
-                Precedent::Failed(earlier) => {
-                    // The retry of a batch is noted only once, at its first record.
-                    if retried_batch != Some(earlier.batch) {
-                        retried_batch = Some(earlier.batch);
-                        out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
-                    }
-
-                    sent.id = earlier.record.id;
-                    has_other_headers = earlier.record.content != content;
-                    if earlier.partition == attempt.partition {
-                        sent.call = earlier.record.call;
-                    } else if earlier.is_pending {
-                        moved.push(earlier);
-                    }
-                }
-                Precedent::SentInParallel(earlier) => sent.id = earlier.id,
-                Precedent::None => self.retries.remember(sent, attempt.origin),
-            }
-
-            out.note(Note::RecordBatched { call: sent.call, batch: attempt.batch });
-            attempt.records.push(sent);
-            observed.push(ObservedRecord {
-                id: sent.id,
-                is_retry: sent.id != fresh_id,
-                has_other_headers,
-                payload: content.payload,
-                timestamp: record.timestamp,
-                key: kept_prefix(record.key),
-                value: kept_prefix(record.value),
-            });
-        });
-
+    /// Adds the records of a batch to `attempt`, which has none yet, and notes the batch.
+    fn observe_batch(&mut self, attempt: Attempt, records: &Batch<Bytes>, acks: i16, out: &mut Outbox<'_>) -> Attempt {
+        let mut batch = BatchInProgress { attempt, observed: Vec::new(), moved: Vec::new(), retried_batch: None };
+        let is_read = for_each_record(records, &mut |record| self.observe_record(&record, &mut batch, out));
         self.has_skipped_batch |= !is_read;
+
+        let BatchInProgress { attempt, observed, moved, .. } = batch;
         out.note(Note::Observed(Observation::Batch {
             client: attempt.origin.client,
             batch: attempt.batch,
@@ -270,6 +240,54 @@ impl Sends {
         attempt
     }
 
+    /// Adds the next record to `batch`. A record that repeats an earlier one gets that record's id.
+    fn observe_record(&mut self, record: &Record<'_>, batch: &mut BatchInProgress, out: &mut Outbox<'_>) {
+        let BatchInProgress { attempt, observed, moved, retried_batch } = batch;
+        let content = Content::of(&attempt.partition.topic, record);
+        // The batch's first record shows whether it repeats a batch that has timed out.
+        if observed.is_empty() {
+            self.detect_timeout(content, attempt, out);
+        }
+
+        let fresh_id = self.record_count;
+        self.record_count += 1;
+        let mut sent = SentRecord { content, id: fresh_id, call: CallId(fresh_id) };
+        let mut has_other_headers = false;
+
+        match self.take_precedent(record, content, attempt) {
+            Precedent::Failed(earlier) => {
+                // The retry of a batch is noted only once, at its first record.
+                if *retried_batch != Some(earlier.batch) {
+                    *retried_batch = Some(earlier.batch);
+                    out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
+                }
+
+                sent.id = earlier.record.id;
+                has_other_headers = earlier.record.content != content;
+                if earlier.partition == attempt.partition {
+                    sent.call = earlier.record.call;
+                } else if earlier.is_pending {
+                    moved.push(earlier);
+                }
+            }
+            Precedent::SentInParallel(earlier) => sent.id = earlier.id,
+            Precedent::None => self.retries.remember(sent, attempt.origin),
+        }
+
+        out.note(Note::RecordBatched { call: sent.call, batch: attempt.batch });
+        attempt.records.push(sent);
+        observed.push(ObservedRecord {
+            id: sent.id,
+            is_retry: sent.id != fresh_id,
+            has_other_headers,
+            payload: content.payload,
+            timestamp: record.timestamp,
+            key: kept_prefix(record.key),
+            value: kept_prefix(record.value),
+        });
+    }
+
+    /// Keeps an idempotent producer's acknowledged batch, in case the response came too late to prevent a retry.
     fn acknowledge(&mut self, attempt: Attempt) {
         if attempt.sequence.is_some() {
             self.acknowledged.truncate(ACKNOWLEDGED_MAX - 1);

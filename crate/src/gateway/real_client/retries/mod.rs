@@ -1,19 +1,28 @@
 //! Recognizes when a real producer retries a record, so that the views show one record with several attempts.
 //!
-//! For an idempotent producer there is proof: a record with the producer id, epoch, partition and sequence number of a
-//! failed record is its retry.
+//! A [`Retries`] belongs to one `client.id`. An [`Attempt`] is one batch in one request. When an attempt fails, its
+//! records become [`Unacknowledged`]. Such a record is *pending* while the views await its result. After
+//! [`RETRY_WINDOW`] it is *given up*: the views show it as failed, but a late retry is still recognized.
 //!
-//! Otherwise the only evidence is equal content, compared record by record. That is necessary because librdkafka puts
-//! retried records into new batches, and kafkajs gives them new timestamps and even other partitions. When kafkajs
-//! partitions a send again, it also repeats the records that it had sent to other brokers, which did not fail.
+//! Each record of a new attempt is compared with the unacknowledged ones. The evidence is, from the strongest down:
 //!
-//! Equal content proves little if the application itself sends equal records. So recent first attempts are compared
-//! with each other, and the rules become stricter once two of them are equal.
+//! 1. The same [`Sequence`] and partition. This is proof, but only an idempotent producer has sequence numbers.
+//! 2. The same [`Content`]. It is compared record by record, because librdkafka puts retried records into new batches,
+//!    and kafkajs gives them new timestamps and even other partitions.
+//! 3. The same *payload*, which is the key and value, in the same topic. The headers may have a new trace id.
+//!
+//! A record that has not failed can be repeated too. Its request may have timed out in the producer
+//! ([`Retries::repeats`]). And when kafkajs partitions a failed send again, it also repeats the records that it had
+//! sent to other brokers ([`Retries::sent_in_parallel_with_failure`]).
+//!
+//! Equal content proves little if the application itself sends equal records. So [`FirstAttempts`] compares the recent
+//! new records with each other, and the rules become stricter once two of them are equal.
 
-use std::collections::VecDeque;
+mod first_attempts;
 
 use bytes::Bytes;
 
+use self::first_attempts::FirstAttempts;
 use crate::node::{CallId, ConnId, Duration, Instant, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::record::{Batch, Record, add_to_sequence};
@@ -30,11 +39,6 @@ const FAILED_RECORDS_MAX: usize = 32_768;
 /// connection, so a timeout shows only as a repeated batch that comes at least this much later.
 const REQUEST_TIMEOUT_MIN: Duration = Duration::from_ms(100);
 
-/// How many first attempts are remembered.
-const RECENT_RECORDS: usize = 1_024;
-/// How many of the newest first attempts are compared with a new one, to see if the application sends equal records.
-const COMPARED_RECORDS: usize = 64;
-
 /// The longest time between two requests that are taken to come from one call of the application.
 const ONE_CALL_MAX: Duration = Duration::from_ms(1_000);
 
@@ -42,6 +46,7 @@ const ONE_CALL_MAX: Duration = Duration::from_ms(1_000);
 #[derive(Clone, Copy)]
 pub(super) struct Origin {
     pub conn: ConnId,
+    /// The number of the client among those that share the `client.id`.
     pub client: usize,
     pub sent_at: Instant,
 }
@@ -115,6 +120,7 @@ pub(super) struct Attempt {
     pub partition: TopicPartition,
     /// The sequence of the batch's first record.
     pub sequence: Option<Sequence>,
+    /// While a new batch is being observed, these are its records so far. The *next record* is the one being judged.
     pub records: Vec<SentRecord>,
 }
 
@@ -161,84 +167,6 @@ impl Unacknowledged {
 /// A record's content and its id.
 type RecordKey = (Content, u64);
 
-/// The newest first attempts of records, which show whether the application itself sends equal records.
-#[derive(Clone, Default)]
-struct FirstAttempts {
-    /// The records, newest first.
-    records: VecDeque<(SentRecord, Origin)>,
-    /// How many records have ever been added. A record's *ordinal* is this count just after it was added.
-    added_count: u64,
-    /// The ordinal of the newest record with each content that occurs in `records`.
-    newest_ordinals: BTreeMap<Content, u64>,
-    /// The origin of the record that was evicted last.
-    last_evicted: Option<Origin>,
-    /// The origin of the last evicted record on another connection than that of `last_evicted`. Whatever the
-    /// connection of a failed request, one of the two origins is on another.
-    last_evicted_elsewhere: Option<Origin>,
-}
-
-impl FirstAttempts {
-    fn add(&mut self, record: SentRecord, origin: Origin) {
-        if self.records.len() == RECENT_RECORDS {
-            self.evict_oldest();
-        }
-
-        self.added_count += 1;
-        self.newest_ordinals.insert(record.content, self.added_count);
-        self.records.push_front((record, origin));
-    }
-
-    fn evict_oldest(&mut self) {
-        let Some((record, origin)) = self.records.pop_back() else { return };
-
-        let has_newer_equal = self
-            .position(record.content)
-            .is_some_and(|position| position < self.records.len());
-        if !has_newer_equal {
-            self.newest_ordinals.remove(&record.content);
-        }
-
-        self.last_evicted_elsewhere = self.evicted_origins().find(|other| other.conn != origin.conn);
-        self.last_evicted = Some(origin);
-    }
-
-    fn evicted_origins(&self) -> impl Iterator<Item = Origin> + use<> {
-        [self.last_evicted, self.last_evicted_elsewhere].into_iter().flatten()
-    }
-
-    /// The position in `records` of the newest record with this content.
-    fn position(&self, content: Content) -> Option<usize> {
-        let ordinal = self.newest_ordinals.get(&content)?;
-        Some((self.added_count - ordinal) as usize)
-    }
-
-    /// The newest record with this content.
-    fn find(&self, content: Content) -> Option<&(SentRecord, Origin)> {
-        self.records.get(self.position(content)?)
-    }
-
-    /// Whether one of the newest [`COMPARED_RECORDS`] has this content.
-    fn has_just_sent(&self, content: Content) -> bool {
-        self.position(content)
-            .is_some_and(|position| position < COMPARED_RECORDS)
-    }
-
-    /// Whether one of the newest [`COMPARED_RECORDS`] has this hash of a key and value.
-    fn has_just_sent_payload(&self, payload: u64) -> bool {
-        let mut compared = self.records.iter().take(COMPARED_RECORDS);
-        compared.any(|(record, _)| record.content.payload == payload)
-    }
-
-    /// Whether records may have been evicted that went to another broker at the time of this request.
-    fn has_evicted_parallel_to(&self, request: Origin) -> bool {
-        self.evicted_origins().any(|origin| {
-            // If a record from after the request was evicted, so were those from the time of the request.
-            let sent_at = origin.sent_at.min(request.sent_at);
-            Origin { sent_at, ..origin }.is_parallel_to(request)
-        })
-    }
-}
-
 #[derive(Clone, Default)]
 pub(super) struct Retries {
     unacknowledged: BTreeMap<RecordKey, Unacknowledged>,
@@ -250,7 +178,7 @@ pub(super) struct Retries {
     first_attempts: FirstAttempts,
     /// The last request that failed. It is cleared when a retry goes to the same partition again, which shows that the
     /// producer does not partition its sends anew.
-    failure: Option<Origin>,
+    last_failure: Option<Origin>,
     /// Whether the application sends equal records. If so, equal content is evidence of a retry only after a failure in
     /// the same partition.
     has_equal_records: bool,
@@ -279,7 +207,7 @@ impl Retries {
     /// The record with this content that went to another broker at the time of the last failed request. A new record
     /// from the origin `new` then repeats it, as kafkajs does when it partitions a whole send again.
     pub fn sent_in_parallel_with_failure(&self, content: Content, new: Origin) -> Option<SentRecord> {
-        let failure = self.failure?;
+        let failure = self.last_failure?;
         let may_be_retry = failure.client == new.client && new.sent_at < failure.sent_at + RETRY_WINDOW;
         if self.has_equal_records || !may_be_retry {
             return None;
@@ -297,14 +225,7 @@ impl Retries {
     /// Whether the batch `new` repeats the batch `old`, which is still in flight. `content` is that of the first record
     /// of `new`.
     pub fn repeats(&self, old: &Attempt, new: &Attempt, content: Content) -> bool {
-        // Both batches must start with the same record, or with one that differs only in its headers.
-        let has_same_payload = old
-            .records
-            .first()
-            .is_some_and(|first| first.content.payload == content.payload);
-        let is_similar = has_same_payload && old.partition.topic == new.partition.topic;
-        let has_same_start = old.starts_with(content) || (is_similar && !self.has_equal_payloads);
-        if !has_same_start {
+        if !self.has_same_start(old, new, content) {
             return false;
         }
         if old.has_sequence_of(new) {
@@ -319,6 +240,16 @@ impl Retries {
         has_timed_out && !self.has_equal_records && !is_next_batch
     }
 
+    /// Whether both batches start with the same record, or with one that differs only in its headers.
+    fn has_same_start(&self, old: &Attempt, new: &Attempt, content: Content) -> bool {
+        let has_same_payload = old
+            .records
+            .first()
+            .is_some_and(|first| first.content.payload == content.payload);
+        let differs_at_most_in_headers = has_same_payload && old.partition.topic == new.partition.topic;
+        old.starts_with(content) || (differs_at_most_in_headers && !self.has_equal_payloads)
+    }
+
     /// Takes the failed record that the next record of `attempt` retries. `content` is that of the next record.
     pub fn take(&mut self, content: Content, attempt: &Attempt) -> Option<Unacknowledged> {
         let key = self.find_retried(content, attempt)?;
@@ -330,10 +261,11 @@ impl Retries {
                 .insert(key, Unacknowledged { is_resent: true, is_pending: false, ..earlier.clone() });
         }
 
-        // A retry in another partition means that the producer may repeat the records that it sent to other brokers.
         if earlier.partition == attempt.partition {
-            self.failure = None;
-        } else if let Some(failure) = self.failure {
+            self.last_failure = None;
+        } else if let Some(failure) = self.last_failure {
+            // The producer has partitioned its send again, so it may also repeat the records that it sent to other
+            // brokers. Those cannot be recognized if they are no longer remembered.
             self.has_forgotten |= self.first_attempts.has_evicted_parallel_to(failure);
         }
         Some(earlier)
@@ -341,26 +273,27 @@ impl Retries {
 
     /// Looks for the retried record by its sequence number, then by its content, and then by only its key and value.
     fn find_retried(&self, content: Content, attempt: &Attempt) -> Option<RecordKey> {
-        let equal = || self.unacknowledged.range((content, 0)..=(content, u64::MAX));
+        let with_same_content = || self.unacknowledged.range((content, 0)..=(content, u64::MAX));
         if attempt.sequence.is_some()
-            && let Some((key, _)) = equal().find(|(_, earlier)| earlier.is_next_in(attempt))
+            && let Some((key, _)) = with_same_content().find(|(_, earlier)| earlier.is_next_in(attempt))
         {
             return Some(*key);
         }
-        if let Some((key, _)) = equal().find(|(_, earlier)| self.may_resend(attempt, earlier)) {
+        if let Some((key, _)) = with_same_content().find(|(_, earlier)| self.may_resend(attempt, earlier)) {
             return Some(*key);
         }
         if self.has_equal_payloads {
             return None;
         }
 
-        // When the application itself resends a record, the headers may differ, for example by a new trace id. So
-        // search all keys with the same `payload` hash.
+        // When the application itself resends a record, the headers may differ, for example by a new trace id. The keys
+        // are ordered by `payload` first, so those with the same one form a range.
         let first = (Content { whole: 0, ..content }, 0);
         let last = (Content { whole: u64::MAX, ..content }, u64::MAX);
-        let mut similar = self.unacknowledged.range(first..=last);
-        let (key, _) =
-            similar.find(|(_, old)| old.partition.topic == attempt.partition.topic && self.may_resend(attempt, old))?;
+        let mut with_same_payload = self.unacknowledged.range(first..=last);
+        let (key, _) = with_same_payload.find(|(_, earlier)| {
+            earlier.partition.topic == attempt.partition.topic && self.may_resend(attempt, earlier)
+        })?;
         Some(*key)
     }
 
@@ -394,7 +327,7 @@ impl Retries {
 
     /// Stores the records of a failed attempt, so that their retries are recognized.
     pub fn await_retry(&mut self, attempt: Attempt, error: ErrorCode, now: Instant) {
-        self.failure = Some(attempt.origin);
+        self.last_failure = Some(attempt.origin);
         self.next_expiry.get_or_insert(now + RETRY_WINDOW);
 
         for (index, &record) in attempt.records.iter().enumerate() {
@@ -415,7 +348,7 @@ impl Retries {
 
     /// Forgets a client's failed records, and returns those that were still pending.
     pub fn forget_client(&mut self, client: usize) -> Vec<Unacknowledged> {
-        self.failure = None;
+        self.last_failure = None;
         let pending = self.give_up(&|failed| failed.client == client);
         self.remove_all(&|failed| failed.client == client);
         pending
@@ -425,12 +358,12 @@ impl Retries {
     pub fn expire(&mut self, now: Instant) -> Vec<Unacknowledged> {
         let expired = self.give_up(&|failed| failed.failed_at + RETRY_WINDOW <= now);
 
-        let failed_count = self
+        let given_up_count = self
             .unacknowledged
             .values()
             .filter(|failed| !failed.is_pending)
             .count();
-        if failed_count > FAILED_RECORDS_MAX {
+        if given_up_count > FAILED_RECORDS_MAX {
             self.remove_all(&|failed| !failed.is_pending);
             self.has_forgotten = true;
         }
