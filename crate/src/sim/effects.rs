@@ -1,4 +1,11 @@
 //! Executes the effects that a node emits, as an operating system would: listen, connect, send, close, flush and exit.
+//!
+//! Most effects push an [`Item`] onto the world's queue, to happen now or later. An item has the `cause` that scheduled
+//! it, and the `run` of its process, so that it is dropped if the process restarts first. `owner` is the state of the
+//! process that has emitted the effect.
+//!
+//! A `connection` is the number of a TCP connection. A `side` is the index of one of its two ends, and of the pipe to
+//! which that end writes. A node knows its end as a `conn`, which [`split`] turns into those two.
 
 use bytes::{Bytes, BytesMut};
 
@@ -16,6 +23,7 @@ use crate::node::{Address, CloseReason, ConnId, ConnectToken, EffectKind, Input,
 const FIRST_EPHEMERAL_PORT: u16 = 32_768;
 
 impl<M: Machine> World<M> {
+    /// Executes one effect. What the caller of the world's step must know, such as a reply, is added to `stepped`.
     pub(super) fn execute_effect(
         &mut self,
         process: ProcessId,
@@ -135,8 +143,8 @@ impl<M: Machine> World<M> {
         match gather(chunks) {
             Ok(bytes) => {
                 self.check_traps(connection, side, cause, &bytes);
-                if let Some(connection) = self.connections.get_mut(&connection) {
-                    connection.write(side, cause, bytes);
+                if let Some(tcp) = self.connections.get_mut(&connection) {
+                    tcp.write(side, cause, bytes);
                 }
                 self.pump(connection, side);
             }
@@ -160,8 +168,8 @@ impl<M: Machine> World<M> {
         let (connection, side) = split(conn);
         self.discard_unread(connection, opposite(side), LostWhy::Closed(CloseReason::Finished), cause);
 
-        if let Some(connection) = self.connections.get_mut(&connection) {
-            connection.pipes[side].write_fin(cause);
+        if let Some(tcp) = self.connections.get_mut(&connection) {
+            tcp.pipes[side].write_fin(cause);
         }
         self.pump(connection, side);
         self.remove_if_finished(connection);
@@ -169,15 +177,15 @@ impl<M: Machine> World<M> {
 
     /// Handles a process's own exit. Its kernel closes the open connections gracefully.
     fn exit(&mut self, process: ProcessId, code: i32, cause: Cause) {
-        let mut open = Vec::new();
-        for (number, connection) in self.connections.iter() {
-            for (side, end) in connection.ends.iter().enumerate() {
+        let mut own_ends = Vec::new();
+        for (connection, tcp) in self.connections.iter() {
+            for (side, end) in tcp.ends.iter().enumerate() {
                 if end.process == process {
-                    open.push(conn_of(*number, side));
+                    own_ends.push(conn_of(*connection, side));
                 }
             }
         }
-        for conn in open {
+        for conn in own_ends {
             self.close(process, conn, cause);
         }
 
@@ -204,12 +212,12 @@ impl<M: Machine> World<M> {
     /// The arrival time of a segment that `side` sends at `departs`.
     pub(super) fn arrival(&mut self, connection: u64, side: usize, departs: Instant) -> Option<Instant> {
         let rngs = &mut self.link_rngs;
-        let connection = self.connections.get_mut(&connection)?;
-        let key = (connection.ends[side].process, connection.ends[opposite(side)].process);
+        let tcp = self.connections.get_mut(&connection)?;
+        let direction = (tcp.ends[side].process, tcp.ends[opposite(side)].process);
         let rng = rngs
-            .entry(key)
-            .or_insert_with(|| link_rng(&self.rng, &self.processes, key));
-        Some(connection.pipes[side].arrival_after(departs, rng))
+            .entry(direction)
+            .or_insert_with(|| link_rng(&self.rng, &self.processes, direction));
+        Some(tcp.pipes[side].arrival_after(departs, rng))
     }
 }
 

@@ -1,4 +1,13 @@
 //! Fault injection. Every fault here can also occur in a real cluster.
+//!
+//! [`World::inject_fault`] records a [`Fault`] as an event, and applies it. This file handles the faults of processes,
+//! which move between the values of [`ProcessState`]. Each start of a process begins a new *run*.
+//!
+//! ```text
+//! Down --spawn--> Booting --boot--> Running --stop--> Stopped --resume--> Running
+//! ```
+//!
+//! `kill` leads from any state to `Down`. Faults on frames are in `frame_fault`, and those on links in `partition`.
 
 use super::frame_fault::{FrameAction, WriteId};
 use super::machine::{DiskLoss, Machine};
@@ -156,20 +165,20 @@ impl<M: Machine> World<M> {
         owner.go_down(now);
 
         let mut open_ends = Vec::new();
-        for (number, connection) in self.connections.iter() {
-            for (side, end) in connection.ends.iter().enumerate() {
-                // The kernel still completes a graceful close that has begun. A handshake in progress is rejected when
-                // its next segment arrives.
+        for (connection, tcp) in self.connections.iter() {
+            for (side, end) in tcp.ends.iter().enumerate() {
+                // Only open ends are aborted. The kernel still completes a graceful close that has begun, and a
+                // handshake in progress is rejected when its next segment arrives.
                 if end.open && end.process == process && end.run == run {
-                    open_ends.push((*number, side));
+                    open_ends.push((*connection, side));
                 }
             }
         }
-        for (number, side) in open_ends {
-            if let Some(connection) = self.connections.get_mut(&number) {
-                connection.ends[side].silent = powered_off;
+        for (connection, side) in open_ends {
+            if let Some(tcp) = self.connections.get_mut(&connection) {
+                tcp.ends[side].silent = powered_off;
             }
-            self.abort_end(number, side, LostWhy::ReceiverDied, cause);
+            self.abort_end(connection, side, LostWhy::ReceiverDied, cause);
         }
     }
 

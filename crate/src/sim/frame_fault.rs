@@ -1,11 +1,15 @@
 //! Faults on a single frame in flight: delay it, cut the connection before or after it, duplicate it, or fail it.
 //!
 //! TCP never drops data from the middle of a stream, so losing a frame also loses all later frames and the connection.
-//! Injecting a fault only marks the frame; the fault takes effect when the frame would arrive. After a cut, data
-//! already on the wire in the opposite direction is delivered, and then both ends receive FIN.
+//! Injecting a fault only *marks* the frame with its [`FrameAction`], which takes effect when the frame would arrive.
+//! After a cut, data already on the wire in the opposite direction is delivered, and then both ends receive FIN.
+//!
+//! A `connection` is the number of a TCP connection, and `tcp` is its state. It has two *pipes*, one for each
+//! direction, and `side` is the index of the pipe that has the frame. In a pipe, a frame is one [`Write`], and a
+//! *stream offset* counts the bytes since the connection opened. `by` is always the event that injected the fault.
 
 use super::Machine;
-use super::link::{Write, conn_of, opposite};
+use super::link::{ACCEPTING, CONNECTING, Write, conn_of, opposite};
 use super::process::ProcessId;
 use super::queue::Item;
 use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
@@ -65,7 +69,8 @@ pub(super) struct Hold {
     until: Instant,
     /// The fault event that began the hold.
     by: EventId,
-    /// The number of arrivals postponed so far, including that of the held frame.
+    /// The number of `Arrive` items that came up during the hold, including that of the held frame. Each delivers one
+    /// write, so as many are queued again when the hold ends.
     postponed_arrivals: u32,
 }
 
@@ -81,7 +86,9 @@ pub(super) struct Cut {
 impl Cut {
     /// Whether the cut drops this write. The FIN that the cut itself generates is not dropped.
     fn loses(&self, write: &Write) -> bool {
-        write.up_to > self.after || (write.fin && write.cause.event != self.by)
+        let ends_after_cut = write.up_to > self.after;
+        let is_senders_fin = write.fin && write.cause.event != self.by;
+        ends_after_cut || is_senders_fin
     }
 }
 
@@ -93,6 +100,14 @@ pub(super) struct DuplicateResponse {
     original_seen: bool,
     /// The fault event that duplicated the request.
     by: EventId,
+}
+
+/// What becomes of a write when it arrives.
+pub(super) enum Arrival {
+    /// The write reaches the receiver's kernel.
+    Passed(Write),
+    /// A fault has dropped the write. This has the event that records the loss, which a FIN does not get.
+    Dropped(Option<Stepped>),
 }
 
 /// Added to the end of a hold, so that later segments arrive strictly after the held frame.
@@ -133,8 +148,8 @@ impl<M: Machine> World<M> {
     /// Postpones an arrival if the pipe is held or its oldest frame is marked `Hold`. Returns whether it did.
     pub(super) fn defer_if_held(&mut self, connection: u64, side: usize) -> bool {
         let now = self.now;
-        let Some(link) = self.connections.get_mut(&connection) else { return false };
-        let pipe = &mut link.pipes[side];
+        let Some(tcp) = self.connections.get_mut(&connection) else { return false };
+        let pipe = &mut tcp.pipes[side];
         if let Some(hold) = &mut pipe.hold {
             hold.postponed_arrivals += 1;
             return true;
@@ -159,8 +174,8 @@ impl<M: Machine> World<M> {
 
     /// Ends a hold, and schedules the arrivals that it has postponed.
     pub(super) fn release(&mut self, connection: u64, side: usize) {
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        let pipe = &mut link.pipes[side];
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        let pipe = &mut tcp.pipes[side];
         let Some(hold) = pipe.hold.take() else { return };
         for write in &mut pipe.in_flight {
             write.held_by = Some(hold.by);
@@ -170,56 +185,64 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// Applies the fault, if any, that an arriving frame is marked with. Returns the frame if it is to be delivered.
-    /// A frame is dropped if it follows a cut, or is the response to a duplicate. The `Err` then holds the step that
-    /// records the loss, or `None` if there is no event, as for a FIN.
+    /// Applies the fault, if any, that an arriving write is marked with, and decides whether the write passes. It is
+    /// dropped if it follows a cut, or is the response to a duplicated request.
     pub(super) fn apply_frame_fault(
         &mut self,
         connection: u64,
         side: usize,
         write: Write,
         trace: &mut dyn Trace,
-    ) -> Result<Write, Option<Stepped>> {
-        match write.marked {
-            Some((FrameAction::CutBefore(silence), by)) => {
-                self.cut(connection, side, write.up_to - write.len(), silence, by);
-            }
-            Some((FrameAction::CutAfter(silence), by)) => self.cut(connection, side, write.up_to, silence, by),
-            Some((FrameAction::SendAgain, by)) => self.duplicate(connection, side, &write, by),
-            Some((FrameAction::Error(error_code), _)) => self.inject_error(connection, side, &write, error_code),
-            Some((FrameAction::Hold(_), _)) | None => {}
-        }
+    ) -> Arrival {
+        self.apply_marked_action(connection, side, &write);
 
-        let Some(link) = self.connections.get_mut(&connection) else { return Err(None) };
-        let pipe = &mut link.pipes[side];
-        let lost = match pipe.cut.filter(|cut| cut.loses(&write)) {
-            Some(cut) => Some((cut.by, LostWhy::Cut)),
-            None => track_duplicate_response(&mut pipe.duplicate_responses, &write).map(|by| (by, LostWhy::Swallowed)),
+        let Some(tcp) = self.connections.get_mut(&connection) else { return Arrival::Dropped(None) };
+        let pipe = &mut tcp.pipes[side];
+        let (by, why) = if let Some(cut) = pipe.cut.filter(|cut| cut.loses(&write)) {
+            (cut.by, LostWhy::Cut)
+        } else if let Some(by) = track_duplicate_response(&mut pipe.duplicate_responses, &write) {
+            (by, LostWhy::Swallowed)
+        } else {
+            return Arrival::Passed(write);
         };
-        let Some((by, why)) = lost else { return Ok(write) };
 
-        pipe.read(write.len());
+        pipe.free_window(write.len());
         self.remove_if_finished(connection);
         if write.fin {
-            return Err(None);
+            return Arrival::Dropped(None);
         }
 
         let conn = conn_of(connection, opposite(side));
         let lost = EventKind::Lost { conn, write: write.cause, len: write.len(), place: LostIn::Flight, why };
-        Err(Some(self.record_event(Some(by.into()), Vec::new(), lost, trace)))
+        Arrival::Dropped(Some(self.record_event(Some(by.into()), Vec::new(), lost, trace)))
+    }
+
+    fn apply_marked_action(&mut self, connection: u64, side: usize, write: &Write) {
+        let Some((action, by)) = write.marked else { return };
+        match action {
+            FrameAction::CutBefore(silence) => {
+                let frame_start = write.up_to - write.len();
+                self.cut(connection, side, frame_start, silence, by);
+            }
+            FrameAction::CutAfter(silence) => self.cut(connection, side, write.up_to, silence, by),
+            FrameAction::SendAgain => self.duplicate(connection, side, write, by),
+            FrameAction::Error(error_code) => self.inject_error(connection, side, write, error_code),
+            // `defer_if_held` handles a hold before the write arrives.
+            FrameAction::Hold(_) => {}
+        }
     }
 
     /// Cuts both directions: that of `side` at the stream offset `after`, and the opposite one behind the data that is
     /// already on the wire. The connection closes after `silence`.
     fn cut(&mut self, connection: u64, side: usize, after: u64, silence: Duration, by: EventId) {
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        if link.pipes[side].cut.is_some() {
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        if tcp.pipes[side].cut.is_some() {
             return;
         }
 
-        link.pipes[side].cut = Some(Cut { after, by });
-        let after = link.pipes[opposite(side)].on_wire();
-        link.pipes[opposite(side)].cut = Some(Cut { after, by });
+        tcp.pipes[side].cut = Some(Cut { after, by });
+        let transmitted = tcp.pipes[opposite(side)].on_wire();
+        tcp.pipes[opposite(side)].cut = Some(Cut { after: transmitted, by });
         self.queue
             .push(self.now + silence, Some(by.into()), Item::CloseCutConnection { connection });
     }
@@ -227,10 +250,11 @@ impl<M: Machine> World<M> {
     /// Sends each end a FIN that comes from the network rather than from its peer.
     pub(super) fn close_cut_connection(&mut self, connection: u64, cause: Option<Cause>) {
         let Some(cause) = cause else { return };
-        for side in 0..2 {
+        for side in [CONNECTING, ACCEPTING] {
             let Some(at) = self.arrival(connection, side, self.now) else { return };
-            if let Some(link) = self.connections.get_mut(&connection) {
-                link.pipes[side].in_flight.push_back(Write::fin(cause, 0));
+            if let Some(tcp) = self.connections.get_mut(&connection) {
+                // The stream offset 0 is never after the cut, so the cut does not drop this FIN.
+                tcp.pipes[side].in_flight.push_back(Write::fin(cause, 0));
                 self.queue.push(at, None, Item::Arrive { connection, side });
             }
         }
@@ -238,16 +262,19 @@ impl<M: Machine> World<M> {
 
     /// Delivers a request a second time, and arranges for the second response to be dropped.
     fn duplicate(&mut self, connection: u64, side: usize, write: &Write, by: EventId) {
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        link.pipes[side].insert_next(Write::data(by.into(), write.bytes.clone(), write.up_to));
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        tcp.pipes[side].insert_next(Write::data(by.into(), write.bytes.clone(), write.up_to));
         self.queue.push(self.now, None, Item::Arrive { connection, side });
         if let Some(correlation_id) = int_at(&write.bytes, REQUEST_CORRELATION_ID_AT) {
-            link.pipes[opposite(side)]
-                .duplicate_responses
-                .push(DuplicateResponse { correlation_id, original_seen: false, by });
+            tcp.pipes[opposite(side)].duplicate_responses.push(DuplicateResponse {
+                correlation_id,
+                original_seen: false,
+                by,
+            });
         }
     }
 
+    /// Tells the receiving node to respond to this request with an error.
     fn inject_error(&mut self, connection: u64, side: usize, write: &Write, error_code: i16) {
         if let Some((_, receiver)) = self.between(connection, side)
             && let Some(correlation_id) = int_at(&write.bytes, REQUEST_CORRELATION_ID_AT)

@@ -1,12 +1,15 @@
 //! Reconstructs frames from a trace by matching each write with its delivery or loss.
 //!
-//! Frames are numbered from 0 in the order in which they were sent. A long run prunes old frames, so a frame's number
-//! can differ from its index in the list.
+//! A *write* is the `Send` effect that has sent a frame. It is identified by a [`Cause`], which later events repeat
+//! when they buffer, deliver or lose the frame. A [`Wire`] is a connection, and a [`ConnId`] is one of its two ends.
+//!
+//! Frames are numbered from 0 in the order in which they were sent. A long run *prunes* old frames, so a frame's
+//! *number* can differ from its *index* in the list. The maps of [`Frames`] hold numbers, which never change.
 
 use super::ProcessId;
 use super::fault::Fault;
 use super::frame_fault::{FrameAction, WriteId};
-use super::link::{peer_of, split};
+use super::link::{CONNECTING, peer_of, split};
 use super::trace::{Cause, Event, EventKind, LostIn, LostWhy};
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
@@ -16,6 +19,9 @@ use crate::ordered::BTreeMap;
 /// How many requests without a response are remembered for each connection. A client never has this many in flight, so
 /// any older ones were sent with acks=0, and will get no response.
 const OPEN_REQUESTS_MAX: usize = 16;
+
+/// The first bytes of a frame, which are enough for the size and the fixed part of a request header.
+type FrameStart = [u8; 12];
 
 /// One write from one process to another, which is one frame of the Kafka protocol.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -60,7 +66,8 @@ pub struct Wire {
     /// The process that accepted the connection, or whose kernel has accepted it.
     pub acceptor: Option<ProcessId>,
     pub opened_at: Instant,
-    /// The last event of each end, in chronological order: its own close, or the notification of the peer's.
+    /// The last event of each end, with its time and that end, in chronological order. The event is the end's own
+    /// close, or the notification of the peer's.
     pub ends: Vec<(EventId, Instant, ConnId)>,
 }
 
@@ -78,7 +85,7 @@ pub struct Frames {
     open_requests: BTreeMap<(ConnId, i32), usize>,
     /// Maps the number of a frame to the number of its duplicate.
     copies: BTreeMap<usize, usize>,
-    /// Connection attempts, keyed by their `Connect` effect.
+    /// The process that has made each pending connection attempt, by its `Connect` effect.
     connecting: BTreeMap<Cause, ProcessId>,
     /// The connections by their number.
     wires: BTreeMap<u64, Wire>,
@@ -111,11 +118,11 @@ impl Frames {
 
     /// The frame with this number, unless it was pruned.
     pub(crate) fn get(&self, number: usize) -> Option<&Frame> {
-        self.frames.get(position(&self.numbers, number)?)
+        self.frames.get(index_in(&self.numbers, number)?)
     }
 
     fn get_mut(&mut self, number: usize) -> Option<&mut Frame> {
-        self.frames.get_mut(position(&self.numbers, number)?)
+        self.frames.get_mut(index_in(&self.numbers, number)?)
     }
 
     fn push(&mut self, frame: Frame) {
@@ -129,31 +136,37 @@ impl Frames {
         self.wires.contains_key(&connection_number(conn))
     }
 
-    /// Removes the frames and connections that ended before the event with ordinal `recent`.
-    pub(crate) fn prune(&mut self, recent: u64) {
-        self.wires
-            .retain(|_, wire| wire.ends.last().is_none_or(|(event, ..)| event.ordinal >= recent));
-        self.connecting.retain(|attempt, _| attempt.event.ordinal >= recent);
+    /// Removes the frames and connections that are older than the event with the ordinal `first_recent`, unless they
+    /// are still needed.
+    pub(crate) fn prune(&mut self, first_recent: u64) {
+        self.wires.retain(|_, wire| {
+            wire.ends
+                .last()
+                .is_none_or(|(event, ..)| event.ordinal >= first_recent)
+        });
+        self.connecting
+            .retain(|attempt, _| attempt.event.ordinal >= first_recent);
 
         self.prune_open_requests();
-        self.prune_frames(recent);
+        self.prune_frames(first_recent);
     }
 
     /// Keeps only the latest requests of each connection, and none of a connection that has been removed.
     fn prune_open_requests(&mut self) {
-        let mut counts: BTreeMap<ConnId, usize> = BTreeMap::new();
+        // How many requests of each connection have not been visited yet.
+        let mut remaining_counts: BTreeMap<ConnId, usize> = BTreeMap::new();
         for (conn, _) in self.open_requests.keys() {
-            *counts.entry(*conn).or_default() += 1;
+            *remaining_counts.entry(*conn).or_default() += 1;
         }
 
         // Each connection's requests are visited oldest first, so the oldest are the ones over the limit.
         let mut obsolete = Vec::new();
         for &(conn, correlation_id) in self.open_requests.keys() {
-            let count = counts.entry(conn).or_default();
-            if *count > OPEN_REQUESTS_MAX || !self.has_connection(conn) {
+            let remaining = remaining_counts.entry(conn).or_default();
+            if *remaining > OPEN_REQUESTS_MAX || !self.has_connection(conn) {
                 obsolete.push((conn, correlation_id));
             }
-            *count -= 1;
+            *remaining -= 1;
         }
 
         for key in obsolete {
@@ -161,32 +174,41 @@ impl Frames {
         }
     }
 
-    /// Keeps the frames that are pending or recent, the originals and requests of those, and the open requests.
-    fn prune_frames(&mut self, recent: u64) {
-        let is_current = |frame: &Frame| frame.outcome == Outcome::Pending || frame.write.event.ordinal >= recent;
-        let mut is_kept: Vec<bool> = self.frames.iter().map(is_current).collect();
-
-        let current = self.frames.iter().filter(|frame| is_current(frame));
-        let related = current.flat_map(|frame| [frame.copy_of, frame.header.and_then(|header| header.answers)]);
-        let related = related.filter_map(|write| self.index_of(write?));
-        for number in related.chain(self.open_requests.values().copied()) {
-            if let Some(index) = position(&self.numbers, number) {
-                is_kept[index] = true;
-            }
-        }
+    fn prune_frames(&mut self, first_recent: u64) {
+        let is_kept = self.needed_frames(first_recent);
 
         // `retain` visits the elements in order, so each call consumes one flag per element.
-        let mut of_frames = is_kept.iter();
-        let mut of_numbers = is_kept.iter();
-        self.frames.retain(|_| of_frames.next() == Some(&true));
-        self.numbers.retain(|_| of_numbers.next() == Some(&true));
+        let mut frame_flags = is_kept.iter();
+        let mut number_flags = is_kept.iter();
+        self.frames.retain(|_| frame_flags.next() == Some(&true));
+        self.numbers.retain(|_| number_flags.next() == Some(&true));
+
         self.by_write
-            .retain(|_, number| position(&self.numbers, *number).is_some());
+            .retain(|_, number| index_in(&self.numbers, *number).is_some());
         self.copies
-            .retain(|original, _| position(&self.numbers, *original).is_some());
+            .retain(|original, _| index_in(&self.numbers, *original).is_some());
     }
 
-    /// The number of a write's frame.
+    /// For each frame in the list, whether it must be kept.
+    ///
+    /// A frame that is pending or recent is *current*. It is kept along with the frames that it refers to, which are
+    /// the original of a duplicate and the request of a response. The requests without a response are kept too.
+    fn needed_frames(&self, first_recent: u64) -> Vec<bool> {
+        let is_current = |frame: &Frame| frame.outcome == Outcome::Pending || frame.write.event.ordinal >= first_recent;
+        let mut is_needed: Vec<bool> = self.frames.iter().map(is_current).collect();
+
+        let current = self.frames.iter().filter(|frame| is_current(frame));
+        let referred_writes = current.flat_map(|frame| [frame.copy_of, frame.header.and_then(|header| header.answers)]);
+        let referred_numbers = referred_writes.filter_map(|write| self.index_of(write?));
+        for number in referred_numbers.chain(self.open_requests.values().copied()) {
+            if let Some(index) = index_in(&self.numbers, number) {
+                is_needed[index] = true;
+            }
+        }
+        is_needed
+    }
+
+    /// The number of a write's frame. It equals the frame's index only as long as nothing is pruned.
     pub(crate) fn index_of(&self, write: Cause) -> Option<usize> {
         self.by_write.get(&write).copied()
     }
@@ -229,15 +251,7 @@ impl Frames {
                 }
             }
             EventKind::Lost { write, place, why, .. } => {
-                let lost = Outcome::Lost { event: event.id, at: event.at, place: *place, why: *why };
-                // If a frame is lost before it reaches the point of duplication, its duplicate is lost too.
-                let original = self.by_write.get(write).copied();
-                let copy = original.and_then(|number| self.copies.get(&number)).copied();
-                for number in original.into_iter().chain(copy) {
-                    if let Some(frame) = self.get_mut(number) {
-                        frame.outcome = lost;
-                    }
-                }
+                self.record_loss(write, Outcome::Lost { event: event.id, at: event.at, place: *place, why: *why });
             }
             _ => {}
         }
@@ -247,39 +261,24 @@ impl Frames {
         self.get_mut(*self.by_write.get(write)?)
     }
 
+    /// Records a lost frame. If it is lost before it reaches the point of duplication, its duplicate is lost too.
+    fn record_loss(&mut self, write: &Cause, lost: Outcome) {
+        let Some(original) = self.by_write.get(write).copied() else { return };
+        let copy = self.copies.get(&original).copied();
+        for number in [Some(original), copy].into_iter().flatten() {
+            if let Some(frame) = self.get_mut(number) {
+                frame.outcome = lost;
+            }
+        }
+    }
+
     fn record_input(&mut self, event: &Event, process: ProcessId, input: &Input) {
         match input {
             Input::Listening { address, .. } => {
                 self.listeners.retain(|(earlier, _)| earlier != address);
                 self.listeners.push((address.clone(), process));
             }
-            Input::Opened { conn, by, peer, .. } => {
-                let number = connection_number(*conn);
-                let listener = self
-                    .listeners
-                    .iter()
-                    .rfind(|(address, _)| address == peer)
-                    .map(|(_, process)| *process);
-                let opener = event
-                    .cause
-                    .and_then(|attempt| self.connecting.remove(&attempt))
-                    .unwrap_or(process);
-                let wire = self.wires.entry(number).or_insert(Wire {
-                    opener,
-                    acceptor: None,
-                    opened_at: event.at,
-                    ends: Vec::new(),
-                });
-
-                match by {
-                    OpenedBy::Listener(_) => wire.acceptor = Some(process),
-                    OpenedBy::Connect(_) => {
-                        wire.opener = process;
-                        // A paused process has not accepted yet, but its kernel has, so frames can be sent to it.
-                        wire.acceptor = wire.acceptor.or(listener);
-                    }
-                }
-            }
+            Input::Opened { conn, by, peer, .. } => self.record_open(event, process, *conn, by, peer),
             Input::Bytes { .. } => {
                 if let Some(frame) = event.cause.and_then(|write| self.frame_mut(&write)) {
                     frame.outcome = Outcome::Delivered { event: event.id, at: event.at };
@@ -287,6 +286,27 @@ impl Frames {
             }
             Input::Closed { conn, .. } => self.record_end(event, *conn),
             _ => {}
+        }
+    }
+
+    /// Records that `process` has got its end of a connection. Each of the two ends has such an event.
+    fn record_open(&mut self, event: &Event, process: ProcessId, conn: ConnId, by: &OpenedBy, peer: &Address) {
+        // The cause of a connection's first event is the `Connect` effect, which tells who has opened it.
+        let opener = event
+            .cause
+            .and_then(|attempt| self.connecting.remove(&attempt))
+            .unwrap_or(process);
+        let new_wire = Wire { opener, acceptor: None, opened_at: event.at, ends: Vec::new() };
+        let wire = self.wires.entry(connection_number(conn)).or_insert(new_wire);
+
+        match by {
+            OpenedBy::Listener(_) => wire.acceptor = Some(process),
+            OpenedBy::Connect(_) => {
+                wire.opener = process;
+                // A paused process has not accepted yet, but its kernel has, so frames can be sent to it.
+                let listener = self.listeners.iter().rfind(|(address, _)| address == peer);
+                wire.acceptor = wire.acceptor.or(listener.map(|(_, listening)| *listening));
+            }
         }
     }
 
@@ -298,16 +318,17 @@ impl Frames {
 
     fn record_send(&mut self, write: Cause, from: ProcessId, conn: ConnId, chunks: &[Slice], at: Instant) {
         let Some(wire) = self.wires.get(&connection_number(conn)) else { return };
-        // Connection n has the ids 2n (connecting end) and 2n + 1 (accepting end).
         let peer = peer_of(conn);
-        let opened_here = conn.0.is_multiple_of(2);
-        let to = if opened_here { wire.acceptor } else { Some(wire.opener) };
+        let (_, side) = split(conn);
+        // The connecting end sends the requests, and the accepting end the responses.
+        let is_request = side == CONNECTING;
+        let to = if is_request { wire.acceptor } else { Some(wire.opener) };
         let Some(to) = to else { return };
 
-        // The connecting end sends the requests, and the accepting end the responses.
         let start = first_bytes(chunks);
-        let header = if opened_here { request_header(start) } else { self.response_header(start, peer) };
-        if opened_here && let Some(header) = header {
+        let header = if is_request { request_header(start) } else { self.response_header(start, peer) };
+        if is_request && let Some(header) = header {
+            // `count` is the number that the frame gets below.
             self.open_requests.insert((conn, header.correlation_id), self.count);
         }
 
@@ -348,16 +369,17 @@ impl Frames {
         self.push(copy);
     }
 
-    /// A response header has no API key or version, so they come from the request with the same correlation id.
-    fn response_header(&mut self, start: [u8; 12], requester: ConnId) -> Option<Header> {
+    /// A response header has no API key or version, so they come from the request with the same correlation id. That
+    /// request is then no longer open.
+    fn response_header(&mut self, start: FrameStart, requester: ConnId) -> Option<Header> {
         // The correlation id follows the 4-byte size.
         let correlation_id = i32::from_be_bytes([start[4], start[5], start[6], start[7]]);
-        let request = self.open_requests.remove(&(requester, correlation_id))?;
-        // The duplicate gets a response with the same correlation id.
-        if let Some(copy) = self.copies.get(&request) {
+        let request_number = self.open_requests.remove(&(requester, correlation_id))?;
+        // If the request was duplicated, the next response with this correlation id belongs to the duplicate.
+        if let Some(copy) = self.copies.get(&request_number) {
             self.open_requests.insert((requester, correlation_id), *copy);
         }
-        let request = self.get(request)?;
+        let request = self.get(request_number)?;
         Some(Header { answers: Some(request.write), ..request.header? })
     }
 }
@@ -368,12 +390,12 @@ fn connection_number(conn: ConnId) -> u64 {
 }
 
 /// The index of the frame with this number.
-fn position(numbers: &[usize], number: usize) -> Option<usize> {
+fn index_in(numbers: &[usize], number: usize) -> Option<usize> {
     numbered::index_of(numbers, number, |number| *number)
 }
 
-/// The size prefix and the fixed part of a request header, padded with zeros.
-fn first_bytes(chunks: &[Slice]) -> [u8; 12] {
+/// The start of a frame, padded with zeros.
+fn first_bytes(chunks: &[Slice]) -> FrameStart {
     let mut start = [0; 12];
     let in_memory = chunks.iter().map_while(|chunk| match chunk {
         Slice::Bytes(bytes) => Some(bytes),
@@ -386,7 +408,7 @@ fn first_bytes(chunks: &[Slice]) -> [u8; 12] {
 }
 
 /// Parses the start of a request: the size (4 bytes), API key (2), API version (2) and correlation id (4).
-fn request_header(start: [u8; 12]) -> Option<Header> {
+fn request_header(start: FrameStart) -> Option<Header> {
     let length = i32::from_be_bytes([start[0], start[1], start[2], start[3]]);
     // A request header is at least the eight bytes that are read here.
     (length >= 8).then(|| Header {

@@ -74,8 +74,10 @@ impl TraceHash {
     }
 
     // The small numbers below are the tags of the variants. Changing one changes every trace's hash.
+    // An `EventKind::Handled` has the tag 0. It is hashed in two parts, since its node consumes the input.
 
     pub(super) fn handled(&mut self, process: u32, input: &Input) {
+        // The lowest byte is the tag.
         self.word(u64::from(process) << 8);
         self.input(input);
     }
@@ -151,11 +153,11 @@ impl TraceHash {
                 self.serialized(&(listener, address));
             }
             Input::Opened { conn, by, peer } => {
-                let by = match by {
-                    OpenedBy::Listener(listener) => [0, u64::from(listener.0)],
-                    OpenedBy::Connect(token) => [1, token.0],
+                let (opener_tag, opener_id) = match by {
+                    OpenedBy::Listener(listener) => (0, u64::from(listener.0)),
+                    OpenedBy::Connect(token) => (1, token.0),
                 };
-                self.words(&[3, conn.0, by[0], by[1]]);
+                self.words(&[3, conn.0, opener_tag, opener_id]);
                 self.serialized(peer);
             }
             Input::ConnectFailed { token, why } => {
@@ -223,6 +225,7 @@ impl TraceHash {
                     ExitReason::StorageFailed(text) => self.texts(3, &[text]),
                 }
             }
+            // This note has an event id, whose branch number must be omitted.
             EffectKind::Note(Note::FollowsFrom { event }) => self.words(&[12, event.ordinal]),
             EffectKind::Note(note) => {
                 self.word(11);

@@ -4,19 +4,15 @@
 //! The checker consumes events in order and reports each violation with the event that caused it. It uses only
 //! [`Note`]s and replies to programs, never a node's internal state, so it can also check a recorded trace.
 //!
-//! From the notes, it builds a model of each replica's log. To bound its memory in a long run, it can "merge" that
-//! model: consecutive batches of one leader epoch become one entry (see [`Invariants::merge`]).
-
-use std::ops::Range;
+//! From the notes, it builds a [`PartitionModel`] of each partition, with the log of each replica. The checks run at
+//! two kinds of note: logs are compared when a high watermark moves, and a leader is checked when it is elected.
 
 use super::fault::Fault;
+use super::partition_model::{Batch, LostRecords, PartitionModel, ReplicaLog};
 use super::process::ProcessId;
 use super::trace::{Event, EventKind};
-use crate::node::{AdminCommand, Command, EffectKind, EventId, Input, Note, Reply, TopicPartition};
+use crate::node::{AdminCommand, Command, Effect, EffectKind, EventId, Input, Note, Reply, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
-
-/// When acknowledged offsets are merged into ranges, only this many of the latest ranges are tried for an extension.
-const RECENT_RANGES: usize = 4;
 
 /// A violation of an invariant.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
@@ -38,152 +34,11 @@ pub enum Violation {
     AcknowledgedLost { offset: i64, records: u32, leader: ProcessId, acknowledged: EventId },
 }
 
-/// The identity of a batch. Offsets and epoch suffice, because only one leader assigns offsets in an epoch.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Batch {
-    base_offset: i64,
-    last_offset: i64,
-    leader_epoch: i32,
-}
-
-/// A model of one node's log of a partition.
-#[derive(Debug, Clone, Default)]
-struct Replica {
-    /// Sorted by offset.
-    batches: Vec<Batch>,
-    log_start: i64,
-    /// Batches below this offset have been compared with the committed log.
-    compared: i64,
-    /// Below this offset, consecutive batches of one epoch are merged.
-    merged_end: i64,
-}
-
-impl Replica {
-    fn truncate(&mut self, log_end: i64) {
-        let kept = self.batches.partition_point(|batch| batch.last_offset < log_end);
-        // The truncation point can fall inside a merged batch, whose first part is then kept.
-        let mut first_part = None;
-        if let Some(batch) = self.batches.get(kept) {
-            let is_merged = batch.base_offset < self.merged_end;
-            if is_merged && batch.base_offset < log_end {
-                first_part = Some(Batch { last_offset: log_end - 1, ..*batch });
-            }
-        }
-
-        self.batches.truncate(kept);
-        self.batches.extend(first_part);
-        self.merged_end = self.merged_end.min(log_end);
-        self.compared = self.compared.min(log_end);
-    }
-
-    /// Whether the log has the record at `offset` from `leader_epoch`, or has removed it by deletion or compaction.
-    fn has(&self, offset: i64, leader_epoch: i32, compacted_to: i64) -> bool {
-        if offset < self.log_start {
-            return true;
-        }
-
-        if let Some(batch) = self.at(offset) {
-            return batch.leader_epoch == leader_epoch;
-        }
-
-        // Below `compacted_to`, a gap is a batch that the leader had removed before this replica fetched it.
-        let is_in_gap = self.batches.last().is_some_and(|last| last.base_offset > offset);
-        is_in_gap && offset < compacted_to
-    }
-
-    fn at(&self, offset: i64) -> Option<&Batch> {
-        batch_at(&self.batches, offset)
-    }
-
-    /// Merges consecutive batches of one epoch, as far as they have been compared with the committed log.
-    fn merge(&mut self) {
-        let compared = self
-            .batches
-            .partition_point(|batch| batch.last_offset < self.compared);
-        let later = self.batches.split_off(compared);
-        self.batches.dedup_by(|next, batch| batch.absorb(next));
-        self.merged_end = self.batches.last().map_or(0, |batch| batch.last_offset + 1);
-        self.batches.extend(later);
-    }
-}
-
-impl Batch {
-    /// Extends this batch to cover `next` if both have the same epoch. Returns whether they do.
-    fn absorb(&mut self, next: &Batch) -> bool {
-        let is_same = self.leader_epoch == next.leader_epoch;
-        if is_same {
-            self.last_offset = self.last_offset.max(next.last_offset);
-        }
-        is_same
-    }
-}
-
-fn batch_at(batches: &[Batch], offset: i64) -> Option<&Batch> {
-    let at = batches.partition_point(|batch| batch.last_offset < offset);
-    batches.get(at).filter(|batch| batch.base_offset <= offset)
-}
-
-/// An acknowledgement that a producer received.
-#[derive(Debug, Clone, Copy)]
-struct Acknowledged {
-    leader_epoch: i32,
-    event: EventId,
-    is_lost: bool,
-}
-
-#[derive(Debug, Clone, Default)]
-struct Partition {
-    /// The leader of each leader epoch.
-    leaders: BTreeMap<i32, ProcessId>,
-    replicas: BTreeMap<ProcessId, Replica>,
-    /// The batches that were below the high watermark of any replica, by base offset.
-    committed: BTreeMap<i64, Batch>,
-    /// The acknowledgements by offset. If an offset was acknowledged twice, the later one is kept.
-    acknowledged: BTreeMap<i64, Acknowledged>,
-    /// The end of the furthest cleaning pass on any replica.
-    compacted_to: i64,
-    /// The entries that [`Invariants::merge`] moved out of `committed`: one batch per epoch.
-    committed_earlier: Vec<Batch>,
-    /// The entries that were moved out of `acknowledged`, except lost ones, as ranges of offsets of one epoch. Each
-    /// range has the acknowledgement of its first offset.
-    acknowledged_earlier: Vec<(Range<i64>, Acknowledged)>,
-}
-
-impl Partition {
-    /// Merges the replicas' logs, and moves `committed` and `acknowledged` into their compact `_earlier` forms.
-    fn merge(&mut self) {
-        self.replicas.values_mut().for_each(Replica::merge);
-        for batch in std::mem::take(&mut self.committed).into_values() {
-            match self.committed_earlier.last_mut() {
-                // An earlier merge already covers this batch.
-                Some(last) if batch.base_offset <= last.last_offset => {}
-                Some(last) if last.leader_epoch == batch.leader_epoch => {
-                    last.absorb(&batch);
-                }
-                _ => self.committed_earlier.push(batch),
-            }
-        }
-
-        for (offset, ack) in std::mem::take(&mut self.acknowledged) {
-            if ack.is_lost {
-                continue;
-            }
-
-            // With several producers, acknowledgements are not quite in offset order.
-            let mut recent = self.acknowledged_earlier.iter_mut().rev().take(RECENT_RANGES);
-            match recent.find(|(range, first)| range.end == offset && first.leader_epoch == ack.leader_epoch) {
-                Some((range, _)) => range.end += 1,
-                None => self.acknowledged_earlier.push((offset..offset + 1, ack)),
-            }
-        }
-    }
-}
-
 /// Tells which broker has sent the response that a producer reports as an acknowledgement. The producer's event names
 /// only the event that caused it, so this remembers the process of each event that may be such a cause.
 #[derive(Debug, Clone, Default)]
 struct Responders {
-    /// The process of each event from `first_ordinal` on. `None` for an event that was not recorded.
+    /// The process of each event, from the one with `first_ordinal` on. `None` for an event that cannot be a response.
     processes: Vec<Option<ProcessId>>,
     first_ordinal: u64,
 }
@@ -212,7 +67,7 @@ impl Responders {
 /// The invariant checker. It must observe a run from the first event.
 #[derive(Debug, Clone, Default)]
 pub struct Invariants {
-    partitions: BTreeMap<TopicPartition, Partition>,
+    partitions: BTreeMap<TopicPartition, PartitionModel>,
     responders: Responders,
     violations: Vec<InvariantViolation>,
     deleted_topics: BTreeSet<String>,
@@ -234,10 +89,9 @@ impl Invariants {
     /// Whether the node's log has the record written at `offset` in `leader_epoch`, or has removed it through deletion
     /// or compaction.
     pub fn has(&self, node: ProcessId, partition: &TopicPartition, offset: i64, leader_epoch: i32) -> bool {
-        let Some(Partition { replicas, compacted_to, .. }) = self.partitions.get(partition) else { return false };
-        replicas
-            .get(&node)
-            .is_some_and(|replica| replica.has(offset, leader_epoch, *compacted_to))
+        self.partitions
+            .get(partition)
+            .is_some_and(|model| model.has(node, offset, leader_epoch))
     }
 
     /// Whether the partition is checked, which ends once a client has requested the deletion of its topic.
@@ -263,58 +117,60 @@ impl Invariants {
             return None;
         }
 
-        let (_, last) = self.partitions.get(partition)?.committed.last_key_value()?;
+        let last = self.partitions.get(partition)?.last_committed()?;
         Some((last.last_offset, last.leader_epoch))
     }
 
     /// Bounds the checker's memory: reduces the log models to one entry per leader epoch, and forgets the responders
-    /// of events before the ordinal `recent`. Afterwards logs are compared by epoch rather than by batch, and
+    /// of events before the ordinal `first_recent`. Afterwards logs are compared by epoch rather than by batch, and
     /// [`Invariants::last_committed`] is reset.
-    pub(crate) fn merge(&mut self, recent: u64) {
-        self.partitions.values_mut().for_each(Partition::merge);
-        self.responders.forget_before(recent);
+    pub(crate) fn merge(&mut self, first_recent: u64) {
+        self.partitions.values_mut().for_each(PartitionModel::merge);
+        self.responders.forget_before(first_recent);
     }
 
     /// Checks the next event.
     pub fn observe(&mut self, event: &Event) {
-        if let EventKind::Handled { input: Input::Command(_, command), .. } = &event.what
-            && let Command::Admin(AdminCommand::DeleteTopics { topics }) = command
-        {
-            self.deleted_topics.extend(topics.iter().cloned());
-        }
-
-        let (process, effects) = match &event.what {
-            EventKind::Handled { process, effects, .. } => (process, effects),
+        match &event.what {
+            EventKind::Handled { process, input, effects } => {
+                if let Input::Command(_, Command::Admin(AdminCommand::DeleteTopics { topics })) = input {
+                    self.deleted_topics.extend(topics.iter().cloned());
+                }
+                for effect in effects {
+                    self.observe_effect(event, *process, effect);
+                }
+            }
             // The restarted node has no log to load, so no note would reset these replicas.
             EventKind::Fault(Fault::LoseDisk(process)) => {
                 for partition in self.partitions.values_mut() {
                     if let Some(replica) = partition.replicas.get_mut(process) {
-                        *replica = Replica::default();
+                        *replica = ReplicaLog::default();
                     }
                 }
-                return;
             }
-            _ => return,
-        };
+            _ => {}
+        }
+    }
 
-        for effect in effects {
-            match &effect.kind {
-                // Any send may be a Produce response.
-                EffectKind::Send { .. } => self.responders.record(event.id, *process),
-                EffectKind::Note(note) => {
-                    let has_updated_model = self.apply_note(event.id, *process, note);
-                    // A trace without sends, as in this file's tests, has the broker's note as the cause of an
-                    // acknowledgement.
-                    if has_updated_model {
-                        self.responders.record(event.id, *process);
-                    }
+    fn observe_effect(&mut self, event: &Event, process: ProcessId, effect: &Effect) {
+        match &effect.kind {
+            // Any send may be a Produce response.
+            EffectKind::Send { .. } => self.responders.record(event.id, process),
+            EffectKind::Note(note) => {
+                let has_updated_model = self.apply_note(event.id, process, note);
+                // A trace without sends, as in this file's tests, has the broker's note as the cause of an
+                // acknowledgement.
+                if has_updated_model {
+                    self.responders.record(event.id, process);
                 }
-                EffectKind::Reply(_, Reply::Acked(metadata)) if metadata.offset >= 0 => {
-                    let responder = event.cause.and_then(|cause| self.responders.process_of(cause.event));
-                    self.acknowledge(event.id, &metadata.partition, metadata.offset, responder);
-                }
-                _ => {}
             }
+            // With acks=0 the offset is -1, and no broker has acknowledged the record.
+            EffectKind::Reply(_, Reply::Acked(metadata)) if metadata.offset >= 0 => {
+                let responder = event.cause.and_then(|cause| self.responders.process_of(cause.event));
+                self.partition(&metadata.partition)
+                    .acknowledge(metadata.offset, responder, event.id);
+            }
+            _ => {}
         }
     }
 
@@ -339,17 +195,21 @@ impl Invariants {
             }
             Note::Truncated { partition, log_end, .. } => self.replica(partition, node).truncate(*log_end),
             Note::CleaningStarted { partition, end_offset, .. } => {
-                let partition = self.partition(partition);
-                partition.compacted_to = partition.compacted_to.max(*end_offset);
+                let model = self.partition(partition);
+                model.compacted_to = model.compacted_to.max(*end_offset);
             }
-            Note::LogCreated { partition } => *self.replica(partition, node) = Replica::default(),
+            Note::LogCreated { partition } => *self.replica(partition, node) = ReplicaLog::default(),
             Note::LogStart { partition, offset } => self.replica(partition, node).log_start = *offset,
             Note::LogLoaded { partition, log_start, log_end, .. } => {
                 let replica = self.replica(partition, node);
                 replica.log_start = *log_start;
                 replica.truncate(*log_end);
             }
-            Note::HighWatermark { partition, offset } => self.check_committed(event, node, partition, *offset),
+            Note::HighWatermark { partition, offset: high_watermark } => {
+                if let Some(offset) = self.partition(partition).commit(node, *high_watermark) {
+                    self.report_violation(event, partition, Violation::LogsDiffer { offset, node });
+                }
+            }
             Note::BecameLeader { partition, leader_epoch, .. } => {
                 self.check_leader(event, node, partition, *leader_epoch)
             }
@@ -358,104 +218,24 @@ impl Invariants {
         true
     }
 
-    fn partition(&mut self, partition: &TopicPartition) -> &mut Partition {
+    fn partition(&mut self, partition: &TopicPartition) -> &mut PartitionModel {
         self.partitions.entry(partition.clone()).or_default()
     }
 
-    fn replica(&mut self, partition: &TopicPartition, node: ProcessId) -> &mut Replica {
+    fn replica(&mut self, partition: &TopicPartition, node: ProcessId) -> &mut ReplicaLog {
         self.partition(partition).replicas.entry(node).or_default()
-    }
-
-    /// Checks that each batch below the high watermark equals the batch first committed at its offset.
-    fn check_committed(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, high_watermark: i64) {
-        let Partition { replicas, committed, committed_earlier, .. } = self.partition(partition);
-        // A follower need not truncate diverging batches that are below the leader's log start: it deletes them.
-        let deleted_to = replicas.values().map(|replica| replica.log_start).max().unwrap_or(0);
-        let Some(replica) = replicas.get_mut(&node) else { return };
-
-        let from = replica
-            .batches
-            .partition_point(|batch| batch.base_offset < replica.compared.max(deleted_to));
-        let newly_committed = replica
-            .batches
-            .iter()
-            .skip(from)
-            .take_while(|batch| batch.last_offset < high_watermark);
-        let mut differs = None;
-        for batch in newly_committed {
-            let first_committed = committed.get(&batch.base_offset).copied();
-            let agrees = match first_committed {
-                Some(first_committed) => first_committed == *batch,
-                // Batches that have been merged can be compared only by their epoch.
-                None => batch_at(committed_earlier, batch.base_offset)
-                    .is_none_or(|merged| merged.leader_epoch == batch.leader_epoch),
-            };
-
-            if !agrees {
-                differs.get_or_insert(batch.base_offset);
-            } else if first_committed.is_none() {
-                committed.insert(batch.base_offset, *batch);
-            }
-        }
-
-        replica.compared = replica.compared.max(high_watermark);
-        if let Some(offset) = differs {
-            self.report_violation(event, partition, Violation::LogsDiffer { offset, node });
-        }
-    }
-
-    /// Records an acknowledged offset, with the leader epoch in which its record was written.
-    fn acknowledge(&mut self, event: EventId, partition: &TopicPartition, offset: i64, responder: Option<ProcessId>) {
-        let Partition { replicas, acknowledged, .. } = self.partition(partition);
-        let epoch_in = |replica: &Replica| replica.at(offset).map(|batch| batch.leader_epoch);
-        let responder_epoch = responder.and_then(|node| replicas.get(&node)).and_then(epoch_in);
-        // If the responder no longer has the offset, use the replicas that copied it.
-        let leader_epoch = responder_epoch.or_else(|| replicas.values().filter_map(epoch_in).max());
-        if let Some(leader_epoch) = leader_epoch {
-            acknowledged.insert(offset, Acknowledged { leader_epoch, event, is_lost: false });
-        }
     }
 
     /// Checks that a new leader is the only one of its epoch, and has every acknowledged record.
     fn check_leader(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, leader_epoch: i32) {
-        let Partition { leaders, replicas, acknowledged, acknowledged_earlier, compacted_to, .. } =
-            self.partition(partition);
-        let first = *leaders.entry(leader_epoch).or_insert(node);
-        let replica = replicas.entry(node).or_default();
-
-        // The first lost offset, and the event that acknowledged it.
-        let mut lost: Option<(i64, EventId)> = None;
-        let mut records = 0;
-        for (range, ack) in acknowledged_earlier
-            .iter_mut()
-            .filter(|(_, ack)| ack.leader_epoch <= leader_epoch)
-        {
-            // Truncation removes a suffix, so it is enough to find the last offset that remains.
-            let kept = range
-                .clone()
-                .rfind(|offset| replica.has(*offset, ack.leader_epoch, *compacted_to));
-            let end = kept.map_or(range.start, |last| last + 1);
-            if end < range.end {
-                lost.get_or_insert((end, ack.event));
-                records += (range.end - end) as u32;
-                range.end = end;
-            }
-        }
-
-        for (offset, ack) in acknowledged.iter_mut() {
-            // A node that learns late of its leadership in an old epoch need not have records of later epochs.
-            let is_required = ack.leader_epoch <= leader_epoch;
-            if is_required && !replica.has(*offset, ack.leader_epoch, *compacted_to) && !ack.is_lost {
-                ack.is_lost = true;
-                lost.get_or_insert((*offset, ack.event));
-                records += 1;
-            }
-        }
+        let model = self.partition(partition);
+        let first = *model.leaders.entry(leader_epoch).or_insert(node);
+        let lost = model.take_lost(node, leader_epoch);
 
         if first != node {
             self.report_violation(event, partition, Violation::TwoLeaders { leader_epoch, first, second: node });
         }
-        if let Some((offset, acknowledged)) = lost {
+        if let Some(LostRecords { first_offset: offset, acknowledged_in: acknowledged, count: records }) = lost {
             self.report_violation(
                 event,
                 partition,
@@ -475,7 +255,7 @@ impl Invariants {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Causes, Effect, Instant, RecordMetadata};
+    use crate::node::{Causes, Instant, RecordMetadata};
     use crate::sim::Cause;
 
     fn partition() -> TopicPartition {

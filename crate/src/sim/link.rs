@@ -1,6 +1,15 @@
 //! A simulated TCP connection: two ends, and one pipe per direction with a send buffer, a wire and a receive window.
 //!
-//! A write is never split: it is buffered, transmitted and delivered as a unit. Each pipe preserves order.
+//! A write is never split: it is buffered, transmitted and delivered as a unit. Each pipe preserves order. A write
+//! moves through the queues of its [`Pipe`] like this:
+//!
+//! ```text
+//! write --> waiting --buffer_next--> unsent --transmit--> in_flight --arrive--> unread
+//!                                    |------- send buffer --------|
+//!                                                         |---- receive window ----|
+//! ```
+//!
+//! A *stream offset* counts the bytes that have been written to a pipe.
 //!
 //! A `side` is the index of an end, [`CONNECTING`] or [`ACCEPTING`], and also of the pipe that this end writes to.
 
@@ -61,9 +70,9 @@ pub(super) struct Write {
     pub fin: bool,
     /// The stream offset at the end of this write.
     pub up_to: u64,
-    /// The action to apply on arrival, and the fault event that requested it.
+    /// The fault to apply on arrival, and the event that injected it.
     pub marked: Option<(FrameAction, EventId)>,
-    /// The event that delayed this write.
+    /// The event of the fault that has delayed this write.
     pub held_by: Option<EventId>,
 }
 
@@ -100,10 +109,13 @@ pub(super) struct Pipe {
     pub in_flight: VecDeque<Write>,
     /// The writes in the receiver's kernel.
     pub unread: VecDeque<Write>,
+    /// The fault that delays the oldest write in flight, and so all writes behind it.
     pub hold: Option<Hold>,
+    /// The fault that drops all writes after a certain stream offset.
     pub cut: Option<Cut>,
+    /// The responses to drop, because a fault has duplicated their requests.
     pub duplicate_responses: Vec<DuplicateResponse>,
-    /// Whether the first write is an ApiVersions response.
+    /// Whether the first write is an ApiVersions response, which [`timed_api_versions_len`] gives a fixed duration.
     starts_with_api_versions: bool,
     /// The total number of bytes that the sender has written.
     written: u64,
@@ -128,7 +140,7 @@ impl Pipe {
     }
 
     /// Moves one write into the send buffer if it fits. An empty buffer accepts a write of any size.
-    pub fn take(&mut self) -> Option<AcceptedWrite> {
+    pub fn buffer_next(&mut self) -> Option<AcceptedWrite> {
         let len = self.waiting.front()?.len();
         if self.send_buffered > 0 && self.send_buffered + len > self.spec.send_buffer_bytes {
             return None;
@@ -136,12 +148,13 @@ impl Pipe {
 
         let write = self.waiting.pop_front()?;
         self.send_buffered += len;
-        let taken = AcceptedWrite { cause: write.cause, up_to: write.up_to };
+        let accepted = AcceptedWrite { cause: write.cause, up_to: write.up_to };
         self.unsent.push_back(write);
-        Some(taken)
+        Some(accepted)
     }
 
-    /// Transmits one write if the receive window allows it, and returns its arrival time.
+    /// Transmits one write if the receive window allows it, and returns its arrival time. An empty window allows a
+    /// write of any size.
     pub fn transmit(&mut self, now: Instant, rng: &mut Rng) -> Option<Instant> {
         let len = self.unsent.front()?.len();
         if self.window_used > 0 && self.window_used + len > self.spec.receive_window_bytes {
@@ -155,11 +168,11 @@ impl Pipe {
         let timed_len = if is_api_versions { timed_api_versions_len(&write.bytes) } else { len };
         self.in_flight.push_back(write);
 
-        let on_wire = match self.spec.bytes_per_second {
+        let transmission_time = match self.spec.bytes_per_second {
             0 => Duration::ZERO,
             rate => Duration::from_us(timed_len.saturating_mul(1_000_000).div_ceil(rate)),
         };
-        self.wire_free_at = self.wire_free_at.max(now) + on_wire;
+        self.wire_free_at = self.wire_free_at.max(now) + transmission_time;
         Some(self.arrival_after(self.wire_free_at, rng))
     }
 
@@ -208,7 +221,7 @@ impl Pipe {
     }
 
     /// Frees window space after the receiving process has read `len` bytes, or its kernel has discarded them.
-    pub fn read(&mut self, len: u64) {
+    pub fn free_window(&mut self, len: u64) {
         self.window_used -= len;
     }
 
@@ -221,6 +234,7 @@ impl Pipe {
 #[derive(Debug, Clone)]
 pub(super) struct End {
     pub process: ProcessId,
+    /// The run of the process that the end belongs to. Each start of a process begins a new run.
     pub run: u32,
     /// Whether the process may use this end.
     pub open: bool,
@@ -255,6 +269,7 @@ impl End {
 pub(super) struct Connection {
     pub ends: [End; 2],
     pub pipes: [Pipe; 2],
+    /// The token and the address with which the connecting process has asked for the connection.
     pub token: ConnectToken,
     pub address: Address,
     /// Whether the connecting end has received the SYN-ACK.

@@ -37,6 +37,7 @@ mod link;
 mod machine;
 mod network;
 mod partition;
+mod partition_model;
 mod process;
 mod provenance;
 mod queue;

@@ -1,18 +1,28 @@
 //! Simulated TCP: handshakes, delivery, reads, resets and data loss.
 //!
-//! A `side` is the index of one end of a connection (see `link`). In the functions that move or discard data, it is
-//! the side of the sender, so the receiver is at `opposite(side)`. To feed an input to a process is to let its node
-//! handle it. A function that returns `Option<Stepped>` returns the event that it has recorded, if any.
+//! | Name         | What it is                                                                              |
+//! | ------------ | --------------------------------------------------------------------------------------- |
+//! | `connection` | The number of a connection                                                              |
+//! | `tcp`        | The state of that [`Connection`]: two ends, and one pipe for each direction             |
+//! | `side`       | The index of an end, and of the pipe to which it writes. Its peer is `opposite(side)`   |
+//! | `conn`       | The id by which a node knows its end, made of `connection` and `side`                   |
+//!
+//! In the functions that move or discard data, `side` is that of the sender. A write takes these steps: `pump` puts it
+//! on the wire, `arrive` takes it off, `receive_write` puts it into the receiver's kernel, and `deliver` *feeds* it to
+//! the process, which is to let its node handle it as an input.
+//!
+//! A function that returns `Option<Stepped>` returns the event that it has recorded, if any.
 
 use std::mem;
 
 use super::Machine;
+use super::frame_fault::Arrival;
 use super::link::{ACCEPTING, CONNECTING, Connection, End, Write, conn_of, opposite, split};
 use super::process::{ProcessId, ProcessState, link_rng};
 use super::queue::Item;
 use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
 use super::world::{Stepped, World};
-use crate::node::{Address, CloseReason, ConnId, Input, OpenedBy};
+use crate::node::{Address, CloseReason, ConnId, Input, ListenerId, OpenedBy};
 
 /// The first source port of outgoing connections. Source ports appear only in peer addresses.
 const FIRST_CONNECTING_PORT: u64 = 49_152;
@@ -35,29 +45,24 @@ impl<M: Machine> World<M> {
     /// Handles a SYN that arrives at the target's host, which accepts or refuses the connection.
     pub(super) fn syn(&mut self, connection: u64, cause: Option<Cause>, trace: &mut dyn Trace) -> Option<Stepped> {
         let Connection { ends, address, token, .. } = self.connections.get(&connection)?;
-        let from = ends[CONNECTING].process;
+        let opener = ends[CONNECTING].process;
         let run = ends[CONNECTING].run;
         let token = *token;
-        if !self.is_current_run(from, run) {
+        if !self.is_current_run(opener, run) {
             self.connections.remove(&connection);
             return None;
         }
 
         let port = address.port;
         let target = self.host_of(address)?;
-        let listener = self
-            .process(target)
-            .filter(|process| process.is_alive())
-            .filter(|process| !(self.refuses_while_paused && process.state == ProcessState::Stopped))
-            .and_then(|process| process.listeners.get(&port).copied());
         let response_at = self.arrival(connection, ACCEPTING, self.now)?;
-        let Some(listener) = listener else {
+        let Some(listener) = self.accepting_listener(target, port) else {
             self.connections.remove(&connection);
-            let stepped =
-                self.record_event(cause, Vec::new(), EventKind::ConnectRefused { process: target, by: from }, trace);
+            let refused = EventKind::ConnectRefused { process: target, by: opener };
+            let stepped = self.record_event(cause, Vec::new(), refused, trace);
             let input = Box::new(Input::ConnectFailed { token, why: CloseReason::Refused });
             self.queue
-                .push(response_at, Some(stepped.event.into()), Item::Input { process: from, run, input });
+                .push(response_at, Some(stepped.event.into()), Item::Input { process: opener, run, input });
             return Some(stepped);
         };
 
@@ -65,7 +70,7 @@ impl<M: Machine> World<M> {
         let end = &mut self.connections.get_mut(&connection)?.ends[ACCEPTING];
         *end = End { open: true, ..End::new(target, target_run) };
 
-        let host = self.spec(from)?.host.clone();
+        let host = self.spec(opener)?.host.clone();
         let source_port = (FIRST_CONNECTING_PORT + connection % CONNECTING_PORTS) as u16;
         let input = Input::Opened {
             conn: conn_of(connection, ACCEPTING),
@@ -73,10 +78,22 @@ impl<M: Machine> World<M> {
             peer: Address { host, port: source_port },
         };
 
+        // A paused process has no event yet, but its kernel sends the SYN-ACK all the same.
         let accepted = self.feed_or_stall(target, input, cause, trace);
-        let because = accepted.as_ref().map(|stepped| stepped.event.into()).or(cause);
-        self.queue.push(response_at, because, Item::SynAck { connection });
+        let syn_ack_cause = accepted.as_ref().map(|stepped| stepped.event.into()).or(cause);
+        self.queue
+            .push(response_at, syn_ack_cause, Item::SynAck { connection });
         accepted
+    }
+
+    /// The listener of `target` on this port, if the process accepts connections.
+    fn accepting_listener(&self, target: ProcessId, port: u16) -> Option<ListenerId> {
+        let process = self.process(target)?;
+        let refuses_as_paused = self.refuses_while_paused && process.state == ProcessState::Stopped;
+        if !process.is_alive() || refuses_as_paused {
+            return None;
+        }
+        process.listeners.get(&port).copied()
     }
 
     /// Handles a SYN-ACK that arrives at the connecting end.
@@ -92,13 +109,13 @@ impl<M: Machine> World<M> {
             return None;
         }
 
-        let link = self.connections.get_mut(&connection)?;
-        link.established = true;
-        link.ends[CONNECTING].open = true;
+        let tcp = self.connections.get_mut(&connection)?;
+        tcp.established = true;
+        tcp.ends[CONNECTING].open = true;
         let input = Input::Opened {
             conn: conn_of(connection, CONNECTING),
-            by: OpenedBy::Connect(link.token),
-            peer: link.address.clone(),
+            by: OpenedBy::Connect(tcp.token),
+            peer: tcp.address.clone(),
         };
         self.feed_or_stall(process, input, cause, trace)
     }
@@ -108,17 +125,17 @@ impl<M: Machine> World<M> {
     /// Moves as many writes as fit into the send buffer, and from there onto the wire.
     pub(super) fn pump(&mut self, connection: u64, side: usize) {
         let rngs = &mut self.link_rngs;
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        let key = (link.ends[side].process, link.ends[opposite(side)].process);
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        let direction = (tcp.ends[side].process, tcp.ends[opposite(side)].process);
         let rng = rngs
-            .entry(key)
-            .or_insert_with(|| link_rng(&self.rng, &self.processes, key));
+            .entry(direction)
+            .or_insert_with(|| link_rng(&self.rng, &self.processes, direction));
 
-        let End { process, run, .. } = link.ends[side];
-        let pipe = &mut link.pipes[side];
-        while let Some(taken) = pipe.take() {
-            let written = Item::Written { process, run, conn: conn_of(connection, side), up_to: taken.up_to };
-            self.queue.push(self.now, Some(taken.cause), written);
+        let End { process, run, .. } = tcp.ends[side];
+        let pipe = &mut tcp.pipes[side];
+        while let Some(accepted) = pipe.buffer_next() {
+            let written = Item::Written { process, run, conn: conn_of(connection, side), up_to: accepted.up_to };
+            self.queue.push(self.now, Some(accepted.cause), written);
         }
         while let Some(at) = pipe.transmit(self.now, rng) {
             self.queue.push(at, None, Item::Arrive { connection, side });
@@ -131,24 +148,24 @@ impl<M: Machine> World<M> {
             return None;
         }
 
-        let link = self.connections.get_mut(&connection)?;
-        let write = link.pipes[side].arrive()?;
+        let tcp = self.connections.get_mut(&connection)?;
+        let write = tcp.pipes[side].arrive()?;
         // The sender can use the freed buffer space only after the ACK has travelled back.
-        if link.pipes[side].blocked() {
-            let ack_at = self.now + link.pipes[opposite(side)].spec.delay;
+        if tcp.pipes[side].blocked() {
+            let ack_at = self.now + tcp.pipes[opposite(side)].spec.delay;
             self.queue.push(ack_at, None, Item::Acknowledge { connection, side });
         }
 
         match self.apply_frame_fault(connection, side, write, trace) {
-            Ok(write) => self.receive_write(connection, side, write, trace),
-            Err(loss_event) => loss_event,
+            Arrival::Passed(write) => self.receive_write(connection, side, write, trace),
+            Arrival::Dropped(loss_event) => loss_event,
         }
     }
 
     /// Delivers a write from `side` to the receiving process if that can read it now, and otherwise buffers it.
     fn receive_write(&mut self, connection: u64, side: usize, write: Write, trace: &mut dyn Trace) -> Option<Stepped> {
-        let link = self.connections.get_mut(&connection)?;
-        let end = &link.ends[opposite(side)];
+        let tcp = self.connections.get_mut(&connection)?;
+        let end = &tcp.ends[opposite(side)];
         let conn = conn_of(connection, opposite(side));
         let len = write.len();
         let cause = write.cause;
@@ -156,7 +173,7 @@ impl<M: Machine> World<M> {
         // The receiver has closed its end, so the data is lost.
         if !end.open {
             let why = end.loss_reason;
-            link.pipes[side].read(len);
+            tcp.pipes[side].free_window(len);
             self.reset_after_power_cut(connection, opposite(side));
             self.remove_if_finished(connection);
             if write.fin {
@@ -169,13 +186,14 @@ impl<M: Machine> World<M> {
         let fin = write.fin;
         let process = end.process;
         // Data must queue behind earlier unread writes to keep the stream in order.
-        let must_wait = end.reads_paused || end.reading || !link.pipes[side].unread.is_empty();
-        link.pipes[side].unread.push_back(write);
+        let must_wait = end.reads_paused || end.reading || !tcp.pipes[side].unread.is_empty();
+        tcp.pipes[side].unread.push_back(write);
         if !must_wait && self.state(process) == ProcessState::Running {
             return self.deliver(connection, side, trace);
         }
 
         self.schedule_read(connection, side);
+        // Only data gets an event for being buffered or lost, and a FIN has none.
         if fin {
             return None;
         }
@@ -186,7 +204,7 @@ impl<M: Machine> World<M> {
     /// host responds with RST.
     fn reset_after_power_cut(&mut self, connection: u64, side: usize) {
         let now = self.now;
-        let Some(end) = self.connections.get_mut(&connection).map(|link| &mut link.ends[side]) else { return };
+        let Some(end) = self.connections.get_mut(&connection).map(|tcp| &mut tcp.ends[side]) else { return };
         if !end.silent {
             return;
         }
@@ -202,9 +220,9 @@ impl<M: Machine> World<M> {
 
     /// Schedules a read of buffered data, unless reads are paused or one is already scheduled.
     pub(super) fn schedule_read(&mut self, connection: u64, side: usize) {
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        let end = &mut link.ends[opposite(side)];
-        if end.open && !end.reads_paused && !end.reading && !link.pipes[side].unread.is_empty() {
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        let end = &mut tcp.ends[opposite(side)];
+        if end.open && !end.reads_paused && !end.reading && !tcp.pipes[side].unread.is_empty() {
             end.reading = true;
             self.queue.push(self.now, None, Item::Read { connection, side });
         }
@@ -224,18 +242,18 @@ impl<M: Machine> World<M> {
 
     /// Delivers the oldest unread write to the receiving process.
     fn deliver(&mut self, connection: u64, side: usize, trace: &mut dyn Trace) -> Option<Stepped> {
-        let link = self.connections.get_mut(&connection)?;
-        let write = link.pipes[side].unread.pop_front()?;
-        link.pipes[side].read(write.len());
+        let tcp = self.connections.get_mut(&connection)?;
+        let write = tcp.pipes[side].unread.pop_front()?;
+        tcp.pipes[side].free_window(write.len());
 
         // The window update takes one link delay to reach the sender.
-        if !link.pipes[side].unsent.is_empty() {
-            let update_at = self.now + link.pipes[opposite(side)].spec.delay;
+        if !tcp.pipes[side].unsent.is_empty() {
+            let update_at = self.now + tcp.pipes[opposite(side)].spec.delay;
             self.queue
                 .push(update_at, None, Item::Acknowledge { connection, side });
         }
 
-        let end = &mut link.ends[opposite(side)];
+        let end = &mut tcp.ends[opposite(side)];
         let process = end.process;
         let conn = conn_of(connection, opposite(side));
         if !write.fin {
@@ -247,7 +265,7 @@ impl<M: Machine> World<M> {
         // The write is a FIN, which closes the receiving end.
         end.open = false;
         let why = CloseReason::Finished;
-        end.loss_reason = if link.pipes[side].cut.is_some() { LostWhy::Cut } else { LostWhy::Closed(why) };
+        end.loss_reason = if tcp.pipes[side].cut.is_some() { LostWhy::Cut } else { LostWhy::Closed(why) };
         let loss_reason = end.loss_reason;
         self.discard_unsent(connection, opposite(side), loss_reason, write.cause);
         self.remove_if_finished(connection);
@@ -272,8 +290,8 @@ impl<M: Machine> World<M> {
     /// Resets both ends of a connection. The data that the end `conn` has not read is discarded at once.
     pub(crate) fn reset_connection(&mut self, conn: ConnId) {
         let (connection, side) = split(conn);
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        let pipe = mem::take(&mut link.pipes[opposite(side)]);
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        let pipe = mem::take(&mut tcp.pipes[opposite(side)]);
         for write in pipe.unread.iter().chain(pipe.in_transit()).filter(|write| !write.fin) {
             self.lose(conn, write.cause, write.len(), LostIn::Flight, LostWhy::Closed(CloseReason::Reset), write.cause);
         }
@@ -309,9 +327,9 @@ impl<M: Machine> World<M> {
         let input = Input::Closed { conn: conn_of(connection, side), why };
         let stepped = self.feed(process, input, cause, Vec::new(), trace);
 
-        let because = Cause::from(stepped.event);
-        self.discard_unsent(connection, side, LostWhy::Closed(why), because);
-        self.discard_unread(connection, opposite(side), LostWhy::Closed(why), because);
+        let reset_cause = Cause::from(stepped.event);
+        self.discard_unsent(connection, side, LostWhy::Closed(why), reset_cause);
+        self.discard_unread(connection, opposite(side), LostWhy::Closed(why), reset_cause);
         self.remove_if_finished(connection);
         Some(stepped)
     }
@@ -319,13 +337,13 @@ impl<M: Machine> World<M> {
     /// Aborts the end `side` without a FIN. Its buffers are discarded, and its peer receives RST unless the host lost
     /// power.
     pub(super) fn abort_end(&mut self, connection: u64, side: usize, why: LostWhy, cause: Cause) {
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        link.ends[side].open = false;
-        link.ends[side].loss_reason = why;
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        tcp.ends[side].open = false;
+        tcp.ends[side].loss_reason = why;
 
         // A connecting end that has not received the SYN-ACK yet is about to open, so it needs the RST too.
-        let peer_needs_reset = link.ends[opposite(side)].open || (side == ACCEPTING && !link.established);
-        let is_silent = link.ends[side].silent;
+        let peer_needs_reset = tcp.ends[opposite(side)].open || (side == ACCEPTING && !tcp.established);
+        let is_silent = tcp.ends[side].silent;
         // `why` describes the data sent to this end. For the data that it was sending, the dead process is the sender.
         let unsent_why = if why == LostWhy::ReceiverDied { LostWhy::SenderDied } else { why };
         self.discard_unsent(connection, side, unsent_why, cause);
@@ -341,8 +359,8 @@ impl<M: Machine> World<M> {
 
     /// Discards the writes of `side` that have not been transmitted.
     fn discard_unsent(&mut self, connection: u64, side: usize, why: LostWhy, cause: Cause) {
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        let pipe = &mut link.pipes[side];
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        let pipe = &mut tcp.pipes[side];
         let unsent = [mem::take(&mut pipe.unsent), mem::take(&mut pipe.waiting)]
             .into_iter()
             .flatten();
@@ -352,12 +370,13 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// Discards the writes of `side` that have been transmitted, and have not arrived.
+    /// Discards the writes of `side` that have been transmitted, and have not arrived, after the sender has lost power.
+    /// They count as lost in its send buffer, where they were waiting to be retransmitted.
     pub(super) fn discard_in_flight(&mut self, connection: u64, side: usize, cause: Cause) {
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        let lost: Vec<_> = std::iter::from_fn(|| link.pipes[side].arrive()).collect();
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        let lost: Vec<_> = std::iter::from_fn(|| tcp.pipes[side].arrive()).collect();
         for write in &lost {
-            link.pipes[side].read(write.len());
+            tcp.pipes[side].free_window(write.len());
         }
         for write in lost.into_iter().filter(|write| !write.fin) {
             let conn = conn_of(connection, opposite(side));
@@ -368,11 +387,11 @@ impl<M: Machine> World<M> {
 
     /// Discards the writes of `side` that are unread in the receiver's kernel.
     pub(super) fn discard_unread(&mut self, connection: u64, side: usize, why: LostWhy, cause: Cause) {
-        let Some(link) = self.connections.get_mut(&connection) else { return };
-        let pipe = &mut link.pipes[side];
+        let Some(tcp) = self.connections.get_mut(&connection) else { return };
+        let pipe = &mut tcp.pipes[side];
         let lost = Vec::from(mem::take(&mut pipe.unread));
         for write in &lost {
-            pipe.read(write.len());
+            pipe.free_window(write.len());
         }
         for write in lost.into_iter().filter(|write| !write.fin) {
             self.lose(conn_of(connection, opposite(side)), write.cause, write.len(), LostIn::ReceiveBuffer, why, cause);

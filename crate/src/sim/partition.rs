@@ -1,5 +1,12 @@
 //! Network partitions and powered-off hosts. The sender's kernel keeps undeliverable segments and retransmits them with
 //! exponential backoff. As in TCP, no data is reordered, or dropped while its sender has power.
+//!
+//! A *segment* is a queue [`Item`] that crosses the network: a SYN, a SYN-ACK, data or an RST. The failed attempts are
+//! not simulated. A segment is set aside when it cannot arrive, and once the outage ends, it is queued again for the
+//! time of the sender's next attempt.
+//!
+//! A `connection` is the number of a TCP connection, `tcp` is its state, and `side` is the index of the sending end.
+//! `by` is the event of the fault that cuts or restores a link.
 
 use super::Machine;
 use super::link::{ACCEPTING, CONNECTING, opposite};
@@ -60,8 +67,8 @@ impl<M: Machine> World<M> {
     pub(super) fn restore_power(&mut self, host: ProcessId, by: EventId) {
         self.schedule_retransmissions(|_, receiver| receiver == host, by);
 
-        for (connection, link) in self.connections.iter() {
-            for (side, end) in link.ends.iter().enumerate() {
+        for (connection, tcp) in self.connections.iter() {
+            for (side, end) in tcp.ends.iter().enumerate() {
                 if end.process == host
                     && let Some(since) = end.first_missed_at
                 {
@@ -134,14 +141,14 @@ impl<M: Machine> World<M> {
         }
 
         let Some(undelivered) = self.outages.undelivered.remove(&(connection, side)) else { return };
-        if let Some(link) = self.connections.get_mut(&connection) {
+        if let Some(tcp) = self.connections.get_mut(&connection) {
             // A host that has lost power retransmits nothing.
-            if link.ends[side].silent
+            if tcp.ends[side].silent
                 && let Some(cause) = cause
             {
                 return self.discard_in_flight(connection, side, cause);
             }
-            for write in &mut link.pipes[side].in_flight {
+            for write in &mut tcp.pipes[side].in_flight {
                 write.held_by = cause.map(|cause| cause.event);
             }
         }

@@ -1,7 +1,7 @@
 //! Traps inject a fault into the n-th frame of one API between two processes.
 //!
-//! A response has no API key, so a trap for responses tracks the matching requests as soon as it is set. It counts
-//! frames only once it is armed.
+//! A trap is first *set*, and later *armed*. It counts frames only once it is armed. But a response has no API key, so
+//! a trap for responses tracks the matching requests as soon as it is set.
 
 use super::Machine;
 use super::fault::Fault;
@@ -38,7 +38,7 @@ struct TrapState {
     is_for_any_client: bool,
     armed: bool,
     /// The number of matching frames since the trap was armed.
-    seen: u64,
+    matching_frames: u64,
     /// The frame that has triggered the trap.
     triggered_by: Option<WriteId>,
 }
@@ -73,9 +73,13 @@ fn request_api_key(request: &[u8]) -> Option<i16> {
 impl<M: Machine> World<M> {
     /// Adds a trap and returns its index. It counts no frames until [`World::arm`] is called.
     pub fn set_trap(&mut self, trap: Trap) -> usize {
-        self.traps
-            .set
-            .push(TrapState { trap, is_for_any_client: false, armed: false, seen: 0, triggered_by: None });
+        self.traps.set.push(TrapState {
+            trap,
+            is_for_any_client: false,
+            armed: false,
+            matching_frames: 0,
+            triggered_by: None,
+        });
         self.traps.set.len() - 1
     }
 
@@ -86,9 +90,13 @@ impl<M: Machine> World<M> {
         let action = FrameAction::CutBefore(CLOSES_AFTER);
         // `client` is only a placeholder, since this trap is for any client.
         let trap = Trap { client: server, server, api_key, response: true, nth, action };
-        self.traps
-            .set
-            .push(TrapState { trap, is_for_any_client: true, armed: true, seen: 0, triggered_by: None });
+        self.traps.set.push(TrapState {
+            trap,
+            is_for_any_client: true,
+            armed: true,
+            matching_frames: 0,
+            triggered_by: None,
+        });
     }
 
     /// How many calls of `lose_next_response` for this server are still pending.
@@ -127,7 +135,8 @@ impl<M: Machine> World<M> {
             .position(|state| state.triggered_by == Some(write))
     }
 
-    /// Checks an outgoing frame against the traps, and schedules the fault of any that it triggers.
+    /// Checks a frame against the traps, and schedules the fault of any that it triggers. The end `side` of the
+    /// connection is sending the frame, and `write` is the effect that sends it.
     pub(super) fn check_traps(&mut self, connection: u64, side: usize, write: Cause, bytes: &[u8]) {
         if self.traps.set.is_empty() {
             return;
@@ -136,7 +145,7 @@ impl<M: Machine> World<M> {
         let is_cut = self
             .connections
             .get(&connection)
-            .is_some_and(|link| link.pipes[side].cut.is_some());
+            .is_some_and(|tcp| tcp.pipes[side].cut.is_some());
         if is_cut {
             // Frames on a cut connection do not count, just as a proxy would not see them after a cut.
             return;
@@ -166,8 +175,8 @@ impl<M: Machine> World<M> {
                 continue;
             }
 
-            state.seen += 1;
-            if state.seen == trap.nth
+            state.matching_frames += 1;
+            if state.matching_frames == trap.nth
                 && let Some(write_id) = WriteId::of(write)
             {
                 state.triggered_by = Some(write_id);

@@ -1,4 +1,14 @@
 //! The simulation state (processes, links, clock and queue) and the step function.
+//!
+//! Everything that will happen is an [`Item`] in one queue, ordered by time. [`World::step`] executes items until one
+//! of them produces an [`Event`]. Most events *feed* an input to a node: the node handles it, and its effects are
+//! executed, which queues further items. Some items, such as an ACK, change the state without an event.
+//!
+//! Each event has an *ordinal*, which is its number in the simulation. Its `cause` is the event that scheduled it, and
+//! `earlier` has any further causes. It is added to the world's hash, and passed to the caller's [`Trace`].
+//!
+//! A process has a [`Machine`], which is its node and its disk. Each start of a process begins a new *run*. The other
+//! files of `sim` implement more of [`World`]: effects, TCP and faults.
 
 use super::hash::TraceHash;
 use super::link::{Connection, LinkSpec, opposite};
@@ -219,6 +229,7 @@ impl<M: Machine> World<M> {
 
     /// Executes a queue entry. Returns `None` if it produces no event, like an ACK or a stale item.
     fn execute(&mut self, entry: Entry, trace: &mut dyn Trace) -> Option<Stepped> {
+        // Each `defer_if_…` returns `None` if it has set the item aside, to be queued again later.
         let Entry { cause, item, .. } = entry;
         let item = self.defer_if_unreachable(item, cause)?;
         let item = self.defer_if_paused(item, cause)?;
@@ -368,11 +379,12 @@ impl<M: Machine> World<M> {
         }
 
         for (index, effect) in effects.iter().enumerate() {
-            let cause = Cause { event: id, effect: Some(index as u32) };
-            self.execute_effect(process, &effect.kind, cause, &mut stepped);
+            let effect_cause = Cause { event: id, effect: Some(index as u32) };
+            self.execute_effect(process, &effect.kind, effect_cause, &mut stepped);
         }
         self.set_timer(process, id);
 
+        // The effects go to the trace. If it keeps nothing, their buffer is reused.
         match input_copy {
             Some(input) => {
                 let what = EventKind::Handled { process, input, effects };
@@ -412,6 +424,7 @@ impl<M: Machine> World<M> {
     fn tick(&mut self, process: ProcessId, trace: &mut dyn Trace) -> Option<Stepped> {
         let now = self.now;
         let timer = &mut self.process_mut(process)?.timer;
+        // The earliest queued tick is the one that has just left the queue.
         if timer.queued.is_some_and(|queued| queued <= now) {
             timer.queued = None;
         }
@@ -497,13 +510,13 @@ impl<M: Machine> World<M> {
         hash.word(self.next_ordinal);
 
         // The sum is independent of the heap's iteration order, which is unspecified.
-        let waiting = self.queue.keys().fold(0u64, |sum, (at, ordinal)| {
+        let queue_hash = self.queue.keys().fold(0u64, |sum, (at, ordinal)| {
             let mut key_hash = TraceHash::default();
             key_hash.word(at.0);
             key_hash.word(ordinal);
             sum.wrapping_add(key_hash.value())
         });
-        hash.word(waiting);
+        hash.word(queue_hash);
         let (cuts, undelivered) = self.outages.len();
         hash.word(cuts << 32 | undelivered);
 
