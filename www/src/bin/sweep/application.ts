@@ -1,5 +1,11 @@
-// The instances of the user's command in one run.
-// It restarts them as a supervisor would, and decides when they are done.
+// Runs the user's command for one run of a sweep. It restarts the command as a supervisor would, and decides when the
+// command is done.
+//
+// An instance is one copy of the command. There is usually one, and a rebalance fault adds a second. A service is a
+// command that never exits by itself, so it is done once it is idle. The baseline is the sweep's run without a fault.
+//
+// `run` has the supervising loop. That loop polls the run's fault (injection.ts), which calls back into `crash`,
+// `shutDown` or `addInstance`. The public fields collect the evidence for the run's verdict.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -12,13 +18,15 @@ import type { Sweep } from "./settings.js";
 
 /** How long the brokers get to handle what a process sent just before its end. */
 export const SETTLE_MS = 50;
-const POLL_MS = 10;
+/** How often the supervising loop reads the cluster's state, in its ticks of about a millisecond. */
+const TICKS_PER_POLL = 10;
 /** How many times one run may restart a command that has exited. The restart after a crash does not count. */
 const RESTARTS_MAX = 3;
 /** How long a service gets for an orderly shutdown. */
 const SHUTDOWN_MS = 10_000;
 /** Kafka's default `group.max.session.timeout.ms`. */
 const SESSION_MAX_MS = 1_800_000;
+/** `expireMembers` moves the cluster's clock in steps of this length. */
 const ADVANCE_MS = 1_000;
 /** The grace period with which a process gets SIGKILL at once. */
 const NO_GRACE_MS = 0;
@@ -37,7 +45,7 @@ interface Intervention {
 export class Application {
   /** Whether an instance has exited with an error. */
   hadError = false;
-  /** How often it was restarted after exits, crashes and shutdowns. */
+  /** How often the command was restarted after exits, crashes and shutdowns. */
   restarts = 0;
   /** Whether a process was still running after its crash or shutdown. */
   hasSurvivor = false;
@@ -64,7 +72,9 @@ export class Application {
   /** The number of group members before the fault. It replaces `#baselineConsumers` if `--only` runs no baseline. */
   #membersBeforeFault = 0;
   #restartsAfterExit = 0;
+  /** When `--timeout` expires, on the clock of `performance.now()`. Each start and the fault set it anew. */
   #deadline = 0;
+  /** Whether being idle ends the run. This holds for a service, and for any command once it has a second instance. */
   #endsWhenIdle: boolean;
 
   constructor(
@@ -85,7 +95,7 @@ export class Application {
    * Runs the command until it has ended or is idle. Rejects if the sweep is interrupted.
    * With `restartsOnSuccess`, an instance is restarted even if it exits with 0.
    */
-  async run(fault: Intervention | undefined, restartsOnSuccess: boolean): Promise<Outcome> {
+  async run(fault: Intervention | undefined, { restartsOnSuccess }: { restartsOnSuccess: boolean }): Promise<Outcome> {
     let failure: string | undefined;
     try {
       await this.#start(FIRST_INSTANCE);
@@ -93,12 +103,12 @@ export class Application {
       if (this.#running.size > 0) {
         this.activeGroups = this.#countActiveGroups();
       } else {
-        // Every instance has exited, so all of the usual consumers have stopped.
-        this.stoppedConsumers = this.#baselineConsumers
-          ? this.#baselineConsumers.members + this.#baselineConsumers.standalone
-          : 0;
+        // Every instance has exited, so all consumers that the baseline had have stopped.
+        const { members = 0, standalone = 0 } = this.#baselineConsumers ?? {};
+        this.stoppedConsumers = members + standalone;
       }
     } finally {
+      // After a failure or an interruption, a process gets only the short default of `Child.end`.
       const isOrderly = failure === undefined && !this.#sweep.signal.aborted;
       const graceMs = isOrderly ? SHUTDOWN_MS : undefined;
       await Promise.all([...this.#running.keys()].map((child) => this.#end(child, graceMs)));
@@ -112,34 +122,39 @@ export class Application {
 
   /** Causes the fault and restarts the instances, until they have ended or are idle. Resolves to any failure. */
   async #supervise(fault: Intervention | undefined, restartsOnSuccess: boolean): Promise<string | undefined> {
-    const { timeoutMs, idleMs, signal, isService, isStrict } = this.#sweep;
+    const { idleMs, signal, isService, isStrict } = this.#sweep;
     for (let tick = 0; this.#running.size > 0; tick++) {
       // A crash must follow its request closely, so the fault is checked every millisecond, and the rest less often.
       await sleep(1, undefined, { signal });
-      const isPollDue = tick % POLL_MS === 0;
+      const isPollDue = tick % TICKS_PER_POLL === 0;
 
-      const isBeforeFault = !fault?.isHit;
-      const lacksBaseline = this.#baselineConsumers === undefined;
-      if (isPollDue && isBeforeFault && lacksBaseline) this.#membersBeforeFault = countMembers(this.#cluster);
+      const needsMemberCount = !fault?.isHit && this.#baselineConsumers === undefined;
+      if (isPollDue && needsMemberCount) this.#membersBeforeFault = countMembers(this.#cluster);
       if (fault) await this.#injectIfDue(fault);
 
-      const failure = await this.#handleExits(fault?.isHit ?? false, restartsOnSuccess);
+      const failure = await this.#handleExits(fault, restartsOnSuccess);
       if (failure) return failure;
 
       const isIdle = this.#endsWhenIdle && isPollDue && this.#activity.isIdleFor(idleMs);
       const isTimeUp = performance.now() >= this.#deadline;
       if (!isIdle && !isTimeUp) continue;
 
+      // The run is about to end, so this is the last chance to see which consumers still poll.
       if (isService && isStrict) await this.#countConsumers();
       // An instance may have stopped polling in order to exit, and then needs its restart.
       if ([...this.#running.keys()].some(({ hasExited }) => hasExited)) continue;
 
-      if (isIdle) break;
-      // The timeout is no failure if the service is still starting: a restarted producer may have nothing left to send.
-      if (isService && this.#activity.isStarting) break;
-      return `did not ${this.#endsWhenIdle ? "become idle" : "end"} within ${timeoutMs / 1000} s`;
+      return isIdle ? undefined : this.#timeoutFailure();
     }
     return undefined;
+  }
+
+  /** The failure of a command that has reached `--timeout`. */
+  #timeoutFailure(): string | undefined {
+    const { isService, timeoutMs } = this.#sweep;
+    // The timeout is no failure if the service is still starting: a restarted producer may have nothing left to send.
+    if (isService && this.#activity.isStarting) return undefined;
+    return `did not ${this.#endsWhenIdle ? "become idle" : "end"} within ${timeoutMs / 1000} s`;
   }
 
   /** Injects the fault if it is due. The timeout and the idle time then begin again. */
@@ -153,8 +168,9 @@ export class Application {
   }
 
   /** Restarts the instances that have exited, where that is allowed. Resolves to a failure that ends the run. */
-  async #handleExits(isAfterFault: boolean, restartsOnSuccess: boolean): Promise<string | undefined> {
+  async #handleExits(fault: Intervention | undefined, restartsOnSuccess: boolean): Promise<string | undefined> {
     const { isService, check } = this.#sweep;
+    const isAfterFault = fault?.isHit ?? false;
     // Without --service or --check, the exit code is the verdict. A second attempt has no fault, and would hide it.
     const mayRestart = isAfterFault && (isService || check !== undefined);
 
@@ -183,6 +199,7 @@ export class Application {
     return { members, standalone: members === 0 && this.#activity.hasFetched ? 1 : 0 };
   }
 
+  /** Sets `polling` and `stoppedConsumers`, by comparing the consumers that still poll with those of the baseline. */
   async #countConsumers(): Promise<void> {
     const { idleMs, signal } = this.#sweep;
     const { members, standalone } = this.#baselineConsumers ?? this.#guessConsumers();
@@ -196,11 +213,15 @@ export class Application {
     return [...this.#running.keys()].some(({ hasExited }) => !hasExited);
   }
 
-  addStep(text: string, isStart = false): void {
+  /** Adds a sentence to the run's history. `isStart` says that an instance starts at this step. */
+  addStep(text: string, { isStart = false } = {}): void {
     this.steps.push({ us: this.#cluster.loop.engine.timelineUs(), text, isStart });
   }
 
-  /** Sends SIGTERM, and restarts the command. Any exit status is accepted: a JVM has 143 after its shutdown hooks. */
+  /**
+   * Sends SIGTERM, and restarts the command. Any exit status is accepted: a JVM has 143 after its shutdown hooks.
+   * `disconnects` resolves to whether the command's connections have closed.
+   */
   async shutDown(disconnects: () => Promise<boolean>): Promise<void> {
     const { timeoutMs, signal } = this.#sweep;
     for (const child of this.#running.keys()) {
@@ -209,11 +230,12 @@ export class Application {
       if (!hasExited) this.ignoredSigterm = true;
     }
 
+    // The rest is the same as after a crash: any remaining process is killed, and the command starts again.
     const step = this.ignoredSigterm ? "The command was still running, and got SIGKILL." : "The command exited.";
     await this.crash(step, disconnects);
   }
 
-  /** Kills the command, and restarts it. `disconnects` resolves to whether the command's connections have closed. */
+  /** Kills the command, adds `step` to the history, and restarts the command. `disconnects` is as in `shutDown`. */
   async crash(step: string, disconnects: () => Promise<boolean>): Promise<void> {
     const havePipesClosed = await Promise.all([...this.#running.keys()].map((child) => this.#end(child, NO_GRACE_MS)));
     this.addStep(step);
@@ -253,7 +275,7 @@ export class Application {
   async #restart(instance: number): Promise<void> {
     this.restarts++;
     if (this.#running.size === 0) await this.expireMembers();
-    this.addStep("The sweep started the command again.", true);
+    this.addStep("The sweep started the command again.", { isStart: true });
     await this.#start(instance);
   }
 
@@ -267,6 +289,7 @@ export class Application {
     return child;
   }
 
+  /** Ends a process. Resolves to whether its output pipes have closed. */
   #end(child: Child, graceMs?: number): Promise<boolean> {
     this.#running.delete(child);
     return child.end(graceMs);

@@ -98,7 +98,8 @@ export class Child {
     const signalled = new Set<number>();
     const deadline = performance.now() + ms;
     while (performance.now() < deadline) {
-      this.#signalAll(0);
+      this.#updateGroups();
+      // A root is a process whose parent is not in these groups.
       const roots = rootsOf(this.#groups);
       if (roots.length === 0) return true;
       for (const root of roots.filter((root) => !signalled.has(root))) {
@@ -126,7 +127,12 @@ export class Child {
     return isClosed;
   }
 
-  /** Sends a signal to all of its process groups. The signal 0 only updates the list of them. */
+  /** Finds new process groups, and forgets empty ones. The signal 0 only tests whether a group has processes. */
+  #updateGroups(): void {
+    this.#signalAll(0);
+  }
+
+  /** Sends a signal to all of its process groups. On Windows, every signal kills the whole tree of processes. */
   #signalAll(signal: NodeJS.Signals | 0): void {
     const { pid, exitCode } = this.#process;
     if (pid === undefined) return;
@@ -167,6 +173,7 @@ export async function runToEnd(
 }
 
 function whyNotStarted(program: string, { code = "", message }: NodeJS.ErrnoException): string {
+  // ENOENT is also the error for a file that exists, but is not on PATH or names a missing interpreter.
   const isExistingFile = code === "ENOENT" && !isWindows && statSync(program, { throwIfNoEntry: false })?.isFile();
   if (!isExistingFile) return START_ERRORS[code] ?? message;
 
@@ -175,6 +182,7 @@ function whyNotStarted(program: string, { code = "", message }: NodeJS.ErrnoExce
     : "its interpreter is missing. Check its first line, and that its lines do not end in CR LF";
 }
 
+/** Resolves to true once `promise` has resolved, and to false after `ms` or when one of the signals aborts. */
 async function settlesWithin(promise: Promise<unknown>, ms: number, ...signals: AbortSignal[]): Promise<boolean> {
   const settled = new AbortController();
   const timeout = sleep(ms, false, { signal: AbortSignal.any([settled.signal, ...signals]) }).catch(() => false);

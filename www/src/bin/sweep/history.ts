@@ -3,6 +3,13 @@
 // It has two sources. Steps are what happened to the command, such as the fault and a restart. Events are what the
 // frames show about records, such as sends, fetches and commits. A run has far too many events to print, so the
 // history has only those just before and just after each step, in the few partitions that were active at the fault.
+//
+// For a crash and a restart, the history shows:
+//
+//     the last events before the crash    A consumer fetched offsets 0–4 of orders-0.
+//     a step                              The command crashed: …
+//     a step                              The sweep started the command again.
+//     the first events after the start    A consumer resumed orders-0 at offset 0, and fetched offsets 0–4 again.
 
 import type { Finding, RecordEvent } from "../../../pkg/steplog.js";
 import { counted } from "../../messages/plural.js";
@@ -34,7 +41,10 @@ const endOf = ({ offset, count }: RecordEvent): number => offset + count;
 const isEmptyFetch = ({ kind, count }: RecordEvent): boolean => kind === "fetched" && count === 0;
 const isSend = ({ kind }: RecordEvent): boolean => kind === "sent" || kind === "resent";
 
-/** Whether two events are about the same partition and group. A fetch's group can be unknown, and then matches any. */
+/**
+ * Whether two events have the same subject, which is a partition and a group.
+ * A fetch's group can be unknown, and then matches any.
+ */
 function haveSameSubject(a: RecordEvent, b: RecordEvent): boolean {
   const isGroupUnknown = !a.group || !b.group;
   return partitionNameOf(a) === partitionNameOf(b) && (isGroupUnknown || a.group === b.group);
@@ -53,35 +63,61 @@ export function historyOf(all: RecordEvent[], steps: Step[], findings: Finding[]
   return history.sort((a, b) => a.us - b.us);
 }
 
-/** The steps, with the first events after each and the last events before it. */
+/** The events between two steps. The first period has no step before it, and the last has none after it. */
+interface Period {
+  stepBefore: Step | undefined;
+  stepAfter: Step | undefined;
+  events: RecordEvent[];
+}
+
+function periodsOf(events: RecordEvent[], steps: Step[]): Period[] {
+  return [undefined, ...steps].map((stepBefore, index) => {
+    const stepAfter = steps[index];
+    const fromUs = stepBefore?.us ?? -Infinity;
+    const toUs = stepAfter?.us ?? Infinity;
+    const between = events.filter(({ us }) => us > fromUs && us <= toUs);
+
+    // An empty fetch is of interest only after a start, where it shows the offset at which a consumer begins.
+    const relevant = stepBefore?.isStart ? between : between.filter((event) => !isEmptyFetch(event));
+    return { stepBefore, stepAfter, events: merge(relevant) };
+  });
+}
+
+/** The events of a period that are shown: the first ones after its step, and the last ones before the next step. */
+function eventsNearSteps({ stepBefore, stepAfter, events }: Period): Set<RecordEvent> {
+  const first = stepBefore ? firstOfEachKind(events, stepBefore.isStart ? 1 : WRITES_MAX) : [];
+  const last = stepAfter ? lastOfEachKind(events) : [];
+  return new Set([...first, ...last]);
+}
+
+/** The entries for the steps, and for the events near them. */
 function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
   const labelOf = labeller(events);
   const history: HistoryEntry[] = [];
+  // The fetches with records in the periods so far.
   const earlierFetches: RecordEvent[] = [];
 
-  // The steps divide the events into periods. The first period has no step before it.
-  for (const [index, step] of [undefined, ...steps].entries()) {
-    const nextStep = steps[index];
-    const fromUs = step?.us ?? -Infinity;
-    const toUs = nextStep?.us ?? Infinity;
-    const period = events.filter(({ us }) => us > fromUs && us <= toUs);
-    // An empty fetch is of interest only after a start, where it shows the offset at which a consumer begins.
-    const merged = merge(step?.isStart ? period : period.filter((event) => !isEmptyFetch(event)));
+  for (const period of periodsOf(events, steps)) {
+    const { stepBefore } = period;
+    if (stepBefore) history.push({ us: stepBefore.us, text: stepBefore.text });
 
-    const resumptions = step?.isStart ? resumptionsIn(merged, earlierFetches) : [];
-    const afterStep = step ? firstOfEachKind(merged, step.isStart ? 1 : WRITES_MAX) : [];
-    const beforeNextStep = nextStep ? lastOfEachKind(merged) : [];
-    const shown = new Set([...afterStep, ...beforeNextStep]);
-
-    if (step) history.push({ us: step.us, text: step.text });
-    for (const event of merged) {
+    const resumptions = stepBefore?.isStart ? resumptionsIn(period.events, earlierFetches) : [];
+    const shown = eventsNearSteps(period);
+    for (const event of period.events) {
       const resumption = resumptions.find(({ fetch }) => haveSameKindAndSubject(fetch, event));
-      const repeatsResumption = resumption !== undefined && isEmptyFetch(event);
-      if (resumption?.fetch === event) history.push({ us: event.us, text: describeResumption(resumption, events) });
-      else if (shown.has(event) && !repeatsResumption) history.push({ us: event.us, text: sentence(event, labelOf) });
+      if (resumption?.fetch === event) {
+        history.push({ us: event.us, text: describeResumption(resumption, events) });
+        continue;
+      }
+
+      // An empty fetch shows only where a consumer begins, and its resumption already says that.
+      const isRedundant = resumption !== undefined && isEmptyFetch(event);
+      if (shown.has(event) && !isRedundant) history.push({ us: event.us, text: sentence(event, labelOf) });
     }
 
-    for (const event of merged) if (event.kind === "fetched" && event.count > 0) earlierFetches.push(event);
+    for (const event of period.events) {
+      if (event.kind === "fetched" && event.count > 0) earlierFetches.push(event);
+    }
   }
   return history;
 }
@@ -128,6 +164,7 @@ function labeller(events: RecordEvent[]): (value: string) => string {
   };
 }
 
+/** Keeps the events of the few partitions that were active closest to `us`, and the events without a partition. */
 function inNearestPartitions(events: RecordEvent[], us: number): RecordEvent[] {
   const active = events.filter((event) => event.partition && !isEmptyFetch(event));
   active.sort((a, b) => Math.abs(a.us - us) - Math.abs(b.us - us));
@@ -141,21 +178,23 @@ function inNearestPartitions(events: RecordEvent[], us: number): RecordEvent[] {
  */
 function merge(events: RecordEvent[]): RecordEvent[] {
   const merged = new Set<RecordEvent>();
-  const last = new Map<string, RecordEvent>();
-  for (const event of events.map((event) => ({ ...event }))) {
+  const latestByKey = new Map<string, RecordEvent>();
+  for (const original of events) {
+    // The event is copied, because merging changes the count of a fetch.
+    const event = { ...original };
     const key = (kind: RecordEvent["kind"]): string => [kind, partitionNameOf(event), event.group].join(" ");
-    const previousFetch = last.get(key("fetched"));
+    const previousFetch = latestByKey.get(key("fetched"));
     if (event.kind === "fetched" && previousFetch && endOf(previousFetch) === event.offset) {
       previousFetch.count += event.count;
       continue;
     }
 
-    const commitRequest = last.get(key("commit-sent"));
+    const commitRequest = latestByKey.get(key("commit-sent"));
     const isCommitResult = event.kind === "committed" || event.kind === "commit-failed";
     if (isCommitResult && commitRequest?.offset === event.offset) merged.delete(commitRequest);
 
     merged.add(event);
-    last.set(key(event.kind), event);
+    latestByKey.set(key(event.kind), event);
   }
   return [...merged];
 }

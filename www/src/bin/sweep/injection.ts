@@ -13,7 +13,10 @@ import type { Sweep } from "./settings.js";
 
 /** How long a leader takes records without its followers. They stay in the ISR. */
 const FOLLOWERS_LAG_MS = 300;
-/** The default heartbeat interval. After it, a member learns of a rebalance as soon as it resumes. */
+/**
+ * How long a rebalance pauses the first instance at least. This is the default heartbeat interval, so the instance
+ * learns of the rebalance as soon as it resumes.
+ */
 const PAUSE_MIN_MS = 3_000;
 /** How often to check for closed sockets. The system closes those of a killed process at once, so this is brief. */
 const DISCONNECT_POLLS_MAX = 200;
@@ -41,7 +44,7 @@ function afterDelivery({ loop }: WasmCluster, api: string, { skip, ms }: Deliver
 }
 
 /** Resolves to whether the condition comes to hold within a short time. */
-async function soon(holds: () => boolean | Promise<boolean>): Promise<boolean> {
+async function holdsSoon(holds: () => boolean | Promise<boolean>): Promise<boolean> {
   for (let polls = 0; polls < DISCONNECT_POLLS_MAX; polls++) {
     await sleep(POLL_MS);
     if (await holds()) return true;
@@ -75,8 +78,10 @@ export class Injection {
   readonly #trigger: Trigger;
   /** How many sockets were open before the command started. They can belong to a daemon that `--setup` has started. */
   readonly #otherSockets: number;
+  /** Whether the trigger is still polled. `isHit` cannot tell that, because a failover or a rebalance may reset it. */
   #isArmed = true;
 
+  /** Sets up the fault's trigger. Call this before the command starts. */
   static async arm(fault: Fault, cluster: WasmCluster, { delayMs }: Sweep): Promise<Injection> {
     if (typeof fault.trigger !== "function")
       return new Injection(fault, cluster, afterDelivery(cluster, fault.api, fault.trigger));
@@ -100,6 +105,7 @@ export class Injection {
     const isDue = this.#trigger.poll();
     if (!isDue) return;
 
+    // With no process to end, these two actions wait: the trigger stays armed for a restarted instance.
     const { kind, action } = this.#fault;
     if ((action === "shutdown" || action === "crash") && !application.isRunning) return;
 
@@ -107,20 +113,36 @@ export class Injection {
     this.isHit = true;
     const step = stepOf(this.#fault, sweep);
 
-    // The action "crash" follows a fetch. "crash-before" and "crash-after", which have the same kind, are at a request.
-    if (action === "crash") return application.crash(step, () => this.#allDisconnect());
-    if (kind === "crash") return application.crash(step, () => soon(() => this.#hasSenderDisconnected()));
+    if (kind === "crash") {
+      // The action "crash" follows a fetch. "crash-before" and "crash-after" happen at a request.
+      if (action === "crash") return application.crash(step, () => this.#allDisconnect());
+      return application.crash(step, () => holdsSoon(() => this.#hasSenderDisconnected()));
+    }
 
-    application.addStep(step, kind === "rebalance");
-    if (kind === "shutdown") await application.shutDown(() => this.#allDisconnect());
-    else if (kind === "slow") await sleep(sweep.delayMs, undefined, { signal: sweep.signal });
-    else if (kind === "failover") await this.#failOver();
-    else if (kind === "rebalance") await this.#rebalance(application, sweep);
+    application.addStep(step, { isStart: kind === "rebalance" });
+    switch (kind) {
+      case "request":
+      case "reject":
+        // The cluster's request fault is the whole fault.
+        return;
+      case "slow":
+        // The cluster delays the request, and the supervising loop waits for as long.
+        return sleep(sweep.delayMs, undefined, { signal: sweep.signal });
+      case "shutdown":
+        return application.shutDown(() => this.#allDisconnect());
+      case "failover":
+        return this.#failOver();
+      case "rebalance":
+        return this.#rebalance(application, sweep);
+    }
   }
 
-  /** Cancels the trigger. It first records a fault whose request the cluster only read after the command's exit. */
+  /** Cancels the trigger. Call this after the command has ended. */
   async disarm(application: Application, sweep: Sweep): Promise<void> {
-    if (["request", "reject", "slow"].includes(this.#fault.kind)) await this.causeIfDue(application, sweep);
+    // The cluster may have read the matching request only after the command's exit. A fault that the cluster injects
+    // by itself has then happened, and must still be recorded.
+    const isInjectedByCluster = ["request", "reject", "slow"].includes(this.#fault.kind);
+    if (isInjectedByCluster) await this.causeIfDue(application, sweep);
     await this.#trigger.cancel();
   }
 
@@ -137,11 +159,12 @@ export class Injection {
     return !requests.some(({ fault, outcome }) => fault !== null && outcome === "pending");
   }
 
+  /** Resolves to whether all connections of the command close within a short time. */
   async #allDisconnect(): Promise<boolean> {
     const { loop } = this.#cluster;
     // The held write must not arrive after those of the next process.
     if (this.#fault.kind === "shutdown") await loop.advance(SHUTDOWN_HOLD_MS);
-    return soon(() => loop.engine.socketCount() <= this.#otherSockets);
+    return holdsSoon(() => loop.engine.socketCount() <= this.#otherSockets);
   }
 
   /**
@@ -153,6 +176,7 @@ export class Injection {
     const held = (await cluster.requests({ api: this.#fault.api })).findLast(({ fault }) => fault === "hold");
     const running = cluster.brokers.filter(({ state }) => state === "running").map(({ id }) => id);
     if (!held || !running.includes(held.broker)) {
+      // There is no leader to kill, so the fault does not happen.
       this.isHit = false;
       return;
     }
@@ -169,20 +193,21 @@ export class Injection {
     await cluster.restart(held.broker);
   }
 
+  /** Starts a second instance. The first is paused until the second has joined a group, exited or timed out. */
   async #rebalance(application: Application, { timeoutMs, signal }: Sweep): Promise<void> {
-    const members = (): string[] =>
+    const memberIds = (): string[] =>
       this.#cluster.loop.engine.groups().flatMap(({ members }) => members.map(({ id }) => id));
-    const known = members();
-    const begun = performance.now();
+    const earlierIds = memberIds();
+    const startMs = performance.now();
 
     await application.addInstance(async (instance) => {
       // The fault counts as having happened only if the new instance joins a group.
       for (;;) {
-        this.isHit = members().some((id) => !known.includes(id));
-        if (this.isHit || instance.hasExited || performance.now() >= begun + timeoutMs) break;
+        this.isHit = memberIds().some((id) => !earlierIds.includes(id));
+        if (this.isHit || instance.hasExited || performance.now() >= startMs + timeoutMs) break;
         await sleep(POLL_MS, undefined, { signal });
       }
-      await sleep(Math.max(0, begun + PAUSE_MIN_MS - performance.now()), undefined, { signal });
+      await sleep(Math.max(0, startMs + PAUSE_MIN_MS - performance.now()), undefined, { signal });
     });
   }
 }

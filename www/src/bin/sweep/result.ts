@@ -1,4 +1,5 @@
-// What a sweep prints and saves about one run.
+// What a sweep prints and saves about one run. The first run is the baseline, which has no fault.
+// A saved run has two files: an HTML report that replays the cluster, and a log with the command's output.
 
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -69,7 +70,7 @@ export function statusOf(run: RunResult): string {
   return `${status}; the check passed despite these findings: ${[...kinds].join(", ")}`;
 }
 
-/** Saves a report of a run that has not passed, and of a first run with any problem. */
+/** Makes the result, and saves a report of a run that has not passed, or of a first run with any problem. */
 export async function resultOf(
   sweep: Sweep,
   run: Run,
@@ -116,6 +117,7 @@ export async function resultOf(
 
 /** Resolves to the path of the report and the log, without their extensions. */
 async function save({ directory }: Sweep, note: RunNote, { cluster, command, check }: Run): Promise<string> {
+  // The title `crash-after api=OffsetCommit skip=2` gives the name `crash-after-offsetcommit-skip-2`.
   const words = note.title.replace(/\b(api|error)=/g, "").match(/\w+/g) ?? [];
   const path = join(directory, words.join("-").toLowerCase());
   try {

@@ -1,4 +1,5 @@
-// One run on a fresh cluster: the set-up, the command with at most one fault, and the check.
+// One run of a sweep, on a fresh cluster: `--setup`, the command with at most one fault, and `--check`.
+// It collects the evidence that verdict.ts judges. The baseline is the sweep's first run, which has no fault.
 
 import type { Finding } from "../../../pkg/steplog.js";
 import type { WasmCluster } from "../../cluster/cluster.js";
@@ -56,36 +57,35 @@ export async function withRun<T>(
   }
 }
 
+/** Runs the set-up, the command and the check on a cluster. `env` tells their processes how to reach the cluster. */
 async function execute(
   sweep: Sweep,
   fault: Fault | undefined,
   baseline: Run | undefined,
   cluster: WasmCluster,
   env: Record<string, string>,
-) {
+): Promise<Omit<Run, "fault" | "cluster" | "seconds">> {
   const { timeoutMs, signal, isService, isStrict } = sweep;
   const { engine } = cluster.loop;
   const application = new Application(sweep, cluster, env, baseline?.polling);
-  const countRequests = () => new Map(engine.requestCounts().map(({ api, count }) => [api, count]));
   if (sweep.setup !== undefined) {
     const { failure, output } = await runToEnd(sweep.setup, env, timeoutMs, signal);
     if (failure) throw new UsageError(`--setup ${failure}\n${tailOf(output)}`.trimEnd());
     await application.expireMembers();
   }
-  const setupRequests = countRequests();
+  const setupRequests = countRequests(cluster);
   engine.resetTraffic();
 
   const injection = fault && (await Injection.arm(fault, cluster, sweep));
   // A Node service exits with 0 once its consumer has stopped, and a supervisor would start it again.
   // So the sweep does that too, unless the service had no active group at the end of the run without a fault either.
   const restartsOnSuccess = isService && baseline?.activeGroups !== 0;
-  const command = await application.run(injection, restartsOnSuccess);
+  const command = await application.run(injection, { restartsOnSuccess });
   await cluster.loop.sleep(SETTLE_MS);
   await injection?.disarm(application, sweep);
 
-  // Collect the evidence now, so that it has none of the check's requests. Those of the set-up are subtracted.
-  const counts = [...countRequests()].map(([api, count]) => [api, count - (setupRequests.get(api) ?? 0)] as const);
-  const requests = new Map(counts.filter(([, count]) => count > 0));
+  // The evidence is collected now, so that it has none of the check's requests.
+  const requests = countRequests(cluster, setupRequests);
   const examination = examine(engine);
   const traffic = engine.traffic();
   const { hadError, restarts, hasSurvivor, ignoredSigterm, activeGroups } = application;
@@ -98,6 +98,7 @@ async function execute(
     unrepeatedError: await injection?.unrepeatedError(),
   };
 
+  // A run with a surviving process is incomplete in any case, so it gets no check.
   let check;
   if (sweep.check !== undefined && !hasSurvivor) {
     await application.expireMembers();
@@ -125,6 +126,17 @@ async function execute(
   };
 }
 
+/** How many requests of each API the cluster has had since the counts `before`. An API without any is left out. */
+function countRequests({ loop }: WasmCluster, before?: Map<string, number>): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { api, count } of loop.engine.requestCounts()) {
+    const added = count - (before?.get(api) ?? 0);
+    if (added > 0) counts.set(api, added);
+  }
+  return counts;
+}
+
+/** The command's Produce requests, divided by topic. */
 async function topicsOf(sweep: Sweep, cluster: WasmCluster, requests: Map<string, number>): Promise<Target[]> {
   const logged = (await cluster.requests({ api: "Produce" })).map(({ topics }) => topics);
   const declared = sweep.cluster.topics.map(({ name }) => name);

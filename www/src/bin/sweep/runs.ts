@@ -1,13 +1,17 @@
-// The main loop of a sweep. It runs the command without a fault (the first run, or baseline), plans faults from the
-// requests of that run, runs the command once for each fault, and prints a summary.
+// The main loop of a sweep. It first runs the command without a fault, which is the baseline. It plans faults from the
+// baseline's requests, runs the command once for each fault, and prints a summary.
+//
+// A fault is hit if it has happened. Runs differ, so a planned fault may match no request. The sweep is incomplete if
+// it lacks the evidence to pass, for example because no fault of some kind was hit. verdict.ts judges a single run.
 
 import { noFindings } from "../../messages/findings.js";
 import { counted } from "../../messages/plural.js";
 import { UsageError, didYouMean } from "../command.js";
 import { type Fault, KINDS, type Kind } from "./fault.js";
-import { planFaults, writes } from "./plan.js";
+import { planFaults } from "./plan.js";
 import { type RunResult, describe, headingOf, resultOf, statusOf } from "./result.js";
 import { type Run, tailOf, withRun } from "./run.js";
+import { writeApis } from "./series.js";
 import type { Sweep } from "./settings.js";
 import { type Verdict, judge } from "./verdict.js";
 
@@ -21,7 +25,8 @@ const APPLIES_TO: Record<Kind, string> = {
   rebalance: "a member of a group",
   failover: "a Produce",
 };
-const OWN_CHECK = "To catch lost or repeated work, pass --check with a command that fails if the result is wrong.";
+const SUGGEST_CHECK = "To catch lost or repeated work, pass --check with a command that fails if the result is wrong.";
+const SUGGEST_STRICT = "Pass --strict to fail the sweep on that.";
 
 /** The output of `--json`. */
 export interface Summary {
@@ -30,7 +35,7 @@ export interface Summary {
   incomplete: string | null;
   /** How many faults were beyond `--runs`. */
   leftOut: number;
-  /** The coverage of the faults that the first run makes possible. `null` with `--only`, which has no first run. */
+  /** The coverage of the faults that the baseline makes possible. `null` with `--only`, which has no baseline. */
   coverage: Coverage | null;
   runs: RunResult[];
 }
@@ -43,42 +48,52 @@ interface Coverage {
 
 type Print = (text: string) => void;
 
-interface Judged {
+interface JudgedRun {
   run: Run;
   verdict: Verdict;
   result: RunResult;
 }
 
-/** A run with a fault. */
-type Tried = Omit<Judged, "run"> & { fault: Fault };
+/** What is kept of a run with a fault. */
+interface FaultRun {
+  fault: Fault;
+  verdict: Verdict;
+  result: RunResult;
+}
 
 export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
-  let first: Judged | undefined;
+  let baseline: JudgedRun | undefined;
   let possible: Fault[] = [];
   if (sweep.only) {
     possible = [sweep.only];
   } else {
     console.error("Running the command without a fault");
-    first = await runOnce(sweep, undefined, undefined, print);
-    checkFirst(sweep, first.run);
-    if (first.verdict.gaps.length === 0) possible = plan(sweep, first.run, print);
+    baseline = await runOnce(sweep, undefined, undefined, print);
+    checkBaseline(sweep, baseline.run);
+    if (baseline.verdict.gaps.length === 0) possible = planAndAnnounce(sweep, baseline.run, print);
   }
 
   const selected = possible.slice(0, sweep.runsMax);
-  const tried = await tryFaults(sweep, selected, first?.run, print);
+  const faultRuns = await runFaults(sweep, selected, baseline?.run, print);
 
-  const runs = [...(first ? [first] : []), ...tried].map(({ result }) => result);
-  const incomplete = gapIn(tried, first?.verdict, sweep) ?? untriedKind(possible, selected) ?? null;
-  const passed = !incomplete && runs.every(({ passed }) => passed);
-  const coverage = sweep.only ? null : { tried: runs.filter(({ hit }) => hit).length, possible: possible.length };
-  const summary = { passed, incomplete, leftOut: possible.length - selected.length, coverage, runs };
-  printSummary(sweep, summary, first?.verdict, tried, print);
+  const runs = faultRuns.map(({ result }) => result);
+  if (baseline) runs.unshift(baseline.result);
+
+  const incomplete = whyIncomplete(faultRuns, baseline?.verdict, sweep) ?? describeLeftOutKind(possible, selected);
+  const summary = {
+    passed: !incomplete && runs.every(({ passed }) => passed),
+    incomplete: incomplete ?? null,
+    leftOut: possible.length - selected.length,
+    coverage: sweep.only ? null : { tried: runs.filter(({ hit }) => hit).length, possible: possible.length },
+    runs,
+  };
+  printSummary(sweep, summary, baseline?.verdict, faultRuns, print);
   return summary;
 }
 
 /** Runs the command once for each fault. */
-async function tryFaults(sweep: Sweep, faults: Fault[], baseline: Run | undefined, print: Print): Promise<Tried[]> {
-  const tried: Tried[] = [];
+async function runFaults(sweep: Sweep, faults: Fault[], baseline: Run | undefined, print: Print): Promise<FaultRun[]> {
+  const faultRuns: FaultRun[] = [];
   let ignoresSigterm = false;
   for (const [index, fault] of faults.entries()) {
     // Each further shutdown would take the whole timeout.
@@ -86,16 +101,17 @@ async function tryFaults(sweep: Sweep, faults: Fault[], baseline: Run | undefine
 
     console.error(`[${index + 1}/${faults.length}] ${fault.text}`);
     const { run, verdict, result } = await runOnce(sweep, fault, baseline, print);
-    tried.push({ fault, verdict, result });
+    faultRuns.push({ fault, verdict, result });
 
     if (run.ignoredSigterm) ignoresSigterm = true;
     // A surviving process could do the work of later runs.
     if (run.hasSurvivor) break;
   }
-  return tried;
+  return faultRuns;
 }
 
-function runOnce(sweep: Sweep, fault: Fault | undefined, baseline: Run | undefined, print: Print): Promise<Judged> {
+/** Runs the command, judges the run and prints its status. The baseline itself has neither `fault` nor `baseline`. */
+function runOnce(sweep: Sweep, fault: Fault | undefined, baseline: Run | undefined, print: Print): Promise<JudgedRun> {
   return withRun(sweep, fault, baseline, async (run) => {
     const verdict = judge(run, baseline);
     const result = await resultOf(sweep, run, verdict);
@@ -105,56 +121,89 @@ function runOnce(sweep: Sweep, fault: Fault | undefined, baseline: Run | undefin
   });
 }
 
+/** How many runs with a fault had each result. */
+interface Tally {
+  runs: number;
+  failed: number;
+  notHit: number;
+  stoppedConsumer: number;
+  movedCommitBack: number;
+}
+
+function tallyOf(faultRuns: FaultRun[]): Tally {
+  const count = (matches: (run: FaultRun) => boolean): number => faultRuns.filter(matches).length;
+  return {
+    runs: faultRuns.length,
+    failed: count(({ result, verdict }) => result.hit && verdict.status === "failed"),
+    notHit: count(({ result }) => !result.hit),
+    stoppedConsumer: count(({ verdict }) => verdict.hasStoppedConsumer),
+    movedCommitBack: count(({ verdict }) => verdict.harm.includes("commit-moved-back")),
+  };
+}
+
 function printSummary(
   sweep: Sweep,
   { passed, incomplete, leftOut, coverage }: Summary,
-  first: Verdict | undefined,
-  tried: Tried[],
+  baseline: Verdict | undefined,
+  faultRuns: FaultRun[],
   print: Print,
 ): void {
-  const { findings = [], harm = [] } = first ?? {};
-  const failed = tried.filter(({ result, verdict }) => result.hit && verdict.status === "failed").length;
-  const stopped = tried.filter(({ verdict }) => verdict.hasStoppedConsumer).length;
-  const movedBack = tried.filter(({ verdict }) => verdict.harm.includes("commit-moved-back")).length;
-  const effects = [sweep.check === undefined ? "caused a finding or a failure" : "made the check fail"];
-  if (sweep.check !== undefined && sweep.isStrict) {
-    if (stopped > 0) effects.push("stopped a consumer");
-    if (movedBack > 0) effects.push("moved a committed offset back");
-  }
-
-  if (tried.length > 0) print(`${failed} of ${counted(tried.length, "fault")} ${effects.join(" or ")}.`);
-  const unreached = tried.filter(({ result }) => !result.hit).length;
-  if (unreached > 0 && !sweep.only)
-    print(`${counted(unreached, "fault")} matched no request, because the runs differ.`);
+  const tally = tallyOf(faultRuns);
+  if (tally.runs > 0) print(describeFailures(sweep, tally));
+  if (tally.notHit > 0 && !sweep.only)
+    print(`${counted(tally.notHit, "fault")} matched no request, because the runs differ.`);
 
   if (coverage && coverage.possible > 0)
     print(describeCoverage(coverage) + (leftOut > 0 ? ` --runs ${coverage.possible} tries all.` : ""));
   if (incomplete) print(`The sweep is incomplete: ${incomplete}`);
-  if (passed && sweep.check === undefined && findings.length + harm.length === 0)
-    print(`${noFindings.en}\n${OWN_CHECK}`);
-  if (passed && stopped > 0)
-    print(`${counted(stopped, "fault")} stopped a consumer of the service. Pass --strict to fail the sweep on that.`);
-  if (passed && !sweep.isStrict && movedBack > 0)
-    print(`${counted(movedBack, "fault")} moved a committed offset back. Pass --strict to fail the sweep on that.`);
-  if (harm.length > 0) {
-    const consequence = sweep.isStrict ? "That fails the sweep." : "Pass --strict to fail the sweep on that.";
-    print(`The run without a fault has harm: ${harm.join(", ")}. ${consequence}`);
+  if (passed) printAdviceAfterPass(sweep, tally, baseline, print);
+
+  if (baseline && baseline.harm.length > 0) {
+    const consequence = sweep.isStrict ? "That fails the sweep." : SUGGEST_STRICT;
+    print(`The run without a fault has harm: ${baseline.harm.join(", ")}. ${consequence}`);
   }
 
-  const others = KINDS.filter((kind) => !sweep.kinds.includes(kind));
-  if (others.length > 0 && !sweep.only)
-    print(`Kinds of fault that were not tried: ${others.join(", ")}. --faults all tries every kind that applies.`);
+  const otherKinds = KINDS.filter((kind) => !sweep.kinds.includes(kind));
+  if (otherKinds.length > 0 && !sweep.only)
+    print(`Kinds of fault that were not tried: ${otherKinds.join(", ")}. --faults all tries every kind that applies.`);
 }
 
-/** It rounds down, so that only a sweep of all faults says 100%. */
+/** A sentence such as "2 of 30 faults made the check fail." */
+function describeFailures({ check, isStrict }: Sweep, tally: Tally): string {
+  const effects = [check === undefined ? "caused a finding or a failure" : "made the check fail"];
+  // In a strict sweep, these two effects fail a run even if its check has passed.
+  if (check !== undefined && isStrict) {
+    if (tally.stoppedConsumer > 0) effects.push("stopped a consumer");
+    if (tally.movedCommitBack > 0) effects.push("moved a committed offset back");
+  }
+  return `${tally.failed} of ${counted(tally.runs, "fault")} ${effects.join(" or ")}.`;
+}
+
+/** Says what a sweep that has passed could still catch with `--check` or `--strict`. */
+function printAdviceAfterPass(
+  { check, isStrict }: Sweep,
+  tally: Tally,
+  baseline: Verdict | undefined,
+  print: Print,
+): void {
+  const { findings = [], harm = [] } = baseline ?? {};
+  if (check === undefined && findings.length + harm.length === 0) print(`${noFindings.en}\n${SUGGEST_CHECK}`);
+
+  if (tally.stoppedConsumer > 0)
+    print(`${counted(tally.stoppedConsumer, "fault")} stopped a consumer of the service. ${SUGGEST_STRICT}`);
+  if (!isStrict && tally.movedCommitBack > 0)
+    print(`${counted(tally.movedCommitBack, "fault")} moved a committed offset back. ${SUGGEST_STRICT}`);
+}
+
+/** The percentage is rounded down, so that only a sweep of all faults says 100%. */
 function describeCoverage({ tried, possible }: Coverage): string {
   const percent = Math.floor((100 * tried) / possible);
   const share = percent === 0 && tried > 0 ? "under 1%" : `${percent}%`;
   return `Tried ${tried} of ${counted(possible, "possible fault")} (${share}).`;
 }
 
-/** Throws unless the run without a fault can be swept. */
-function checkFirst({ apis, isService }: Sweep, { command, check, requests }: Run): void {
+/** Throws unless the baseline has succeeded, and has sent the requests that the sweep needs. */
+function checkBaseline({ apis, isService }: Sweep, { command, check, requests }: Run): void {
   const sent = [...requests.keys()];
   if (command.failure) {
     const hint = !isService && command.failure.startsWith("did not end") ? ". If it never exits, pass --service" : "";
@@ -179,51 +228,64 @@ function checkFirst({ apis, isService }: Sweep, { command, check, requests }: Ru
     throw new UsageError(`--api ${absent}: the command sent only ${sent.sort().join(", ")}${didYouMean(absent, sent)}`);
 }
 
-function plan({ kinds, unavailable, apis, runsMax }: Sweep, first: Run, print: Print): Fault[] {
+/** Lists the possible faults. It prints how many will be tried, and why a selected kind has none. */
+function planAndAnnounce({ kinds, unavailable, apis, runsMax }: Sweep, baseline: Run, print: Print): Fault[] {
   const available = kinds.filter((kind) => !unavailable.has(kind));
-  const all = planFaults(available, first, apis);
+  const faults = planFaults(available, baseline, apis);
 
-  const count = [...new Set(all.map(({ api }) => api))].reduce((sum, api) => sum + (first.requests.get(api) ?? 0), 0);
-  console.error(
-    `Trying ${Math.min(all.length, runsMax)} of ${counted(all.length, "fault")} on ${counted(count, "request")}`,
-  );
+  let requestCount = 0;
+  for (const api of new Set(faults.map(({ api }) => api))) requestCount += baseline.requests.get(api) ?? 0;
+  const runCount = Math.min(faults.length, runsMax);
+  console.error(`Trying ${runCount} of ${counted(faults.length, "fault")} on ${counted(requestCount, "request")}`);
 
-  for (const [kind, reason] of unavailable)
+  for (const [kind, reason] of unavailable) {
     if (kinds.includes(kind)) print(`\`${kind}\` is not tried, because ${reason}.`);
-  for (const kind of available.filter((kind) => all.every((fault) => fault.kind !== kind)))
+  }
+  for (const kind of available) {
+    if (faults.some((fault) => fault.kind === kind)) continue;
     print(`\`${kind}\` applies to none of the command's requests, and is not tried. It needs ${APPLIES_TO[kind]}.`);
-  return all;
+  }
+  return faults;
 }
 
-/** Why the runs with a fault leave the sweep incomplete, if they do. */
-function gapIn(tried: Tried[], first: Verdict | undefined, { apis, only }: Sweep): string | undefined {
-  if (tried.length === 0) return ["it tried no fault.", ...(first?.gaps ?? [])].join(" ");
+/** Why the runs with a fault leave the sweep incomplete. Undefined if they do not. */
+function whyIncomplete(faultRuns: FaultRun[], baseline: Verdict | undefined, sweep: Sweep): string | undefined {
+  if (faultRuns.length === 0) return ["it tried no fault.", ...(baseline?.gaps ?? [])].join(" ");
+  return describeFaultsNeverHit(faultRuns, sweep) ?? describeIncompleteRuns(faultRuns);
+}
 
+/** Describes a kind, or else an important API, that had planned faults of which none was hit. */
+function describeFaultsNeverHit(faultRuns: FaultRun[], { apis, only }: Sweep): string | undefined {
   const advice = only
     ? "Check its api and skip."
     : "The command must do the same work in every run, so turn off any cache of test results.";
-  const injected = tried.filter(({ result }) => result.hit).map(({ fault }) => fault);
-  const injectedKinds = new Set(injected.map(({ kind }) => kind));
-  const injectedApis = new Set(injected.map(({ api }) => api));
+  const faults = faultRuns.map(({ fault }) => fault);
+  const hitFaults = faultRuns.filter(({ result }) => result.hit).map(({ fault }) => fault);
 
-  const missedKind = tried.find(({ fault }) => !injectedKinds.has(fault.kind))?.fault.kind;
+  const hitKinds = new Set(hitFaults.map(({ kind }) => kind));
+  const missedKind = faults.find(({ kind }) => !hitKinds.has(kind))?.kind;
   if (missedKind === "rebalance")
     return "no second instance of the command joined a group. Two must be able to run at once: derive ports from STEPLOG_INSTANCE.";
-  if (missedKind) return `no ${injected.length > 0 ? `${missedKind} ` : ""}fault matched a request. ${advice}`;
+  if (missedKind && hitFaults.length === 0) return `no fault matched a request. ${advice}`;
+  if (missedKind) return `no ${missedKind} fault matched a request. ${advice}`;
 
-  const importantApis = [...writes(), ...apis];
-  const missed = tried.find(({ fault }) => importantApis.includes(fault.api) && !injectedApis.has(fault.api));
-  if (missed) return `no fault on ${missed.fault.api} matched a request. ${advice}`;
-
-  const unjudged = tried.filter(({ result }) => result.incomplete);
-  if (unjudged.length === 0) return undefined;
-
-  const gaps = new Set(unjudged.flatMap(({ verdict }) => verdict.gaps));
-  return [`${counted(unjudged.length, "run")} could not be judged.`, ...gaps].join(" ");
+  // The important APIs are the writes, and those that `--api` names.
+  const importantApis = [...writeApis(), ...apis];
+  const hitApis = new Set(hitFaults.map(({ api }) => api));
+  const missed = faults.find(({ api }) => importantApis.includes(api) && !hitApis.has(api));
+  return missed && `no fault on ${missed.api} matched a request. ${advice}`;
 }
 
-/** Why the sweep is incomplete, if `--runs` has left out every fault of a kind. */
-function untriedKind(possible: Fault[], selected: Fault[]): string | undefined {
-  const untried = possible.find(({ kind }) => selected.every((fault) => fault.kind !== kind));
-  return untried && `it tried no ${untried.kind} fault. Raise --runs.`;
+function describeIncompleteRuns(faultRuns: FaultRun[]): string | undefined {
+  const incompleteRuns = faultRuns.filter(({ result }) => result.incomplete);
+  if (incompleteRuns.length === 0) return undefined;
+
+  const gaps = new Set(incompleteRuns.flatMap(({ verdict }) => verdict.gaps));
+  return [`${counted(incompleteRuns.length, "run")} could not be judged.`, ...gaps].join(" ");
+}
+
+/** Describes a kind of which `--runs` has left out every fault. That also makes the sweep incomplete. */
+function describeLeftOutKind(possible: Fault[], selected: Fault[]): string | undefined {
+  const leftOut = possible.find(({ kind }) => selected.every((fault) => fault.kind !== kind));
+  return leftOut && `it tried no ${leftOut.kind} fault. Raise --runs.`;
 }

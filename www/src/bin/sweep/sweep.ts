@@ -15,6 +15,7 @@ import { discardJunit, saveJunit } from "./junit.js";
 import { runSweep } from "./runs.js";
 import type { Sweep } from "./settings.js";
 
+/** The default of `--brokers` in a sweep with failovers. */
 const FAILOVER_BROKERS = "3";
 /** The options that choose the runs or the output, and so are not needed to repeat a run. */
 const NOT_REPEATED = ["faults", "runs", "api", "only", "json", "junit"];
@@ -86,15 +87,18 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
     if (line?.trim() === "") throw new UsageError(`--${option} is empty: expected a command`);
 
   const only = values.only === undefined ? undefined : parseFault(values.only);
-  const names = values.faults.flatMap((list) => list.split(","));
-  const named = only ? [only.kind] : names.map((name) => oneOf("--faults", name.trim(), [...KINDS, "all"]));
-  const kinds = [...new Set(named.flatMap((name) => (name === "all" ? KINDS : name)))];
+  const requested = only ? [only.kind] : parseKinds(values.faults);
+  const kinds = [...new Set(requested.flatMap((name) => (name === "all" ? KINDS : name)))];
+  // The default goes into `given`, so that the command that repeats a run has it too.
   if (kinds.includes("failover")) given.brokers ??= FAILOVER_BROKERS;
 
   const cluster = clusterOptions(given);
   const command = args.slice(end + 1);
+
+  // An unavailable kind is an error only if the user has named it. Under `all`, the sweep leaves it out.
   const unavailable = unavailableKinds(cluster.brokers);
-  for (const [kind, reason] of unavailable) if (named.includes(kind)) throw new UsageError(reason);
+  for (const [kind, reason] of unavailable) if (requested.includes(kind)) throw new UsageError(reason);
+
   const repeated = argumentsToRepeat(given);
 
   return {
@@ -121,6 +125,12 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
   };
 }
 
+/** Parses the values of `--faults`, each of which is a list with commas. */
+function parseKinds(lists: string[]): (Kind | "all")[] {
+  const names = lists.flatMap((list) => list.split(","));
+  return names.map((name) => oneOf("--faults", name.trim(), [...KINDS, "all"]));
+}
+
 /** The given options that are needed to repeat a run, as arguments. */
 function argumentsToRepeat(given: Record<string, string | string[] | boolean | undefined>): string[] {
   const args = [];
@@ -135,6 +145,7 @@ function argumentsToRepeat(given: Record<string, string | string[] | boolean | u
   return args;
 }
 
+/** The kinds of fault that cannot be injected on this system or cluster, each with the reason. */
 function unavailableKinds(brokers: number): Map<Kind, string> {
   const reasons = new Map<Kind, string>();
   if (process.platform === "win32")

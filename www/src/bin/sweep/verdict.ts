@@ -303,7 +303,7 @@ function describeAddedCopies(run: Evidence, baseline: Evidence | undefined): str
 }
 
 /** How many records the run has written, without those of aborted and open transactions. */
-const delivered = ({ traffic }: Evidence): number => traffic.written - traffic.uncommitted;
+const committedRecords = ({ traffic }: Evidence): number => traffic.written - traffic.uncommitted;
 
 /**
  * Describes a run that wrote more records than the baseline. They may be duplicates whose values differ, for example in
@@ -312,7 +312,7 @@ const delivered = ({ traffic }: Evidence): number => traffic.written - traffic.u
 function describeAddedOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
   if (!baseline || !mustNotRepeat(run)) return undefined;
 
-  const added = delivered(run) - delivered(baseline);
+  const added = committedRecords(run) - committedRecords(baseline);
   if (added <= 0) return undefined;
   return `The command wrote ${counted(added, "record")} more than without a fault. Pass --check to tell whether it sent one again.`;
 }
@@ -331,14 +331,14 @@ function describeMissingRecords(
 
   // A restarted process may send its last records again with other values, so that the originals look dropped.
   // Nothing is missing if it has written as many as the baseline. Without a baseline, there is no way to tell.
-  if (baseline && delivered(run) >= delivered(baseline)) return undefined;
+  if (baseline && committedRecords(run) >= committedRecords(baseline)) return undefined;
   if (!baseline && run.restarts > 0) return undefined;
 
   const dropped = run.traffic.dropped - (baseline?.traffic.dropped ?? 0);
   if (dropped > 0)
     return `${counted(dropped, "record")} reached no log or no committed transaction, and the command did not make up for that.`;
-  if (baseline && delivered(run) === 0)
-    return `The command wrote no record, but ${delivered(baseline)} without a fault.`;
+  if (baseline && committedRecords(run) === 0)
+    return `The command wrote no record, but ${committedRecords(baseline)} without a fault.`;
   return undefined;
 }
 
@@ -353,5 +353,5 @@ function describeShortOutput(run: Evidence, baseline: Evidence | undefined): str
   if (!baseline) return run.traffic.dropped > 0 ? message : undefined;
 
   const consumes = run.traffic.fetched > 0;
-  return consumes && delivered(run) < delivered(baseline) ? message : undefined;
+  return consumes && committedRecords(run) < committedRecords(baseline) ? message : undefined;
 }
