@@ -112,6 +112,7 @@ async function runRepairs(cluster: WasmCluster, repairs: string[]): Promise<void
   for (const repair of [...others, ...restarts]) await respond(cluster, repair);
 }
 
+/** The lines that a helper sends. The socket is destroyed if a line exceeds `LINE_BYTES_MAX`. */
 async function* linesOf(socket: Socket): AsyncGenerator<string> {
   const lines = createInterface({ input: socket });
   let lineBytes = 0;

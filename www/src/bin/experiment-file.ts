@@ -34,7 +34,7 @@ export const readExperiment = (file: string): string => read(file, decodeUnicode
  * Reads a Java file, or other text such as Markdown. Unlike an experiment, it may also be in GBK, which is the default
  * of Java 17 on Chinese Windows. A warning then says so.
  */
-export function readJava(file: string | Buffer, language: Language): string {
+export function readTextFile(file: string | Buffer, language: Language): string {
   return read(file, (bytes) => {
     try {
       return decodeUnicode(bytes);

@@ -111,9 +111,10 @@ export function compileText(file: string, toml: string, listed: string[]): Uint8
   try {
     return engine.compile(experimentName(file), file, toml, listed);
   } catch (error) {
-    const count = listed.length > 0 ? 0 : engine.diagnose(toml).filter(({ isWarning }) => !isWarning).length;
+    // `diagnose` does not take the listed clients, so its count is used only if there are none.
+    const errorCount = listed.length > 0 ? 0 : engine.diagnose(toml).filter(({ isWarning }) => !isWarning).length;
     throw new UsageError((say, language) => {
-      const heading = count > 1 ? `${say.errorCount(count, file)}\n` : "";
+      const heading = errorCount > 1 ? `${say.errorCount(errorCount, file)}\n` : "";
       return heading + messageOf(error, language);
     });
   }

@@ -50,39 +50,44 @@ export const exportCommand: Command = {
 
     const experiment = openExperiment(name, values);
     const lesson = experiment.session.lesson();
+    // A title that is written in only one language is also the "English" title.
     const isChinese = /\p{sc=Han}/u.test(lesson.title.en);
     const language = oneOf("--lang", given.lang ?? (isChinese ? "zh" : values.lang), ["en", "zh"]);
     const output = values.output ?? `${lesson.name}${format === "strip" ? "-steps" : ""}${EXTENSIONS[format]}`;
-    // A file is replaced only if the user has named it with --output.
-    const checkReplacing = (paths: string[]): void => {
-      if (values.output !== undefined) return;
-
-      // Unlike `existsSync`, this also finds a link to a missing file, which a write would follow.
-      const existing = paths.find((path) => lstatSync(path, { throwIfNoEntry: false }));
-      if (existing) throw new UsageError(`${existing} already exists. To replace it, add -o ${output}`);
-    };
-    checkReplacing([output]);
+    // A file is replaced only if the user has chosen the name with --output.
+    const mayReplace = values.output !== undefined;
+    if (!mayReplace) refuseExisting([output], output);
 
     if (format === "storyboard") {
       await writeOutput(output, storyboardOf(experiment, lesson), language);
       return 0;
     }
 
+    // `link` has the state of the lab to export, and `page` is the address of the live lab that `--link` gives.
     const link = linkOf(lesson, experiment, values.step);
     const page = values.link;
     const job = { format, name: basename(output, extname(output)), language, theme, toml: experiment.toml, link, page };
 
+    // The first file is the output itself, and any others go beside it.
     const files = (await inBrowser(job)).map(({ name, base64 }, index) => ({
       path: index === 0 ? output : join(dirname(output), basename(name)),
       content: Buffer.from(base64, "base64"),
     }));
     // Only the browser knows how many images there are. All are checked first, so that a refusal writes nothing.
-    checkReplacing(files.map(({ path }) => path));
+    const paths = files.map(({ path }) => path);
+    if (!mayReplace) refuseExisting(paths, output);
     for (const { path, content } of files) await writeOutput(path, content, language);
     if (format === "markdown" && !page) console.error("It has no link to the live lab. --link URL adds one.");
     return 0;
   },
 };
+
+/** Throws if one of the paths exists. The error suggests `-o` with `output`. */
+function refuseExisting(paths: string[], output: string): void {
+  // Unlike `existsSync`, this also finds a link to a missing file, which a write would follow.
+  const existing = paths.find((path) => lstatSync(path, { throwIfNoEntry: false }));
+  if (existing) throw new UsageError(`${existing} already exists. To replace it, add -o ${output}`);
+}
 
 /**
  * The format that `--format` names, or else the one that fits the extension of `--output`.

@@ -8,7 +8,7 @@ import { type GradedFiles, type Submission, gradeCommand } from "../../pkg/stepl
 import { messageOf } from "../messages/error-message.js";
 import type { Language } from "../messages/language.js";
 import { type Command, UsageError, oneOf } from "./command.js";
-import { readJava } from "./experiment-file.js";
+import { readTextFile } from "./experiment-file.js";
 import { knobsOf, loadExperiment } from "./experiment.js";
 import { parse } from "./options.js";
 import { printOutput } from "./output.js";
@@ -65,7 +65,7 @@ function isFolder(path: Buffer): boolean {
 
 function read(path: string, bytes: Buffer, language: Language): Submission {
   try {
-    return { path, content: { java: readJava(isUtf8(bytes) ? path : bytes, language) } };
+    return { path, content: { java: readTextFile(isUtf8(bytes) ? path : bytes, language) } };
   } catch (error) {
     return { path, content: { unreadable: messageOf(error, language) } };
   }

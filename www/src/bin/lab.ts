@@ -1,5 +1,12 @@
 // `steplog lab`: serves the site or a chapter on loopback.
 // It has the routes of the native server (crate/src/native/lab), but no real runs.
+//
+// It has these uses:
+//
+// - `steplog lab` serves the site, and opens the playground.
+// - `steplog lab chapter.md` serves a chapter, or a folder of them. With `--watch`, its pages reload after a change.
+// - `steplog lab --watch file.toml` shows an experiment file, and prints its errors each time it is saved.
+// - `steplog lab --listen` also starts brokers for real clients, and opens the live view of them.
 
 import { existsSync, statSync, watchFile } from "node:fs";
 import { basename, join } from "node:path";
@@ -19,6 +26,7 @@ import { commandMessages } from "./messages.js";
 import { parse } from "./options.js";
 import { type Routes, TEXT, read, serve } from "./site-server.js";
 
+/** The address at which the page fetches the watched experiment file. */
 const WATCHED = "watched/experiment.toml";
 const WATCH_INTERVAL_MS = 500;
 
@@ -76,9 +84,10 @@ export const lab: Command = {
     const isOurSite = existsSync(join(site, "embed.html"));
     if (listen !== undefined && !isOurSite) throw new UsageError(`--site ${site}: --listen needs its embed.html`);
 
+    // Without --lang, each chapter's text decides the language of its page.
     const chosenLanguage = given.lang === undefined ? undefined : lang;
     const bookRoutes = chapterPath
-      ? await routesOfChapters(chapterPath, chosenLanguage, watch !== undefined)
+      ? await routesOfChapters(chapterPath, chosenLanguage, { isWatched: watch !== undefined })
       : undefined;
     const live = listen === undefined ? undefined : await startBrokers(listen, values);
     const server = await serve(site, port, bookRoutes ?? routesOf(watch, live)).catch(async (error: unknown) => {
@@ -99,9 +108,13 @@ export const lab: Command = {
   },
 };
 
-async function routesOfChapters(path: string, language: Language | undefined, isWatched: boolean): Promise<Routes> {
+async function routesOfChapters(
+  path: string,
+  language: Language | undefined,
+  options: { isWatched: boolean },
+): Promise<Routes> {
   const { chapterRoutes } = await import("./chapter/routes.js");
-  return chapterRoutes(path, language, isWatched);
+  return chapterRoutes(path, language, options);
 }
 
 async function startBrokers(

@@ -96,6 +96,7 @@ function withImpliedValues(args: string[], options: Entry[]): string[] {
   });
 }
 
+/** Splits the arguments into options and positional ones. Throws for an unknown option, or a wrong or missing value. */
 function read(args: string[], entries: Entry[]): { values: object; positionals: string[] } {
   const options = Object.fromEntries(
     entries.map(({ name, value, multiple = false, short }) => [
@@ -118,6 +119,7 @@ function read(args: string[], entries: Entry[]): { values: object; positionals: 
 
     if (!isInNpm(entry)) throw new NeedsNative(rawName);
     if (!entry.value && value !== undefined) throw new UsageError((say) => say.takesNoValue(rawName));
+    // In `--seed --json`, Node's parser takes the next option as the value.
     const lacksValue = value === undefined || (!inlineValue && /^-./s.test(value));
     if (entry.value && lacksValue) throw new UsageError((say) => say.missingValue(`--${name}`));
   }

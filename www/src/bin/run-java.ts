@@ -6,7 +6,7 @@ import { type ClientListing, checkJavaArguments, fileListings, isJavaFile, runJa
 import { loadEngine } from "../engine/node.js";
 import type { Language } from "../messages/language.js";
 import { asUsage } from "./command.js";
-import { readJava } from "./experiment-file.js";
+import { readTextFile } from "./experiment-file.js";
 import { loadJava } from "./experiment.js";
 import { printOutput, printable } from "./output.js";
 
@@ -28,7 +28,7 @@ export function isJava(path: string): boolean {
 
 function readFiles(paths: string[], language: Language): [string, string][] {
   loadJava();
-  return paths.map((path) => [path, readJava(path, language)]);
+  return paths.map((path) => [path, readTextFile(path, language)]);
 }
 
 export function runJava(paths: string[], { seed, lang, others, ...cluster }: JavaOptions): number {

@@ -2,7 +2,11 @@
 // consumer keeps running while the reader goes on to later blocks.
 //
 // This file starts jobs, and decides when an earlier job must end: for example, when a new block needs its terminal,
-// or needs its consumer group to be empty. For `steplog check`, it also skips time until a job has settled.
+// or needs its consumer group to be empty. A block of commands is a `ShellJob`, and a Java listing a `ProgramJob`.
+//
+// Without a reader, as in `steplog check`, it also decides how much virtual time each block gets. A job is quiet while
+// it prints, sends and receives nothing. It has settled once a reader would go on to the next block. limits.ts has the
+// times.
 
 import type { JavaCheck } from "../engine/index.js";
 import { LocalizedError, textsOf } from "../messages/error-message.js";
@@ -46,7 +50,7 @@ export class ChapterCluster {
   readonly hasEarlierActions: boolean;
   /** The jobs, from the oldest to the latest. */
   #jobs: Job[] = [];
-  /** The jobs that are in the middle of an action. */
+  /** The jobs for which a call of `proceed` is under way. An overlapping call leaves them alone. */
   readonly #acting = new Set<Job>();
   /** The terminals that have only the output of blocks, so that clearing them removes nothing of the reader's. */
   readonly #usedTerminals = new Set<number>();
@@ -86,6 +90,7 @@ export class ChapterCluster {
 
   /**
    * Discards what has happened since a listing started. Resolves to the discarded jobs, of which `job` is the first.
+   * The list is empty if the run can no longer be rewound that far.
    */
   async rewindBefore(job: ProgramJob): Promise<Job[]> {
     const { run } = this;
@@ -96,6 +101,7 @@ export class ChapterCluster {
 
     run.pause();
     await run.seek(job.beginUs);
+    // The seek keeps the actions of that very instant, such as the listing's own start. They are undone one by one.
     const actionsSoFar = run.journal.filter(({ us }) => us <= job.beginUs).length;
     for (let count = actionsSoFar; count > job.earlierActions; count--) await run.undo();
 
@@ -157,10 +163,12 @@ export class ChapterCluster {
     return job;
   }
 
-  /** No time passes after the start, so a reader can step from the first line. */
+  /** Starts a listing. No time passes after the start, so a reader can step from the first line. */
   async startProgram(block: Block, name: string, check: JavaCheck): Promise<ProgramJob> {
     const { run } = this;
-    if (!block.client) {
+    // The listing of a lab's client is started by the lab's scenario.
+    const isStartedByLab = Boolean(block.client);
+    if (!isStartedByLab) {
       await this.#prepareFor(block);
       // The listing needs a group to be empty if it changes that group. It also must not share a group by accident:
       // steplog supplies the same group id to all listings that name none.
@@ -168,11 +176,14 @@ export class ChapterCluster {
         check.hasSuppliedGroup && other instanceof ProgramJob && other.check.hasSuppliedGroup;
       await this.#vacateGroups(block, (_, other) => check.changesGroups || isSharedByChance(other));
       await this.#makeRoomForProgram();
-      await run.apply(startAction(name, check.sources, run.session.javaProcess(name, false)), false);
+
+      const withThreads = false;
+      const previousProcess = run.session.javaProcess(name, withThreads);
+      await run.apply(startAction(name, check.sources, previousProcess), { advancesTime: false });
     }
 
     const job = new ProgramJob(run, block, name, check);
-    job.obstacle = block.client ? undefined : run.journal.at(-1)?.error;
+    job.obstacle = isStartedByLab ? undefined : run.journal.at(-1)?.error;
     this.#jobs.push(job);
     job.observe();
     return job;
@@ -198,9 +209,9 @@ export class ChapterCluster {
   /**
    * Whether the reader may be watching a producer, a listing with breakpoints or a playground. No time is skipped then.
    */
-  get isFollowed(): boolean {
-    const isAtWork = this.running.some((job) => !job.consumer && !job.awaitsReader);
-    return isAtWork || this.kind === "shown" || this.run.breakpoints.size > 0;
+  get mayBeWatched(): boolean {
+    const hasWorkingJob = this.running.some((job) => !job.consumer && !job.awaitsReader);
+    return hasWorkingJob || this.kind === "shown" || this.run.breakpoints.size > 0;
   }
 
   /**
@@ -208,7 +219,7 @@ export class ChapterCluster {
    * A reader who starts the next block at once then gets the same results as one who waits.
    */
   async #letIdleBlocksCatchUp(): Promise<void> {
-    if (this.isFollowed) return;
+    if (this.mayBeWatched) return;
     await this.#skipUntil(() => this.running.every(({ quietS }) => quietS >= BACKGROUND_QUIET_S), BACKGROUND_QUIET_S);
   }
 
@@ -256,15 +267,14 @@ export class ChapterCluster {
 
   /** Ends the other blocks' consumers in each group that `block` needs to be empty. */
   async #vacateGroups(block: Runnable, mustBeEmpty: (group: string, member: Job) => boolean): Promise<void> {
-    const members: { job: Job; group: string }[] = [];
     // A block that is marked to fail may be there to show what happens while the group has members.
-    if (!block.mustFail) {
-      const others = this.#jobs.filter(
-        (job) => job.block !== block && !job.block.client && (job.isRunning || job.stop),
-      );
-      for (const job of others) {
-        for (const group of job.groups) if (mustBeEmpty(group, job)) members.push({ job, group });
-      }
+    const otherJobs = block.mustFail ? [] : this.#jobs.filter((job) => job.block !== block && !job.block.client);
+
+    const members: { job: Job; group: string }[] = [];
+    for (const job of otherJobs) {
+      // A job that was stopped may still be a member. One that has ended by itself is ignored.
+      if (!job.isRunning && !job.stop) continue;
+      for (const group of job.groups) if (mustBeEmpty(group, job)) members.push({ job, group });
     }
 
     for (const { job, group } of members) await this.#endJob(job, { reason: "group", group });
@@ -277,6 +287,7 @@ export class ChapterCluster {
   async #endJob(job: Job, stop: Stop): Promise<void> {
     if (job.isRunning) job.rememberOutput();
 
+    // A job that is stopping has had its first Ctrl-C, and gets time to end before the second.
     const interruptsLeft = job.isStopping ? 1 : 2;
     for (let attempt = 0; attempt < interruptsLeft && job.isRunning; attempt++) {
       if (job.isStopping) await this.#skipUntil(() => !job.isRunning, ENDLESS_S);
@@ -287,10 +298,10 @@ export class ChapterCluster {
 
   // ---- running without a reader, as `steplog check` does ----
 
-  /** Lets time pass as fast as it can. `isDone` gets the seconds that have passed. */
+  /** Lets virtual time pass as fast as it can, until `isDone`, which gets the seconds that have passed. */
   async #skipUntil(isDone: (seconds: number) => boolean, secondsMax = Infinity): Promise<void> {
     const { run } = this;
-    const { playing, nowUs: fromUs } = run;
+    const { playing: wasPlaying, nowUs: fromUs } = run;
 
     await this.proceed();
     while (!run.isClosed && !run.problem) {
@@ -305,56 +316,53 @@ export class ChapterCluster {
     }
 
     if (run.nowUs === fromUs) return;
+    // `skipUnseen` draws nothing, so a skip of no time draws the state that the run has reached.
     await run.skip(0);
-    if (playing && !run.problem) run.play();
+    if (wasPlaying && !run.problem) run.play();
   }
 
-  /** Lets time pass until the next block may start: until this job has ended, is a quiet consumer, or is endless. */
+  /** Lets time pass until the next block may start. A consumer or an endless program may then still be running. */
   async settle(job: Job): Promise<void> {
-    const isStuck = (): boolean => {
-      if (job.block.client) return job.ageS >= SCENARIO_S;
-      return !job.consumer && job.quietS >= STUCK_S;
-    };
-    await this.#skipUntil(() => {
-      if (!job.isRunning || job.awaitsReader || isStuck()) return true;
-      const runsOn = !job.waitsForTime && !job.isStopping && job.runsOn;
-      return runsOn || job.ageS > SCENARIO_S;
-    });
+    await this.#skipUntil(() => isWaitOver(job));
 
     // Nobody will type the input that the job waits for.
     if (job instanceof ShellJob && job.awaitsReader) {
       await job.endInput();
-      await this.#skipUntil(() => !job.isRunning || isStuck());
+      await this.#skipUntil(() => !job.isRunning || isStuck(job));
     }
 
-    // A node is down if its controls offer the command "start".
-    const areBrokersDown = this.run.controls.nodes.every(
-      ({ broker, commands }) => !broker || commands.includes("start"),
-    );
-    if (job.isRunning && isStuck()) {
+    if (job.isRunning && isStuck(job)) {
       job.stall = job.block.client ? "labStuck" : "stuck";
       await this.#endJob(job, { reason: "end" });
-    } else if (job.isRunning && job.consumer && areBrokersDown) {
+    } else if (job.isRunning && job.consumer && this.#areAllBrokersDown) {
+      // A later block may still start a broker. `finish` fails this consumer if it never receives anything.
       this.#startedWithoutBroker.add(job);
     }
 
     job.markSettled();
-    await this.#settleOthers(job);
+    await this.#letOtherConsumersReceive(job);
   }
 
-  /** Lets the running consumers receive what the latest block has sent. */
-  #settleOthers(latest: Job): Promise<void> {
-    const others = this.running.filter((job) => job !== latest && job.consumer);
-    const lackingOutput = others.filter(({ lacksOutput }) => lacksOutput);
-    const isAtRest = (job: Job, seconds: number): boolean => {
-      const { quietS, backgroundMinS, backgroundMaxS } = job.waits;
-      if (seconds >= backgroundMaxS) return true;
-      // A consumer that has not yet printed its marked output gets the longer wait.
-      if (lackingOutput.includes(job)) return Math.min(seconds, job.quietS) >= quietS;
-      return seconds >= backgroundMinS && job.quietS >= BACKGROUND_QUIET_S;
+  get #areAllBrokersDown(): boolean {
+    const brokers = this.run.controls.nodes.filter(({ broker }) => broker);
+    // Only a node that is down offers the command "start".
+    return brokers.every(({ commands }) => commands.includes("start"));
+  }
+
+  /** Lets the consumers of earlier blocks, which run in the background, receive what the latest block has sent. */
+  #letOtherConsumersReceive(latest: Job): Promise<void> {
+    const consumers = this.running.filter((job) => job !== latest && job.consumer);
+    const lackingOutput = consumers.filter(({ lacksOutput }) => lacksOutput);
+
+    const hasHadEnoughTime = (job: Job, waitedS: number): boolean => {
+      const { quietS: longWaitS, backgroundMinS, backgroundMaxS } = job.waits;
+      if (waitedS >= backgroundMaxS) return true;
+      // A consumer that has not yet printed its marked output gets the long wait.
+      if (lackingOutput.includes(job)) return waitedS >= longWaitS && job.quietS >= longWaitS;
+      return waitedS >= backgroundMinS && job.quietS >= BACKGROUND_QUIET_S;
     };
 
-    return this.#skipUntil((seconds) => others.every((job) => !job.isRunning || isAtRest(job, seconds)));
+    return this.#skipUntil((waitedS) => consumers.every((job) => !job.isRunning || hasHadEnoughTime(job, waitedS)));
   }
 
   /** Ends a block after which no other will run. */
@@ -364,8 +372,10 @@ export class ChapterCluster {
     await this.#skipUntil(() => !job.isRunning || job.consumer !== "finite", finishS);
 
     if (job.isRunning && job.consumer === "finite") {
+      // The consumer has not got its number of records, and no later block will send any.
       job.stall = "starved";
     } else if (job instanceof ShellJob && job.isRunning) {
+      // The block may have gone on to its next command during that wait.
       await this.settle(job);
     } else {
       // A listing that has yet to fail or to print its marked output gets more time, because it may be in a long sleep.
@@ -376,6 +386,24 @@ export class ChapterCluster {
     if (this.#startedWithoutBroker.has(job) && !job.hasReceived) job.stall = "noBroker";
     await this.#endJob(job, { reason: job.consumer ? "end" : "endless" });
   }
+}
+
+/** Whether a running job is not expected to end. A consumer never counts as stuck, because it waits for records. */
+function isStuck(job: Job): boolean {
+  // The listing of a lab's client lasts as long as the lab's scenario.
+  if (job.block.client) return job.ageS >= SCENARIO_S;
+  return !job.consumer && job.quietS >= STUCK_S;
+}
+
+/** Whether more time is of no use to a job, so that `settle` stops waiting for it. */
+function isWaitOver(job: Job): boolean {
+  if (!job.isRunning || job.awaitsReader || isStuck(job)) return true;
+
+  // An idle consumer or an endless program is left running in the background. But the wait goes on for a job that is
+  // about to end, or that has more to do once time has passed.
+  const staysInBackground = !job.waitsForTime && !job.isStopping && job.isIdleOrEndless;
+  const hasReachedTimeLimit = job.ageS > SCENARIO_S;
+  return staysInBackground || hasReachedTimeLimit;
 }
 
 /** How far to skip next, in a wait that began at `fromUs`. Steps are short just after a job has started. */

@@ -1,5 +1,8 @@
 // A job is a block that has been started. This base class tracks its progress and its output, from which the runner
 // decides how long to wait for it. `ShellJob` runs a block of commands, and `ProgramJob` a Java listing.
+//
+// A job is quiet while it prints, sends and receives nothing, and a pause is a stretch of time in which it is quiet.
+// Marked output is the code block that the author has marked as the block's expected output. All times are virtual.
 
 import type { PrintedLine, ScrolledLines } from "../engine/index.js";
 import { verdictMessages } from "../messages/verdict.js";
@@ -12,6 +15,7 @@ import type { Outcome, Stop } from "./outcome.js";
 /** A block, or a hidden set-up. */
 export type Runnable = Fence & Partial<Block>;
 
+/** A run that may replace the default waits, as a run on native processes does. */
 export interface ChapterRun extends LiveRun {
   waitsFor?(job: Job): Waits;
 }
@@ -25,8 +29,11 @@ export function withScrollback({ lines, omitted }: ScrolledLines, shown: Printed
 export abstract class Job {
   readonly run: ChapterRun;
   readonly block: Runnable;
+  /** Why it has got Ctrl-C, if it has. */
   stop: Stop | undefined;
+  /** Why it could not go on, such as missing input. */
   stall: Outcome["stall"];
+  /** An error of its lab, its set-up or the simulator. */
   obstacle: Outcome["obstacle"];
   /** When the block was started. */
   readonly beginUs: number;
@@ -42,9 +49,9 @@ export abstract class Job {
   settled: { longestPauseS: number; isEndless: boolean; hasReceived: boolean } | undefined;
   /** The longest pause after which it has resumed or ended by itself. */
   #longestPauseS = 0;
-  /** What `read` has last returned, as one string. */
+  /** What `read` has last returned, as one string. It changes whenever the job does any work. */
   #progress = "";
-  /** What it had printed at earlier moments, by its `#progress` at the time. */
+  /** What it had printed at earlier moments. The key is `#progress`, so that no state is saved twice. */
   readonly #earlierOutputs = new Map<string, PrintedLine[]>();
 
   constructor(run: LiveRun, block: Runnable) {
@@ -117,8 +124,8 @@ export abstract class Job {
     return this.run.waitsFor?.(this) ?? WAITS;
   }
 
-  /** Whether a reader would stop waiting for it: it is a consumer at rest, or it is endless. */
-  get runsOn(): boolean {
+  /** Whether a reader would stop waiting for it: it is a consumer that has long been quiet, or it counts as endless. */
+  get isIdleOrEndless(): boolean {
     const { endlessS, quietS } = this.waits;
     return this.workS >= endlessS || (this.consumer !== undefined && this.quietS >= quietS);
   }
@@ -159,6 +166,7 @@ export abstract class Job {
     if (!this.isStopping) this.#longestPauseS = Math.max(this.#longestPauseS, this.quietS);
   }
 
+  /** Sets `settled`. Only the first call has an effect on it. */
   markSettled(): void {
     if (this.hasEnded) this.#notePause();
     const isEndless = this.isRunning && this.workS >= WAITS.endlessS;

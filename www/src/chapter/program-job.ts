@@ -11,16 +11,19 @@ import type { Outcome, Stop } from "./outcome.js";
 
 export class ProgramJob extends Job {
   readonly name: string;
+  /** The result of compiling the listing. */
   readonly check: JavaCheck;
   /** How many entries of the journal precede its start. */
   readonly earlierActions: number;
   readonly awaitsReader = false;
-  /** The checks of its lab, at the scenario's end. Later blocks may continue the run. */
+  /** The lab's facts and failures, as they were at the scenario's end. Later blocks may continue the run. */
   checks: Checks | undefined;
+  /** When `checks` were taken. */
   #endUs = 0;
   #program: ProgramOutcome | undefined;
-  /** The program's problems before Ctrl-C, which may come at any line of an endless loop. */
+  /** The program's problems before Ctrl-C. Later ones do not count, since Ctrl-C may come at any line of a loop. */
   #problems: Message[] = [];
+  /** The cache of `printed`. `read` clears it while the program can still print. */
   #printed: PrintedLine[] | undefined;
   /** How many of the run's actions it has seen. */
   #actionCount: number;
@@ -35,6 +38,7 @@ export class ProgramJob extends Job {
     this.#actionCount = run.actionCount;
   }
 
+  /** Whether the listing is the program of one of its lab's clients, and so runs in the lab's scenario. */
   get isScenario(): boolean {
     return Boolean(this.block.client);
   }
@@ -55,7 +59,8 @@ export class ProgramJob extends Job {
   get printed(): PrintedLine[] {
     if (!this.#printed && this.run.isReadable) {
       const { session } = this.run;
-      const { earlierOutput = [], output = [] } = session.javaProcess(this.name, false) ?? {};
+      const withThreads = false;
+      const { earlierOutput = [], output = [] } = session.javaProcess(this.name, withThreads) ?? {};
       this.#printed = earlierOutput.flat().concat(withScrollback(session.programScrollback(this.name), output));
     }
     return this.#printed ?? [];
@@ -117,9 +122,11 @@ export class ProgramJob extends Job {
     if (this.stop) return undefined;
 
     const limit = this.check.maySendForEver && !this.isScenario ? ENDLESS_LOOP_SENDS_MAX : SENDS_MAX;
+    // `sends` counts the calls of `send`, and `sent` the records that have been acknowledged.
     const { sends = 0, sent = 0, received = 0 } = this.#program ?? {};
-    // Records that the program only passes on do not count.
+    // Records that the program only passes on count towards `SENDS_MAX`, but not towards a lower limit.
     const hasSentTooMany = sends - received > limit || sends > SENDS_MAX;
+    // The program is not stopped before its first record has arrived, so that later blocks find some records.
     const awaitsFirstAcknowledgement = sent === 0 && sends <= UNACKNOWLEDGED_SENDS_MAX;
     return hasSentTooMany && !awaitsFirstAcknowledgement ? { reason: "sends", limit } : undefined;
   }

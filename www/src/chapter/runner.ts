@@ -1,5 +1,12 @@
 // Runs a chapter's blocks: it opens their clusters, and runs what must come first. The page draws its state, and
 // `steplog check` prints it.
+//
+// Blocks share a cluster if they have the same owner, which is their lab, or else their section of the text. Two things
+// run before a block: the commands of the plan (plan/plan.ts), which create what the text assumes, and the hidden
+// set-ups that the author has written. A block with a `client` is a listing that is the program of one of its lab's
+// clients. It runs in the lab's scenario, on a new cluster each time.
+//
+// A block is identified by its `<pre>`, `tags[0]`, because reading the page again makes new objects for its blocks.
 
 import type { JavaCheck, Session } from "../engine/index.js";
 import { LocalizedError, textsOf } from "../messages/error-message.js";
@@ -61,6 +68,7 @@ export interface BlockRun {
   wasInOrder: boolean;
 }
 
+/** What `runAll` returns for one block. */
 export interface Result {
   block: Block;
   job?: Job;
@@ -82,8 +90,8 @@ export class Runner<L extends Lab> {
   readonly #clusters = new Map<ChapterCluster, Tag | undefined>();
   /** The latest run of each block, by the block's `<pre>`. */
   readonly #runs = new Map<Tag, BlockRun>();
-  /** The plan's commands that have run, each with its time. */
-  readonly #prepared = new WeakMap<ChapterCluster, Map<string, number>>();
+  /** The plan's commands that have run on each cluster, each with its time in microseconds. */
+  readonly #plannedCommandsRun = new WeakMap<ChapterCluster, Map<string, number>>();
   /** Resolves when the latest call of `start` has finished. The next call waits for it. */
   #starting: Promise<unknown> = Promise.resolve();
 
@@ -135,12 +143,13 @@ export class Runner<L extends Lab> {
 
     const discarded = await cluster.rewindBefore(job);
     if (discarded.length === 0) return;
+    // The first discarded job is the listing's own. Its entry is about to be replaced.
     for (const { block } of discarded.slice(1)) this.#runs.delete(block.tags[0]);
 
     removeFromHistory(cluster.history, pre, discarded);
 
     // The plan's commands that the rewind has undone must run again.
-    const done = this.#prepared.get(cluster);
+    const done = this.#plannedCommandsRun.get(cluster);
     for (const [command, us] of done ?? []) if (us > job.beginUs) done?.delete(command);
   }
 
@@ -159,6 +168,7 @@ export class Runner<L extends Lab> {
 
   async #runOne(chapter: Chapter, block: Block, language: Language): Promise<Result> {
     const clusterPlan = planOf(this.#host, chapter, block);
+    // The plan knows only the author's text, so its reason to skip a block does not apply to an edited one.
     const isEdited = textOf(block) !== block.text;
     const unsupported = isEdited ? undefined : await clusterPlan.limitOf(block);
     if (unsupported) return { block, outcome: { unsupported } };
@@ -176,10 +186,12 @@ export class Runner<L extends Lab> {
     const beside = cluster.running.filter((other) => other !== job).map((other) => other.block);
     await cluster.settle(job);
 
+    // The brokers and the commands at the cluster's start are reported only with its first block.
     const isFirstOnCluster = [...this.#runs.values()].every((run) => run.cluster !== cluster || run.job === job);
     const prepared = isFirstOnCluster ? plan : { own: plan.own };
-    const isUnprepared = !clusterPlan.isPrepared && !this.#host.labOf(block);
-    const unprepared = isUnprepared ? await clusterPlan.assumedBy(block) : undefined;
+
+    const isPreparedByMarkup = !clusterPlan.isPrepared && !this.#host.labOf(block);
+    const unprepared = isPreparedByMarkup ? await clusterPlan.assumedBy(block) : undefined;
     return { block, job, beside, prepared, unprepared };
   }
 
@@ -218,6 +230,7 @@ export class Runner<L extends Lab> {
     }
   }
 
+  /** Closes each scenario and each copy of a lesson on which no block has its latest run. */
   #closeUnused(): void {
     const used = new Set([...this.#runs.values()].map(({ cluster }) => cluster));
     this.discard((cluster) => !used.has(cluster) && (cluster.kind === "copy" || cluster.kind === "scenario"));
@@ -229,27 +242,37 @@ export class Runner<L extends Lab> {
     const plan = await clusterPlan.of(block);
     const cluster = await this.#clusterFor(chapter, block, plan.brokers, choices);
     await cluster.returnToPresent();
-    await this.#runSteps(cluster, plan);
+    await this.#runPlannedCommands(cluster, plan);
 
-    const earlier = this.earlier(chapter, block);
-    // The set-ups of earlier blocks are due too, except on a scenario or a copy of a lesson, which is new for each Run.
-    const isOnLessonCopy = cluster.kind === "copy" && !earlier[0]?.client;
-    const hasNewCluster = block.client !== "" || isOnLessonCopy;
-    const due = hasNewCluster ? [block] : [...earlier, block];
+    const dueBlocks = this.#blocksDueOn(cluster, chapter, block);
 
     // A retry of the block that has just failed is not recorded again, so that it does not count as out of order.
     const { history } = cluster;
     if (!this.#hasJustFailed(cluster, block)) history.push(block.tags[0]);
-    const started = history.filter((pre) => chapter.blocks.some(({ tags }) => tags[0] === pre));
+    // The history also has set-ups, which do not count for the order.
+    const startedBlocks = history.filter((pre) => chapter.blocks.some(({ tags }) => tags[0] === pre));
 
-    for (const setup of due.flatMap(({ shellSetup }) => shellSetup)) {
+    // A reader may have skipped earlier blocks, but their set-ups still run.
+    for (const setup of dueBlocks.flatMap(({ shellSetup }) => shellSetup)) {
       if (!history.includes(setup.tags[0])) await runSetup(cluster, setup);
     }
 
-    const wasInOrder = await isInOrder(started, due, (other) => clusterPlan.starts(other));
+    const wasInOrder = await isInOrder(startedBlocks, dueBlocks, (other) => clusterPlan.starts(other));
     return { cluster, plan, wasInOrder };
   }
 
+  /** The blocks that a reader who follows the text runs on this cluster, up to and including `block`. */
+  #blocksDueOn(cluster: ChapterCluster, chapter: Chapter, block: Block): Block[] {
+    const earlier = this.earlier(chapter, block);
+    const followsScenario = Boolean(earlier[0]?.client);
+
+    // A scenario and a copy of a lesson are new for each Run, so no earlier block belongs on them.
+    const startsScenario = block.client !== "";
+    const isOnLessonCopy = cluster.kind === "copy" && !followsScenario;
+    return startsScenario || isOnLessonCopy ? [block] : [...earlier, block];
+  }
+
+  /** Whether this block is the latest that the cluster has run, and has failed. */
   #hasJustFailed(cluster: ChapterCluster, { tags: [pre] }: Block): boolean {
     const previous = this.#runs.get(pre);
     if (!previous || cluster.history.at(-1) !== pre) return false;
@@ -257,15 +280,16 @@ export class Runner<L extends Lab> {
   }
 
   /** Runs those commands of the plan that are still due on this cluster. */
-  async #runSteps(cluster: ChapterCluster, assumed: Assumed): Promise<void> {
-    const done = this.#prepared.get(cluster) ?? new Map<string, number>();
-    this.#prepared.set(cluster, done);
+  async #runPlannedCommands(cluster: ChapterCluster, assumed: Assumed): Promise<void> {
+    const done = this.#plannedCommandsRun.get(cluster) ?? new Map<string, number>();
+    this.#plannedCommandsRun.set(cluster, done);
 
     const due = commandsOf(assumed, done);
     if (due.length > 0) await runSetup(cluster, { text: due.join("\n"), language: "sh", tags: [NO_TAG] });
     for (const command of due) done.set(command, cluster.run.nowUs);
   }
 
+  /** Opens a new scenario for a client's listing. Any other block gets its owner's latest cluster, or a new one. */
   async #clusterFor(
     chapter: Chapter,
     block: Block,
@@ -333,7 +357,7 @@ async function goToStart(run: LiveRun, opened: Opened): Promise<void> {
   else if (opened.kind === "copy") {
     await run.seek(opened.us);
     await run.seekEvent(opened.event);
-    await run.apply({ kind: "stop-scenario" }, false);
+    await run.apply({ kind: "stop-scenario" }, { advancesTime: false });
   } else if (opened.kind === "hidden") {
     const us = opened.us ?? run.session.lesson().opening?.us;
     // Without a start time from a link or from the lab's file, the block starts after the lab's programs have ended.

@@ -1,4 +1,8 @@
 // A block of commands in one of the console's terminals. It enters a line whenever the terminal reads one.
+//
+// The block's lines wait in a queue. The cluster calls `observe` and `proceed` in turn: `observe` reads the outcome of
+// the latest command, and `proceed` enters the next line. The terminal's state says what it reads: a command ("ready"),
+// the rest of an incomplete command ("continuing"), or a producer's records ("producing").
 
 import type { PrintedLine, TerminalLine, TerminalView } from "../engine/index.js";
 import { LineQueue } from "../run/line-queue.js";
@@ -31,16 +35,18 @@ export class ShellJob extends Job {
   /** The commands as the plan has completed them. Undefined if the reader has edited the block. */
   readonly #planned: Commands | undefined;
   readonly #queue = new LineQueue();
+  /** The outcome of each command that has been entered. `read` keeps the last one up to date. */
   readonly #commands: CommandOutcome[] = [];
-  /** The place in the block, and the text, of each command that has been entered. */
+  /** The part of each outcome that comes from the block's text. It is known as soon as the command is entered. */
   readonly #enteredCommands: Pick<CommandOutcome, "line" | "text" | "isForKafka" | "records">[] = [];
   /** How many characters of the block's text have been entered. */
   #enteredLength = 0;
   #view: TerminalView;
   #isViewStale = false;
   #printed: PrintedLine[] = [];
+  /** Whether the current command has got Ctrl-C. Unlike `stop`, this is cleared when the next line is entered. */
   #isInterrupted = false;
-  #hasSamples = false;
+  #hasSentSamples = false;
 
   /** The terminal must be empty. `beforeLine` makes the cluster ready for a command. */
   constructor(
@@ -123,7 +129,7 @@ export class ShellJob extends Job {
 
   protected get ownOutcome(): Outcome {
     const { leftOut, addresses } = this.#planned ?? {};
-    return { commands: this.#commands, leftOut, addresses, hasSamples: this.#hasSamples };
+    return { commands: this.#commands, leftOut, addresses, hasSamples: this.#hasSentSamples };
   }
 
   protected read(): unknown[] {
@@ -156,9 +162,10 @@ export class ShellJob extends Job {
   /** Takes an action that is due, and resolves to whether there was one. Call `observe` first. */
   async proceed(): Promise<boolean> {
     if (this.#current?.isBusy) {
-      const isDue = this.waitsForTime && this.runsOn;
-      if (isDue) await this.interrupt({ reason: "nextCommand" });
-      return isDue;
+      // The block has a command after an endless consumer, so the consumer is stopped once it has had its time.
+      const mustStopConsumer = this.waitsForTime && this.isIdleOrEndless;
+      if (mustStopConsumer) await this.interrupt({ reason: "nextCommand" });
+      return mustStopConsumer;
     }
 
     const { view } = this;
@@ -175,7 +182,7 @@ export class ShellJob extends Job {
       return true;
     }
 
-    // The queue has nothing for the terminal.
+    // The queue has nothing for the terminal. So a command that is still incomplete will never get its rest.
     if (view.state === "continuing") {
       await this.endInput();
       return true;
@@ -231,7 +238,7 @@ export class ShellJob extends Job {
   async sendSamples(): Promise<void> {
     const line = this.samples.join("\n");
     this.samples = [];
-    this.#hasSamples = true;
+    this.#hasSentSamples = true;
     await this.run.apply({ kind: "console", terminal: this.terminal, line });
   }
 
@@ -247,6 +254,7 @@ export class ShellJob extends Job {
   }
 
   async interrupt(stop: Stop): Promise<void> {
+    // The queued lines are dropped: those before the next command if that is to run, and otherwise all of them.
     if (stop.reason === "nextCommand") this.#queue.skipToCommand(QUEUE_INDEX);
     else this.#queue.take(QUEUE_INDEX);
 

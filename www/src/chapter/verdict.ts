@@ -1,4 +1,12 @@
-// Judges a block by its outcome, for the page and for `steplog check`.
+// Judges a block by its outcome, for the page and for `steplog check`. `verdictOf`, at the end, is the entry point.
+//
+// - A block is skipped if it needs something that steplog lacks, or if none of its commands has run.
+// - It fails if it has a problem, such as a compile error or a failed command. It also fails if the console had to
+//   repair a command that bash would refuse, or if it has not printed its marked output.
+// - Otherwise it passes, perhaps with caveats.
+//
+// The author's markup changes these rules. Marked output is the code block that is marked as the expected output, and
+// an error that it shows is no problem. A block with `mustFail` needs a problem in order to pass.
 
 import type { Checks, JavaCheck, Location, Source } from "../engine/index.js";
 import { positionText } from "../messages/java-position.js";
@@ -179,8 +187,9 @@ function runProblems({ expected, mustFail }: Marked, outcome: Outcome, language:
     ...programProblems(outcome, isShown, language),
   ];
   if (stall) {
-    const stalls = { ...text, stuck: text.stuck(STUCK_S), labStuck: text.labStuck(SCENARIO_S) };
-    problems.push({ text: stalls[stall], line: commands.at(-1)?.line });
+    // The messages have one text for each kind of stall. Two of them need their time limit.
+    const stallTexts = { ...text, stuck: text.stuck(STUCK_S), labStuck: text.labStuck(SCENARIO_S) };
+    problems.push({ text: stallTexts[stall], line: commands.at(-1)?.line });
   }
   return problems;
 }

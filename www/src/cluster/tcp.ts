@@ -2,7 +2,7 @@
 // to and from a simulated broker.
 //
 // Both directions have backpressure. A socket is paused while too many of its bytes wait for the broker. The engine's
-// connection is paused (`pauseSocket`) while the socket's write buffer is full.
+// connection is paused (`setResponseFlow`) while the socket's write buffer is full.
 
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -39,6 +39,11 @@ interface Connection {
   received: number;
   /** How many of those bytes the engine has passed on to the broker. */
   forwarded: number;
+}
+
+/** Tells the engine whether to pass on the responses for a socket. */
+function setResponseFlow(engine: EmbeddedCluster, socket: number, flow: "paused" | "resumed"): void {
+  engine.pauseSocket(socket, flow === "paused");
 }
 
 export async function listen(loop: EventLoop, options: ListenOptions): Promise<Listeners> {
@@ -213,7 +218,7 @@ class TcpListeners implements Listeners {
       connection.received += bytes.length;
       if (connection.received - connection.forwarded > BACKLOG_BYTES_MAX) socket.pause();
     });
-    socket.on("drain", () => input((engine) => engine.pauseSocket(id, false)));
+    socket.on("drain", () => input((engine) => setResponseFlow(engine, id, "resumed")));
     socket.on("end", disconnect).on("close", disconnect);
   }
 
@@ -227,7 +232,7 @@ class TcpListeners implements Listeners {
     const { socket } = connection;
     if (event.type === "data") {
       const hasRoom = socket.write(event.bytes);
-      if (!hasRoom) this.#loop.input((engine) => engine.pauseSocket(event.socket, true));
+      if (!hasRoom) this.#loop.input((engine) => setResponseFlow(engine, event.socket, "paused"));
     } else if (event.type === "forwarded") {
       connection.forwarded = event.total;
       if (connection.received - connection.forwarded <= BACKLOG_BYTES_MAX) socket.resume();

@@ -194,7 +194,8 @@ export class JavaControls extends BlockControls {
     // An idle consumer normally gets the advice to send it records. If the listing is a client of a lab (`as`), the
     // lab's scenario sends them, so `idle` is cleared to hide that advice.
     const awaitsLab = this.command.as && process.waitingConsumers.length > 0 && process.earlierOutput.length === 0;
-    return html`${javaOutput(awaitsLab ? { ...process, idle: [] } : process, programs.isPlaying, language)}
+    const shownProcess = awaitsLab ? { ...process, idle: [] } : process;
+    return html`${javaOutput(shownProcess, language, { isPlaying: programs.isPlaying })}
       ${this.command.as ? this.#scenarioResult(process) : nothing}
       <p class="interpreter">${javaMessages[language].interpreter} ${this.isOnCopy ? this.text.onCopy : nothing}</p>`;
   }

@@ -62,7 +62,7 @@ export class PacedCluster implements Watcher {
     if (job.quietS < JOINING_S.min || job.ageS > JOINING_S.max) return false;
 
     const hasNothingToRead = job instanceof ProgramJob && Boolean(this.java.process(job.name)?.waitingConsumers.length);
-    return !hasNothingToRead && !this.cluster.isFollowed;
+    return !hasNothingToRead && !this.cluster.mayBeWatched;
   }
 
   /** Lets the jobs take their next steps, and then sets the speed. */

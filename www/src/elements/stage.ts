@@ -86,8 +86,7 @@ export class Stage extends Viewer<LiveRun> {
   readonly #watcher: Watcher = {
     isRunning: () => (this.run?.state.position.us ?? 0) < this.#runsUntilUs,
     changed: () => {
-      const isContinuous = true;
-      if (this.run) this.moved(isContinuous);
+      if (this.run) this.moved("continuous");
       else this.listener.close();
     },
   };
@@ -369,7 +368,7 @@ export class Stage extends Viewer<LiveRun> {
       clock: this.#clock(run),
       popover: (shown) =>
         "menu" in shown && shown.menu === "card"
-          ? cardMenu(shown.card, controls, clientLabels(lesson.clients, language), language, hasPanels)
+          ? cardMenu(shown.card, controls, clientLabels(lesson.clients, language), language, { hasPanels })
           : undefined,
     };
   }

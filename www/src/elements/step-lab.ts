@@ -641,7 +641,7 @@ export class StepLab extends LitElement implements StepLabElement {
     const samples = lessonModule.samplesOf(player, this.#layout.space, this.#language);
     if (samples) {
       const isAnimating = player.playback.shotInterval !== undefined;
-      this.#layout.measureLesson(samples, isAnimating);
+      this.#layout.measureLesson(samples, { isPlaying: isAnimating });
       return;
     }
 

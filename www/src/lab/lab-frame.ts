@@ -15,8 +15,7 @@ export function labFrame(
   heading: TemplateResult,
   body: TemplateResult,
   language: Language,
-  fullScreen = false,
-  isPlain = false,
+  { fullScreen = false, isPlain = false }: { fullScreen?: boolean | undefined; isPlain?: boolean } = {},
 ): TemplateResult {
   const text = labMessages[language];
   return html`<section

@@ -51,15 +51,15 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   const { scene, keys } = fitted;
 
   // In a split lab, the cluster is always in view, so its tab, which is the first, is left out.
-  const views = split ? player.tabs.slice(1) : player.tabs;
-  const selected = views.includes(player.view) ? player.view : (views[0] ?? "cluster");
+  const offered = split ? player.tabs.slice(1) : player.tabs;
+  const selected = offered.includes(player.view) ? player.view : (offered[0] ?? "cluster");
   // While the selected view waits for the engine to load, the cluster is drawn in its place.
   const shown = player.canDraw(selected) ? selected : "cluster";
   const isClusterInView = split || shown === "cluster";
   const showsResults = player.isAtEnd || !player.step;
 
   const heading = html`<h2 id="title">${state.lesson.title[language]}</h2>
-    ${tabs(views, selected, text, (view) => raises({ do: "view", view }))}`;
+    ${tabs(offered, selected, text, (tab) => raises({ do: "view", view: tab }))}`;
   const body = html`
     ${knobs(state, language)} ${notice ? html`<p class="notice" role="status">${notice}</p>` : nothing}
     <div class="stage">
@@ -77,7 +77,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
 
   // Unless a lesson asks for all controls, it hides them until the reader has reached its end or changed something.
   const isPlain = state.step !== undefined && !state.lesson.details.includes("controls") && !player.hasExplored;
-  return labFrame(heading, body, language, fullScreen, isPlain);
+  return labFrame(heading, body, language, { fullScreen, isPlain });
 }
 
 /** Draws the content of one tab. */

@@ -1,6 +1,10 @@
+// The styles of a lab's frame and of its rows, from top to bottom. Each view has its own styles.
+// A custom property that begins with `--_` is private, and `--step-height` is for the host page.
+
 import { css } from "lit";
 
 export const frameStyles = css`
+  /* ---- The frame, and what is shown in its place while it loads or after a failure ---- */
   :host {
     position: relative;
     width: 100%;
@@ -44,7 +48,7 @@ export const frameStyles = css`
     overflow: hidden;
     color: var(--_soft);
   }
-  /* It has no size, so that a change in it does not lay out the lab again. */
+  /* The box in which content is measured unseen. It has no size, so a change in it does not lay out the lab again. */
   .sample {
     position: absolute;
     inset: 0 0 auto;
@@ -87,6 +91,7 @@ export const frameStyles = css`
     color: var(--_lost);
   }
 
+  /* ---- The heading: the title, the tabs and the full-screen button ---- */
   .heading {
     display: flex;
     align-items: center;
@@ -133,6 +138,7 @@ export const frameStyles = css`
     color: var(--_soft);
   }
 
+  /* ---- The knobs, a notice, and the comparison of two branches ---- */
   .knobs {
     display: flex;
     flex-wrap: wrap;
@@ -208,6 +214,7 @@ export const frameStyles = css`
     margin-left: auto;
   }
 
+  /* ---- The progress of the engine's download ---- */
   .engine-status {
     position: absolute;
     z-index: 1;
@@ -228,7 +235,7 @@ export const frameStyles = css`
     font-size: 13px;
     overflow-wrap: anywhere;
   }
-  /* An engine that is in the cache is not worth a message. */
+  /* The progress appears after a delay, so that it does not flash if the engine is in the cache. */
   .engine-status[role="status"] {
     animation: delayed 0.3s step-end;
   }
@@ -245,6 +252,7 @@ export const frameStyles = css`
     top: 100px;
   }
 
+  /* ---- The stage, which has the views ---- */
   .lab > .stage {
     position: relative;
     display: flex;
@@ -266,6 +274,7 @@ export const frameStyles = css`
     padding: 6px 14px 2px;
   }
 
+  /* ---- The counters below the picture ---- */
   .counters {
     display: flex;
     flex-wrap: wrap;
@@ -286,6 +295,7 @@ export const frameStyles = css`
     color: var(--_soft);
   }
 
+  /* ---- The caption, with its coloured names, its question and the verdict on the answer ---- */
   .caption {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
@@ -392,6 +402,7 @@ export const frameStyles = css`
     color: var(--_data);
   }
 
+  /* ---- The transport (Back, Next, Play, and the step dots or the slider) and the footer ---- */
   .transport {
     display: flex;
     align-items: center;
@@ -408,7 +419,7 @@ export const frameStyles = css`
   .transport > .next {
     min-width: 76px;
   }
-  /* The steps stay in place while its words change. */
+  /* Next has a minimum width, so that the step dots stay in place when its label changes. */
   .steps .next {
     min-width: 172px;
   }
@@ -419,7 +430,7 @@ export const frameStyles = css`
     white-space: normal;
     overflow-wrap: anywhere;
   }
-  /* Any rule of the host page would otherwise win. */
+  /* The host page's element that takes the place of Next. Without !important, any rule of that page would win. */
   ::slotted([slot="next"]) {
     box-sizing: border-box;
     min-width: 172px;
@@ -528,6 +539,7 @@ export const frameStyles = css`
     margin-left: auto;
   }
 
+  /* ---- Popovers and their content ---- */
   .popover {
     position: absolute;
     z-index: 2;
@@ -543,7 +555,7 @@ export const frameStyles = css`
     box-shadow: 0 8px 28px #0003;
     font-size: 13px;
   }
-  /* They end with their buttons, which must be in view. */
+  /* The settings end with their buttons, which must be in view. So they may use all of the available height. */
   .popover.settings {
     max-height: var(--available, 440px);
   }
@@ -639,6 +651,7 @@ export const frameStyles = css`
     border-top: 1px solid var(--_line);
   }
 
+  /* ---- Narrow labs, as on a phone ---- */
   @container lab (max-width: 560px) {
     .lab:not(.full-screen),
     .waiting {
@@ -713,7 +726,7 @@ export const frameStyles = css`
     .narration .about {
       font-size: 13px;
     }
-    /* The main button is on the first screen of a phone that is 664 px high, and what is needed less often comes after it. */
+    /* The rows that are needed less often come last, so that Next is on the first screen of a phone 664 px high. */
     .lab:has(> .footer) > :is(.knobs, .comparison, .footer),
     .stepper {
       order: 1;

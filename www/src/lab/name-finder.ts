@@ -21,6 +21,7 @@ interface Name {
   key?: string | undefined;
 }
 
+/** The colour of a record's name, by the record's mark, which says what has happened to it. */
 const MARK_TONES: Partial<Record<string, Tone>> = {
   lost: "bad",
   skipped: "bad",

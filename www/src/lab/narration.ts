@@ -46,11 +46,11 @@ export function narration(
   const { step, playback } = player;
   const { shots, lesson } = player.run.state;
   const stepScene = isClusterInView ? shots?.at(-1)?.scene : undefined;
-  const marked = (text: string): Parts => markup(text, stepScene && nameMarker(stepScene, lesson, keys));
+  const withNames = (text: string): Parts => markup(text, stepScene && nameMarker(stepScene, lesson, keys));
 
   let content: TemplateResult;
-  if (player.isAtStart) content = html`<p class="about">${marked(lesson.about[language])}</p>`;
-  else if (step) content = stepText(marked(step.text[language]), step, player, scene, language);
+  if (player.isAtStart) content = html`<p class="about">${withNames(lesson.about[language])}</p>`;
+  else if (step) content = stepText(withNames(step.text[language]), step, player, scene, language);
   else content = eventText(player, scene, language);
 
   // During a step's animation the caption is hidden ("pending"). It keeps its space, so that the picture does not move
@@ -159,10 +159,11 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
   const { lesson, position, timeline, opening } = state;
 
   // `lesson.scripted` means that the reader has changed nothing but knobs.
-  const isWithoutSteps = lesson.scripted && lesson.stepCount === 0;
-  const isUnchanged = isWithoutSteps && lesson.knobs.every((knob) => knob.value === knob.default);
-  if (opening && isUnchanged) return html`<p>${lesson.opening?.question[language] || lesson.about[language]}</p>`;
-  if (position.atEnd && isUnchanged) return conclusion(player, scene, language);
+  const isScriptedWithoutSteps = lesson.scripted && lesson.stepCount === 0;
+  // The author's opening and conclusion describe only the run with the default knobs.
+  const isAuthorsRun = isScriptedWithoutSteps && lesson.knobs.every((knob) => knob.value === knob.default);
+  if (opening && isAuthorsRun) return html`<p>${lesson.opening?.question[language] || lesson.about[language]}</p>`;
+  if (position.atEnd && isAuthorsRun) return conclusion(player, scene, language);
 
   const latest = position.atEnd ? text.runEnds : captions?.caption(session?.latestMarks() ?? [], timeline, language);
   const changeNotice = lesson.scripted
@@ -172,7 +173,7 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
         <button class="link" @click=${undoChanges(state)}>${text.reset}</button>
       </p>`;
   return html`<p>${latest || text.runStarts} ${whyLink(player, scene, language)}</p>
-    ${position.atEnd && isWithoutSteps ? failedFacts(player, language) : nothing} ${changeNotice}`;
+    ${position.atEnd && isScriptedWithoutSteps ? failedFacts(player, language) : nothing} ${changeNotice}`;
 }
 
 /** A link to the facts that do not hold. It is shown only for an author's own file. */

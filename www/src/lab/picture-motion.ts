@@ -28,7 +28,7 @@ export class PictureMotion {
     if (hasMoved || before.shotInterval !== shotInterval) {
       const isForward = before?.state.lesson === state.lesson && before.state.position.event < state.position.event;
       const animatesFlights = state.step === undefined && isForward;
-      this.#flights.update(root, animatesFlights);
+      this.#flights.update(root, { animates: animatesFlights });
 
       const hasAnimationJustEnded = !hasMoved && before.shotInterval !== undefined;
       const emphasizesChanges = shotInterval !== undefined || hasAnimationJustEnded;

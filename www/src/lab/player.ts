@@ -297,7 +297,7 @@ export class Player {
   #move(direction: 1 | -1, wasAtStart: boolean): Promise<void> | undefined {
     const { run } = this;
     const { step, lesson } = run.state;
-    if (step === undefined) return run.session ? run.stepBy(this.stepBy, direction, this.fold) : undefined;
+    if (step === undefined) return run.session ? run.stepBy(this.stepBy, direction, { fold: this.fold }) : undefined;
 
     // From the scene before the first step, Next plays step 0. Back from step 0 returns to that scene.
     const next = wasAtStart && direction > 0 ? 0 : step + direction;

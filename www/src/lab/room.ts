@@ -157,7 +157,7 @@ export class Room implements ReactiveController {
    * Fits the picture at a lesson's step. Call this instead of `measure`. The picture gets the space that the longest
    * caption leaves, so that it has the same size and position at every step.
    */
-  measureLesson(samples: Samples, isPlaying: boolean): void {
+  measureLesson(samples: Samples, { isPlaying }: { isPlaying: boolean }): void {
     const picture = this.#picture;
     const lab = picture?.cluster.closest(".lab");
     // On paper the picture decides the height.

@@ -167,7 +167,7 @@ export class Run implements OpenRun {
    * Moves to the next (1) or previous (-1) event of a kind. If there is none, it moves to the end or to the start.
    * With `fold`, background traffic is passed over.
    */
-  async stepBy(kind: StepKind, direction: 1 | -1, fold: boolean): Promise<void> {
+  async stepBy(kind: StepKind, direction: 1 | -1, { fold }: { fold: boolean }): Promise<void> {
     if (this.replaying) return;
     const signal = this.#beginMove();
     const from = this.state.position.event;

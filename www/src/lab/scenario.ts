@@ -1,4 +1,5 @@
 // Opens a playground's session from a lab's attributes, a link or saved work.
+// It also compresses and decompresses the experiment file that a share link can carry.
 
 import { download } from "../dom/download.js";
 import { compile, loadCodecs, loadEngine, openSession, type Session } from "../engine/index.js";
@@ -29,6 +30,7 @@ export interface Opening {
 /** An experiment that replaces the lab's own: a built-in one (`preset`), or a file compressed as in a link (`file`). */
 export type Base = Partial<Pick<Link, "preset" | "file">>;
 
+/** An open session, with the experiment that it runs in place of the lab's own, if any. */
 export interface Scenario {
   session: Session;
   base: Base;
@@ -92,6 +94,7 @@ export async function compressFile(toml: string): Promise<string> {
   return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
+/** Decodes a link's file. It throws if the file is damaged, and stops reading and throws if it is too large. */
 export async function decompressFile(file: string, language: Language): Promise<string> {
   let toml = "";
   try {

@@ -2,10 +2,14 @@
 //
 // The layout decides how many columns a log has, and how many records (chips) a client lists. That is the scene's
 // `Width`. But the layout depends on the labels in the scene, so a scene may have to be requested twice.
+//
+// A lesson has one layout for all steps, which is computed from the shots of its storyboard. Any other run gets a new
+// layout for each scene. A gap is the part of a long log that is left out of the picture, until the reader opens it.
 
 import { Memo } from "../basics/memo.js";
 import type { Around, LessonInfo, Scene, SceneOptions, Shot } from "../engine/index.js";
 import type { OpenRun, StepShots } from "../run/run-state.js";
+import type { RunKind } from "../views/cluster/cards.js";
 import { withKeysOf } from "../views/cluster/keys.js";
 import { layoutOf, widestLabels, type LabelWidths, type Layout, type Space } from "../views/cluster/layout.js";
 import { narrow, type Width } from "./narrow.js";
@@ -37,7 +41,7 @@ export interface FittedScene {
 type SceneOf = (width: Width) => Scene;
 
 export class SceneFitter {
-  readonly #isLive: boolean;
+  readonly #runKind: RunKind;
   /** The offset around which the reader has opened a gap in a log. */
   #around: Around | undefined;
   #groups: string[] | undefined;
@@ -51,7 +55,7 @@ export class SceneFitter {
   readonly #lessonLayout = new Memo<Layout>();
 
   constructor({ isLive = false } = {}) {
-    this.#isLive = isLive;
+    this.#runKind = isLive ? "live" : "lesson";
   }
 
   get hasOpenGap(): boolean {
@@ -139,6 +143,6 @@ export class SceneFitter {
   }
 
   #layout(scenes: Scene[], lesson: LessonInfo, space: Space): Layout {
-    return layoutOf(scenes, lesson, space, this.#labels, this.#isLive, this.#groups);
+    return layoutOf(scenes, lesson, space, this.#labels, this.#runKind, this.#groups);
   }
 }

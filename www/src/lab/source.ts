@@ -1,4 +1,5 @@
 // Turns the attributes of <step-lab> into a compiled experiment. Errors name the attribute and the fix.
+// The parameter `text` has the lab's messages in the page's language.
 
 import { closest, distance } from "fastest-levenshtein";
 

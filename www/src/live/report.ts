@@ -55,7 +55,7 @@ export async function saveReport(run: RecordedRun, language: Language): Promise<
   download(new File([report], "steplog-report.html", { type: "text/html" }));
 }
 
-export function reportMenu(isSaving: boolean, { report: text }: LiveMessages): TemplateResult {
+export function reportMenu({ report: text }: LiveMessages, { isSaving }: { isSaving: boolean }): TemplateResult {
   return html`<div class="fields">
     <h3>${text.heading}</h3>
     <p class="wide">${text.explanation}</p>

@@ -111,7 +111,7 @@ class StepLive extends Viewer<RecordedRun> {
     ]);
 
     const run = new RecordedRun(Session.ofRecording(bytes), host, {
-      moved: (continuous) => this.moved(continuous),
+      moved: (transition) => this.moved(transition),
       progressed: (fraction) => this.showProgress(fraction),
       received: () => this.requestUpdate(),
     });
@@ -310,7 +310,7 @@ class StepLive extends Viewer<RecordedRun> {
     if ("details" in shown)
       return shown.details.show === "frame" ? frameDetails(shown.details.frame, run, this.language) : undefined;
     if (shown.menu === "fault") return html`${keyed(shown, faultForm(shown, run, scene, text))}`;
-    if (shown.menu === "report") return reportMenu(this.isSaving, text);
+    if (shown.menu === "report") return reportMenu(text, { isSaving: this.isSaving });
 
     const clientName = shown.menu === "card" && "client" in shown.card ? shown.card.client : undefined;
     const client = scene.clients.find(({ name }) => name === clientName);

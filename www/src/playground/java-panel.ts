@@ -421,7 +421,7 @@ export class StepJavaPanel extends LitElement {
     const isSilentExercise = exercise && process?.output.length === 0 && isAlive(process);
     const output =
       process && !isSilentExercise
-        ? javaOutput(process, programs.isPlaying, language)
+        ? javaOutput(process, language, { isPlaying: programs.isPlaying })
         : html`<p class="interpreter">${javaMessages[language].interpreter}</p>`;
 
     return html`${this.#actions(stepped, button)} ${exercise ? this.#verdicts(exercise, button) : nothing}

@@ -35,9 +35,6 @@ const ASSIGNMENT_US_MAX = 320e6;
 /** During that wait, time is skipped in steps of at least this length. */
 const ASSIGNMENT_STEP_US_MIN = 0.5e6;
 
-/** The argument of `LiveRun.apply` with which time stays exactly at the action. By default it moves on a little. */
-const WITHOUT_SETTLING = false;
-
 /** How a program starts: "run" lets it run freely, and "step" pauses it before its first line. */
 export type StartMode = "run" | "step";
 
@@ -160,7 +157,7 @@ export class JavaPrograms {
     const letsTimeRun = !startsStepped && !this.isHeld;
     if (startsStepped) this.showSteps(name);
     run.pause();
-    await run.apply(startAction(name, files, previousProcess), letsTimeRun);
+    await run.apply(startAction(name, files, previousProcess), { advancesTime: letsTimeRun });
     if (startsStepped || letsTimeRun) await this.proceed(name, mode);
   }
 
@@ -178,7 +175,7 @@ export class JavaPrograms {
     this.#run.pause();
     const process = this.process(name);
     const command = process?.state.kind === "stopping" ? "crash" : "close";
-    if (isAlive(process)) await this.#run.apply({ kind: "client", name, command }, letsTimeRun);
+    if (isAlive(process)) await this.#run.apply({ kind: "client", name, command }, { advancesTime: letsTimeRun });
     if (letsTimeRun) this.resume();
   }
 
@@ -312,7 +309,7 @@ export class JavaPrograms {
     const run = this.#run;
 
     const canCrash = !run.state.lesson.isExercise && isAlive(process) && !run.playing;
-    const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, WITHOUT_SETTLING);
+    const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, { advancesTime: false });
     const leaveLabel = this.#isOfScenario(name) && hasEditor ? text.edit : text.leave;
 
     const mainButton = this.#mainSteppingButton(name, process, options);
@@ -351,7 +348,7 @@ export class JavaPrograms {
     const skipsTime = hasConsumer(run.controls, name);
     const restart = async (): Promise<void> => {
       if (skipsTime) await run.skip(SKIP_S * 1e6);
-      await run.apply({ kind: "client", name, command: "restart" }, WITHOUT_SETTLING);
+      await run.apply({ kind: "client", name, command: "restart" }, { advancesTime: false });
       await this.proceed(name, "step");
     };
     return button(skipsTime ? text.startLater(SKIP_S) : text.startAgain, restart, "primary");

@@ -41,13 +41,13 @@ function settingsItem(target: Target, language: Language): TemplateResult {
   });
 }
 
-/** The menu of a node or a client. Without `hasPanels`, it lacks the items that open a panel. */
+/** The menu of a node or a client. If `hasPanels` is false, it lacks the items that open a panel. */
 export function cardMenu(
   card: Card,
   controls: Controls,
   labelOf: LabelOf,
   language: Language,
-  hasPanels = true,
+  { hasPanels = true } = {},
 ): TemplateResult {
   if ("node" in card) return nodeMenu(card.node, controls, language, hasPanels);
 

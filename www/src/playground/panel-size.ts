@@ -39,8 +39,13 @@ export class PanelSize implements ReactiveController {
     return this.#host.renderRoot.querySelector(".stage");
   }
 
-  setFolded(isFolded: boolean): void {
-    this.#isFolded = isFolded;
+  fold(): void {
+    this.#isFolded = true;
+    this.#host.requestUpdate();
+  }
+
+  unfold(): void {
+    this.#isFolded = false;
     this.#host.requestUpdate();
   }
 
@@ -61,13 +66,14 @@ export class PanelSize implements ReactiveController {
 
   #resize(share: number): void {
     this.#chosen = { share: Math.min(SHARE.max, Math.max(SHARE.min, share)), isEnlarged: false };
-    this.setFolded(false);
+    this.unfold();
   }
 
   #toggleFolded(): void {
     // An enlarged panel has no separator, so the focus would be lost.
     this.#chosen.isEnlarged = false;
-    this.setFolded(!this.#isFolded);
+    if (this.#isFolded) this.unfold();
+    else this.fold();
   }
 
   readonly #toggleEnlarged = (): void => {
@@ -86,7 +92,7 @@ export class PanelSize implements ReactiveController {
     const { right, bottom, width, height } = stage.getBoundingClientRect();
     const share = 100 * (this.#styled.isStacked ? (bottom - clientY) / height : (right - clientX) / width);
     // Dragging far past the minimum folds the panel.
-    if (share < SHARE.min / 2) this.setFolded(true);
+    if (share < SHARE.min / 2) this.fold();
     else this.#resize(share);
   };
 
@@ -142,7 +148,7 @@ export class PanelSize implements ReactiveController {
         class="fold ${isEnlarged ? "" : "expand"}"
         aria-label=${isEnlarged ? nothing : label}
         title=${label}
-        @click=${() => this.setFolded(!isFolded)}
+        @click=${() => (isFolded ? this.unfold() : this.fold())}
       >
         ${isEnlarged ? labMessages[language].tabs.cluster : icon("arrow")}
       </button>

@@ -231,7 +231,7 @@ export class StepPlayground extends Viewer<LiveRun> {
 
   #createRun({ session }: Scenario): LiveRun {
     return new LiveRun(session, {
-      moved: (continuous) => this.moved(continuous),
+      moved: (transition) => this.moved(transition),
       beforeAction: loadCodecs,
       acted: () => this.#journalChanged(),
       progressed: (fraction) => this.showProgress(fraction),
@@ -354,7 +354,8 @@ export class StepPlayground extends Viewer<LiveRun> {
     // A challenge's banner already takes room from the picture.
     const opensConsole = !run.session.challenge() && needsConsole(run.state.lesson, run.controls, run.journal);
     this.panel = "console";
-    this.panelSize.setFolded(!opensConsole);
+    if (opensConsole) this.panelSize.unfold();
+    else this.panelSize.fold();
   }
 
   /** Forgets what was shown of the previous run. */

@@ -29,7 +29,7 @@ import { messageOf } from "../messages/error-message.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
-import type { LiveRun } from "../run/live-run.js";
+import type { LiveRun, Transition } from "../run/live-run.js";
 import type { Picture } from "../views/cluster/cluster-view.js";
 import { clusterStyles } from "../views/cluster/cluster.css.js";
 import { Motion } from "../views/cluster/motion.js";
@@ -152,7 +152,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   protected showPanel(panel: Panel): void {
     this.panel = panel;
     this.#foldsAfterDetails = false;
-    this.panelSize.setFolded(false);
+    this.panelSize.unfold();
   }
 
   /** Shows the progress of a long move, or hides the bar. It changes the DOM directly, as no render occurs then. */
@@ -163,9 +163,10 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     bar.value = fraction ?? 0;
   }
 
-  /** Renders after the run has moved. `continuous` is false after a jump. */
-  protected moved(continuous: boolean): void {
+  /** Renders after the run has moved. */
+  protected moved(transition: Transition): void {
     const { run } = this;
+    const continuous = transition === "continuous";
     this.#continuous = continuous;
     if (run) this.#reportFailedAction(run);
 
@@ -304,7 +305,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
 
     const cardsBefore = cardsOf(run);
     const { playsAfterAction } = this;
-    await run.apply(action, playsAfterAction);
+    await run.apply(action, { advancesTime: playsAfterAction });
 
     this.dialog.close();
     if (playsAfterAction && !run.problem) run.play();
@@ -331,7 +332,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
 
     // A record's details are shown over the panel, so a folded panel is unfolded until they are closed.
     const unfolds = details.show === "record" && this.panelSize.mode === "folded";
-    if (unfolds) this.panelSize.setFolded(false);
+    if (unfolds) this.panelSize.unfold();
 
     await this.dialog.open({ shown: new DetailsView(details, run), error: "" }, anchor);
     this.#foldsAfterDetails ||= unfolds;
@@ -415,7 +416,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
       <progress aria-label=${playgroundMessages[language].computing} hidden></progress>
       ${parts.clock} ${popover}
     `;
-    return labFrame(parts.heading, body, language, this.#layout.fullScreen);
+    return labFrame(parts.heading, body, language, { fullScreen: this.#layout.fullScreen });
   }
 
   #clusterView(run: Run, fitted: FittedScene, { excerpt, clientBody }: Parts): ReturnType<typeof liveCluster> {
@@ -464,7 +465,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
 
     if (this.#foldsAfterDetails && !this.dialog.content) {
       this.#foldsAfterDetails = false;
-      this.panelSize.setFolded(true);
+      this.panelSize.fold();
     }
 
     // The cards keep their heights until another part is shown, or until a new run brings a new scene fitter.
@@ -474,7 +475,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     if (this.#addedCard !== undefined) this.revealCard(this.#addedCard);
 
     const animates = this.#continuous && run.speed <= 1 && !this.#recordRate.isHigh;
-    this.#motion.follow(this.renderRoot, animates);
+    this.#motion.follow(this.renderRoot, { animates });
   }
 
   /**

@@ -53,7 +53,7 @@ const STEP_US_MAX = 130_000_000;
 const WITHOUT_BACKGROUND_TRAFFIC = true;
 
 /** How the position has changed: by time passing, which is animated, or by a jump, which is not. */
-type Transition = "continuous" | "jump";
+export type Transition = "continuous" | "jump";
 
 /** The instants that the reader can go to. */
 export interface TimeRange {
@@ -62,9 +62,13 @@ export interface TimeRange {
   stepUs: number;
 }
 
+export interface ApplyOptions {
+  /** Whether time moves on by `SETTLE_US` after the action, as it does by default. Otherwise it stays at the action. */
+  advancesTime?: boolean;
+}
+
 export interface Listener {
-  /** `continuous` is false after a jump. */
-  moved(continuous: boolean): void;
+  moved(transition: Transition): void;
   /** The journal has changed. */
   acted?(): void;
   /** Loads what an action may need. */
@@ -169,8 +173,7 @@ export class LiveRun implements OpenRun {
 
   /** Draws the run again after a change that is no move, such as a breakpoint. */
   redraw(): void {
-    const isContinuous = true;
-    if (this.isReadable) this.#listener?.moved(isContinuous);
+    if (this.isReadable) this.#listener?.moved("continuous");
     this.#notifyWatchers();
   }
 
@@ -267,11 +270,8 @@ export class LiveRun implements OpenRun {
     });
   }
 
-  /**
-   * Applies a reader's action. With `settles`, time then moves on by `SETTLE_US`. It rejects, and changes nothing, if
-   * the engine refuses the action.
-   */
-  apply(action: UserAction, settles = true): Promise<void> {
+  /** Applies a reader's action. It rejects, and changes nothing, if the engine refuses the action. */
+  apply(action: UserAction, { advancesTime = true }: ApplyOptions = {}): Promise<void> {
     return this.#enqueueAction(async () => {
       // A Java program is prepared in slices first, so that the page stays responsive.
       while (action.kind === "run-java" && !this.session.prepare(action, SLICE_MS)) {
@@ -283,7 +283,7 @@ export class LiveRun implements OpenRun {
       this.session.apply(action);
       this.actionCount++;
       this.problem = undefined;
-      await this.#moveTo(settles ? us + SETTLE_US : us, "continuous");
+      await this.#moveTo(advancesTime ? us + SETTLE_US : us, "continuous");
       this.#reportJournalChange();
     });
   }
@@ -505,7 +505,7 @@ export class LiveRun implements OpenRun {
       this.#updateMarks(Math.max(0, position.us - CAPTION_US));
     }
 
-    this.#listener?.moved(transition === "continuous");
+    this.#listener?.moved(transition);
     this.#notifyWatchers();
   }
 

@@ -307,7 +307,7 @@ class TranscriptReader {
 }
 
 /** `isProducing` says that a producer is reading the terminal, so that the text may begin with its records. */
-export function readTranscript(text: string, isProducing: boolean): PastedLine[] {
+export function readTranscript(text: string, isProducing = false): PastedLine[] {
   const lines = linesOf(fencedCode(text.replace(/\r\n?/g, "\n")));
   // Enter alone sends an empty record.
   if (text.trim() === "") return [{ line: lines[0] ?? "", kind: "input", hasPrompts: false }];
@@ -327,6 +327,6 @@ export function rootTranscript(text: string): PastedLine[] | undefined {
   const tools = lines.filter((line) => hasKafkaCommand(line));
   if (tools.length === 0 || !tools.every((line) => ROOT_PROMPT.test(line))) return undefined;
 
-  const read = readTranscript(lines.map((line) => line.replace(ROOT_PROMPT, "$ ")).join("\n"), false);
+  const read = readTranscript(lines.map((line) => line.replace(ROOT_PROMPT, "$ ")).join("\n"));
   return read.map((pasted) => ({ ...pasted, written: withoutShellPrompt(pasted.line) }));
 }

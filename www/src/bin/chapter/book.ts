@@ -46,6 +46,7 @@ export class Book {
   readonly folder: string;
   /** The language that the user has chosen. Without one, the text decides. */
   readonly #language: Language | undefined;
+  /** The language of the list of chapters, unless the user has chosen one. It is that of most chapters. */
   readonly #listLanguage: Language = "en";
 
   constructor(path: string, language: Language | undefined) {
@@ -76,8 +77,10 @@ export class Book {
   /** Warns if nothing in a folder can run. A single chapter's page has its own warning. */
   async warnIfNothingRuns(): Promise<void> {
     const language = this.#language ?? "en";
-    for (const { path } of this.chapters)
-      if (await markSkippedBlocks(new MarkdownFile(path, language, [this.folder]), language)) return;
+    for (const { path } of this.chapters) {
+      const canRun = await markSkippedBlocks(new MarkdownFile(path, language, [this.folder]), language);
+      if (canRun) return;
+    }
     if (this.chapters.length > 0) printWarning(`${this.folder}: ${chapterMessages[language].noBlocks}`, language);
   }
 
@@ -113,6 +116,7 @@ export class Book {
     return { title, language, main: this.#withNavigation(text, path, addressOf, language) };
   }
 
+  /** The link to a chapter from the page at the address `from`. Empty if there is no chapter at `index`. */
   #link(index: number, from: string, addressOf: AddressOf, attributes = ""): string {
     const chapter = this.chapters[index];
     if (!chapter) return "";

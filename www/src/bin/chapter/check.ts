@@ -1,4 +1,8 @@
 // Finds the chapters of `steplog check`, runs each, and reports on every code block.
+//
+// `checkChapters`, at the end, is the entry point. It reads all chapters, and stops if their markup has a mistake.
+// Then it runs each chapter in the simulator, and with `--real` again on native processes. A block's marked output is
+// the code block that the author has marked as its expected output.
 
 import { readChapter } from "../../chapter/blocks.js";
 import { type Host, type Result, Runner } from "../../chapter/runner.js";
@@ -11,7 +15,7 @@ import { readContents } from "./contents.js";
 import { Elements } from "./elements.js";
 import { FileLabs } from "./file-labs.js";
 import { MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
-import { chapterMessages } from "./messages.js";
+import { type ChapterMessages, chapterMessages } from "./messages.js";
 import { isBlockIncluded } from "./parts.js";
 import {
   blockReport,
@@ -27,14 +31,21 @@ import {
 } from "./report.js";
 import { type Update, updateFile } from "./update.js";
 
+/** The exit code if nothing has failed, but some blocks could not run on real processes. */
+const EXIT_NOT_ALL_REAL = 3;
+
 interface Options {
+  /** `--marked`: only the blocks that the author has marked are run. */
   marked: boolean;
+  /** `--real`: the blocks run on native processes. */
   real: boolean;
+  /** `--update`: marked output that differs is rewritten. */
   update: boolean;
   json: boolean;
   language: Language;
 }
 
+/** Reads a file's blocks and labs. It adds any mistake in their markup to `file.mistakes`. */
 function readLabs(file: MarkdownFile, { marked, language }: Options): FileLabs {
   const chapter = readChapter(file.parts, marked ? "off" : "");
   for (const { fence, reason } of chapter.unused) file.report(lineOf(fence), chapterMessages[language].unused[reason]);
@@ -44,18 +55,19 @@ function readLabs(file: MarkdownFile, { marked, language }: Options): FileLabs {
 }
 
 /** The result of running one chapter's blocks. */
-interface Ran {
+interface ChapterResult {
   judged: JudgedBlock[];
   blocks: BlockReport[];
   /** How many processes `--real` has started, and how many blocks it could not run. */
   real?: { processes: number; skipped: number };
 }
 
+/** Runs all blocks of a chapter on the clusters that `host` opens, and judges them. */
 async function runBlocks(
   { file, chapter, language }: FileLabs,
   host: Host<MarkdownTag>,
   judgeBlock = (result: Result): JudgedBlock => judge(result, language),
-): Promise<Ran> {
+): Promise<ChapterResult> {
   const runner = new Runner(host);
   // Use the page's language, and not that of `--lang`: it decides a listing's name, and so its random numbers.
   const results = await runner.runAll(chapter, chapter.blocks, file.textLanguage);
@@ -71,7 +83,7 @@ async function runBlocks(
 }
 
 /** Runs the blocks on real processes. The results of the simulated run only decide how long to wait for each. */
-async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Ran> {
+async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<ChapterResult> {
   const { file, language } = labs;
   const say = realMessages[language];
   const host = new RealLabs(labs, simulated);
@@ -87,8 +99,8 @@ async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Ran
   };
 
   console.error(printable(say.running(file.path)));
-  const ran = await host.withCleanup(() => runBlocks(labs, host, judgeBlock));
-  return { ...ran, real: { processes: host.processes, skipped } };
+  const result = await host.withCleanup(() => runBlocks(labs, host, judgeBlock));
+  return { ...result, real: { processes: host.processes, skipped } };
 }
 
 /**
@@ -99,11 +111,12 @@ async function checkChapter(
   labs: FileLabs,
   files: MarkdownFile[],
   options: Options,
-): Promise<Ran & { elements: ElementReport[] }> {
+): Promise<ChapterResult & { elements: ElementReport[] }> {
   const { file, language } = labs;
+  // `FileLabs` is also the host of simulated clusters.
   const simulated = await runBlocks(labs, labs);
-  const ran = options.real ? await runForReal(labs, simulated.judged) : simulated;
-  const { judged, blocks } = ran;
+  const result = options.real ? await runForReal(labs, simulated.judged) : simulated;
+  const { judged, blocks } = result;
 
   if (options.update && (await updateOutputs(file, judged, files))) {
     const updated = new MarkdownFile(file.path, language, [file.project.root]);
@@ -111,7 +124,37 @@ async function checkChapter(
   }
 
   const failed = judged.filter(({ verdict }) => verdict.problems.length > 0).map(({ block }) => block);
-  return { ...ran, blocks: blocks.sort((a, b) => a.line - b.line), elements: new Elements(labs, failed).check() };
+  return { ...result, blocks: blocks.sort((a, b) => a.line - b.line), elements: new Elements(labs, failed).check() };
+}
+
+/** A marked output that differs from what its block has printed. */
+interface StaleOutput {
+  update: Update;
+  /** Why it is not rewritten. Undefined if it is. */
+  refusal: keyof ChapterMessages["notUpdated"] | undefined;
+}
+
+function staleOutputs(file: MarkdownFile, judged: JudgedBlock[], files: MarkdownFile[]): StaleOutput[] {
+  const outputs: StaleOutput[] = [];
+  let hasAnyFailed = false;
+  for (const { update, verdict } of judged) {
+    if (verdict.problems.length > 0) hasAnyFailed = true;
+    if (!update) continue;
+
+    const isEmpty = verdict.caveats.includes("noData") || update.revised.join("").trim() === "";
+    let refusal: StaleOutput["refusal"];
+    if (hasAnyFailed) {
+      // What a block prints after its own or an earlier failure is not what the text means to show.
+      refusal = "failed";
+    } else if (isEmpty) {
+      refusal = "empty";
+    } else if (isBlockIncluded(file, update.line, files)) {
+      // Another chapter includes this output, and it may be correct in that chapter.
+      refusal = "shared";
+    }
+    outputs.push({ update, refusal });
+  }
+  return outputs;
 }
 
 /**
@@ -120,28 +163,12 @@ async function checkChapter(
 async function updateOutputs(file: MarkdownFile, judged: JudgedBlock[], files: MarkdownFile[]): Promise<boolean> {
   const { path } = file;
   const { say } = file.source;
+  const outputs = staleOutputs(file, judged, files);
 
-  const outputs: { update: Update; refusal: keyof typeof say.notUpdated | undefined }[] = [];
-  let hasAnyFailed = false;
-  for (const { update, verdict } of judged) {
-    if (verdict.problems.length > 0) hasAnyFailed = true;
-    if (!update) continue;
-
-    let refusal: keyof typeof say.notUpdated | undefined;
-    const isEmpty = verdict.caveats.includes("noData") || update.revised.join("").trim() === "";
-    // What a block prints after its own or an earlier failure is not what the text means to show.
-    if (hasAnyFailed) refusal = "failed";
-    else if (isEmpty) refusal = "empty";
-    // Another chapter includes this output, and it may be correct in that chapter.
-    else if (isBlockIncluded(file, update.line, files)) refusal = "shared";
-    outputs.push({ update, refusal });
-  }
-
+  // Writing can refuse an update too, for example if the file is not UTF-8.
   const attempted = outputs.filter(({ refusal }) => !refusal);
-  const writeRefusals = await updateFile(
-    path,
-    attempted.map(({ update }) => update),
-  );
+  const updates = attempted.map(({ update }) => update);
+  const writeRefusals = await updateFile(path, updates);
   for (const [index, output] of attempted.entries()) output.refusal = writeRefusals[index];
 
   // Print one line for each output. Its line number is that in the updated file, as in the report that follows.
@@ -173,7 +200,8 @@ function adviceFor(judged: JudgedBlock[], { update: isUpdating, real, language }
 /** Prints every block, and each element that has not passed, in the order of the file. */
 function printReports(blocks: BlockReport[], elements: ElementReport[], { language, real }: Options): void {
   const listed = [...blocks, ...elements.filter(({ status }) => status !== "passed")];
-  for (const report of listed.sort((a, b) => a.line - b.line)) console.log(describe(report, language, real));
+  for (const report of listed.sort((a, b) => a.line - b.line))
+    console.log(describe(report, language, { showsOutput: real }));
 }
 
 /** Resolves to the exit code. */
@@ -212,8 +240,7 @@ export async function checkChapters(paths: string[], options: Options): Promise<
   if (json) console.log(JSON.stringify({ ...totals, ...(options.real && { real }), blocks, elements }, undefined, 2));
   else console.log([...advice, summary(blocks, elements, language)].join("\n"));
 
-  // Exit code 3 means that nothing failed, but some blocks could not run on real processes.
-  if (totals.failed === 0 && real.skipped > 0) return 3;
+  if (totals.failed === 0 && real.skipped > 0) return EXIT_NOT_ALL_REAL;
   if (totals.passed + totals.failed + countOf(elements, "passed") === 0) throw new UsageError(say.noBlocks);
   return totals.failed > 0 ? 1 : 0;
 }

@@ -1,4 +1,10 @@
 // The part of `steplog check` that checks the elements `<step-lab>`, `<step-link>` and `<step-fact>`.
+//
+// - A lab's own experiment must run without a failure or a false fact. If it is an exercise, its solution must pass.
+// - A link must name knobs, a step, a view and things in the picture that its lab has.
+// - A `<step-fact>` must name a fact of its experiment.
+//
+// `engine.Checks` are the facts and failures of one run of an experiment.
 
 import * as engine from "../../../pkg/steplog.js";
 import type { Block } from "../../chapter/blocks.js";
@@ -14,7 +20,7 @@ import type { MarkdownTag } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
 import type { ElementReport } from "./report.js";
 
-/** How much a picture shows in a wide window. */
+/** How many records a log (`columns`) and a client's list (`chips`) show in a wide window. */
 const SCENE = { columns: 24, chips: 24 };
 
 /** Thrown if an element cannot be checked for a reason that is not its own mistake. */

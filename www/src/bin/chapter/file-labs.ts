@@ -1,4 +1,8 @@
 // Opens the labs of a Markdown chapter for its runner, as <step-lab> does in a page.
+//
+// A lab's experiment is built in (`experiment`), in a file (`src`) or written inside the element. Its `state` attribute
+// is a share link, which can replace the experiment, and says where the lab opens. A listing is a Java block of the
+// chapter. If it names one of the lab's clients, it is compiled into the experiment as that client's program.
 
 import { inflateRawSync } from "node:zlib";
 
@@ -19,9 +23,11 @@ import { proseMessages } from "../../messages/prose.js";
 import { builtInName, parseKnobs, parseSeed, parseStep, parseView } from "../../run/attributes.js";
 import { type Link, linkedUs, parseLink } from "../../run/parse-link.js";
 import { compileFile, loadBuiltIn, loadJava } from "../experiment.js";
-import { type MarkdownFile, type MarkdownTag, lineOf, textContent } from "./markdown.js";
+import { textContent } from "./html-text.js";
+import { type MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
 
+/** In UTF-8, one code unit of a JavaScript string takes at most this many bytes. */
 const BYTES_PER_CHARACTER_MAX = 3;
 
 /** The share link in a lab's `state` attribute, which says where the lab opens. */
@@ -57,7 +63,7 @@ export class FileLabs implements Host<MarkdownTag> {
     return block.lab ? this.nearest(block.lab, lineOf(block)) : defaultLab(this.file.labs, block);
   }
 
-  /** The lab with this name that is nearest to a line. An empty name means any lab. */
+  /** The lab with this name that is nearest to a line. An empty name means any lab. A visible lab is preferred. */
   nearest(name: string, line: number): MarkdownTag {
     const distance = (lab: MarkdownTag): number =>
       lab.getAttribute("hidden") === null ? Math.abs(lab.line - line) : Infinity;
@@ -70,13 +76,21 @@ export class FileLabs implements Host<MarkdownTag> {
     const session = lab
       ? this.#session(lab, this.compiled(lab), link)
       : new engine.Session(emptyCluster(engine, brokers), undefined, {});
-    const isLesson = lab && lab.mode !== "playground" && !link?.playground && !session.exercise();
-    if (!isLesson) session.runUntil(0);
-    if (link?.actions.length) session.openLink(link.actions);
-    if (!isLesson) return { kind: "hidden", session, us: linkedUs(link) };
 
-    // Blocks run on a copy of a lesson, at the point where the page would open it.
+    const isLesson = lab && lab.mode !== "playground" && !link?.playground && !session.exercise();
+    if (isLesson) return this.#copyOfLesson(lab, session, link);
+
+    // Any other cluster is computed only as far as its blocks need.
+    session.runUntil(0);
+    if (link?.actions.length) session.openLink(link.actions);
+    return { kind: "hidden", session, us: linkedUs(link) };
+  }
+
+  /** Blocks run on a copy of a lesson. This computes the lesson, and goes to where the page would open it. */
+  #copyOfLesson(lab: MarkdownTag, session: engine.Session, link: Link | undefined): Opened {
+    if (link?.actions.length) session.openLink(link.actions);
     session.work(Infinity);
+
     const us = linkedUs(link);
     const step = this.#openingStep(lab, link);
     if (us === undefined) seekStep(session, step);
@@ -100,12 +114,13 @@ export class FileLabs implements Host<MarkdownTag> {
   reportInvalid(): void {
     const { labs, project, listedClients } = this.file;
     const text = labMessages[this.language];
-    // If a listing's `for` is misspelt, that listing reports it. Its lab must not also be reported for lacking a
-    // program.
+    // If a listing's `for` is misspelt, it belongs to no lab, and reports that itself. The lab that it was meant for
+    // must not also be reported for lacking a program.
     const hasStrayListing = labs.flatMap((lab) => this.listingsOf(lab)).length < listedClients.length;
 
     for (const lab of labs)
       try {
+        // The attributes are parsed, and the lab is opened or read, only to see whether that throws.
         parseStep(lab.getAttribute("step") ?? "", text);
         parseView(lab.getAttribute("view") ?? "", text);
         const path = project.find(lab.src);
@@ -150,6 +165,7 @@ export class FileLabs implements Host<MarkdownTag> {
     return new engine.Session(linkedExperiment ?? compiled, seed, { ...parseKnobs(setting("knobs"), text), ...knobs });
   }
 
+  /** The experiment that a share link has in place of the lab's: a compressed file, or a built-in one (`preset`). */
   #linkedExperiment({ file, preset }: Link): Uint8Array | undefined {
     if (!file) return preset ? loadBuiltIn(preset) : undefined;
 

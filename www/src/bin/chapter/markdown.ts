@@ -1,4 +1,8 @@
 // Reads a Markdown file as the HTML that a site generator would make of it, with the line of each element.
+//
+// `Source` reads the lines and expands the includes. `render` makes HTML of them, in which `data-line` has the index of
+// an element's line. This file parses that HTML, and wraps each element in a `MarkdownTag`. On the way it collects the
+// code blocks, and reports steplog's markup where that is mistyped or not closed.
 
 import { distance } from "fastest-levenshtein";
 import { type DefaultTreeAdapterTypes as Html, defaultTreeAdapter, parseFragment } from "parse5";
@@ -7,13 +11,13 @@ import { escape } from "../../basics/escape-html.js";
 import { ALL_BLOCKS, DOWNLOAD, NEW_CLUSTER, isDownloadAddress } from "../../chapter/attributes.js";
 import type { Fence, Tag } from "../../chapter/blocks.js";
 import type { Lab } from "../../chapter/labs.js";
-import { applyDiff, dedent, isKeptByDiff, isUnifiedDiff, marksRemoval } from "../../dom/code-block.js";
 import { PREFETCH } from "../../dom/prefetch.js";
 import type { Language } from "../../messages/language.js";
 import { LAB_ATTRIBUTES } from "../../run/attributes.js";
 import { didYouMean } from "../command.js";
 import { commandMessages } from "../messages.js";
 import { printable } from "../output.js";
+import { readCode, textContent } from "./html-text.js";
 import type { Project } from "./project.js";
 import { type Place, Source } from "./source.js";
 import type { CodePlaces, Highlight } from "../markdown/code.js";
@@ -36,6 +40,7 @@ const ELEMENTS = ["step-command", "step-lab", "step-link", "step-fact", "step-in
 const isMistyped = (name: string, known: string[]): boolean =>
   !known.includes(name) && (/^(data-)?step-/.test(name) || known.some((other) => distance(name, other) <= 2));
 
+/** An element of the chapter, with its place in the Markdown. Any element can be read as a `Lab`. */
 export class MarkdownTag implements Lab {
   readonly element: Html.Element;
   /** The index of its line among the lines of the source. */
@@ -44,9 +49,10 @@ export class MarkdownTag implements Lab {
   /** Where each line of the runnable text is written, if the element is a `<pre>`. */
   codePlaces: Place[] = [];
 
-  constructor(element: Html.Element, outer: MarkdownTag | undefined, source: Source) {
+  /** An element without a `data-line` gets the line of `parent`. The attribute is removed once it has been read. */
+  constructor(element: Html.Element, parent: MarkdownTag | undefined, source: Source) {
     this.element = element;
-    this.index = Number(this.getAttribute("data-line") ?? outer?.index ?? 0);
+    this.index = Number(this.getAttribute("data-line") ?? parent?.index ?? 0);
     this.place = source.placeOf(this.index);
     this.setAttributes({ "data-line": "" });
   }
@@ -106,55 +112,15 @@ export function placeIn({ tags }: Fence, line: number): Place {
 export const printWarning = (text: string, language: Language): void =>
   console.error(`steplog: ${commandMessages[language].warning(printable(text))}`);
 
-export function textContent(node: Html.Node): string {
-  if ("value" in node) return node.value;
-  return "childNodes" in node ? node.childNodes.map(textContent).join("") : "";
-}
-
-/** Stands for removed text. Parsed HTML never has this character. */
-const REMOVED = "\0";
-
-/** A node's text, in which each line of an element that is marked as removed becomes `REMOVED`. */
-function markedText(node: Html.ChildNode): string {
-  if (!("tagName" in node)) return textContent(node);
-
-  const classes = node.attrs.find(({ name }) => name === "class")?.value ?? "";
-  const isRemoved = !/^(pre|code)$/.test(node.tagName) && marksRemoval(node.tagName, classes);
-  return isRemoved ? textContent(node).replace(/^$|[^\n]+/g, REMOVED) : node.childNodes.map(markedText).join("");
-}
-
-/**
- * Reads the text of a `<pre>` that runs, as `CodeBlock` does in a page. A diff or markup can remove lines from it, so
- * `kept` has the index of each remaining line among the shown ones.
- */
-function readCode(pre: Html.Element, label: string | undefined): { text: string; kept: number[] } {
-  // `dedent` drops a first empty line, which would move the others.
-  const shown = dedent(`\n${textContent(pre)}`);
-  if (isUnifiedDiff(shown, label)) {
-    const kept = shown.split("\n").flatMap((line, index) => (isKeptByDiff(line) ? index : []));
-    return { text: applyDiff(shown), kept };
-  }
-
-  let text = "";
-  const kept = [];
-  for (const [index, marked] of markedText(pre).split("\n").entries()) {
-    const line = marked.replaceAll(REMOVED, "");
-    const isWhollyRemoved = line !== marked && line.trim() === "";
-    if (isWhollyRemoved) continue;
-
-    text += `\n${line}`;
-    kept.push(index);
-  }
-  return { text: dedent(text), kept };
-}
-
 /** Whether an attribute is not one of this element's, and looks as if it was meant to be. */
 function isUnknownAttribute(name: string, element: string): boolean {
   if (isMistyped(name, ATTRIBUTES)) return true;
+  // Any element may have a global attribute, or one such as `aria-label` or `v-if`.
   if (!/^\w+$/.test(name) || GLOBAL_ATTRIBUTES.includes(name)) return false;
 
   const known = ATTRIBUTES_BY_ELEMENT[element] ?? [];
-  return element === "step-command" ? !known.includes(name) : isMistyped(name, known);
+  if (element === "step-command") return !known.includes(name);
+  return isMistyped(name, known);
 }
 
 export class MarkdownFile {
@@ -216,7 +182,7 @@ export class MarkdownFile {
     for (const warning of this.source.warnings) printWarning(warning, this.source.language);
   }
 
-  /** `ancestors` begin with the nearest. */
+  /** Collects and checks the elements below `parent`. `ancestors` begin with the nearest. */
   #visit(parent: Html.ParentNode, ancestors: MarkdownTag[]): void {
     for (const element of parent.childNodes.filter((node) => "tagName" in node)) {
       const tag = new MarkdownTag(element, ancestors[0], this.source);
@@ -233,24 +199,27 @@ export class MarkdownFile {
       else this.#visit(element, [tag, ...ancestors]);
 
       this.#checkNames(tag);
-      this.#checkContent(tag, this.parts.length > partsBefore);
+      this.#checkContent(tag, { hasCode: this.parts.length > partsBefore });
     }
   }
 
   #addFence(pre: MarkdownTag, ancestors: MarkdownTag[]): void {
     const { element } = pre;
+    // The language is in a class such as `language-java`, on the <pre> or on its <code>.
     const attributes = [...element.childNodes, element].flatMap((node) => ("attrs" in node ? node.attrs : []));
     const label = /\blang(?:uage)?-([\w-]+)/.exec(attributes.map(({ value }) => value).join(" "))?.[1];
-    const { text, kept } = readCode(element, label);
+    const { text, shownIndexes } = readCode(element, label);
 
     const places = this.#codePlaces.get(pre.index);
     if (places) {
-      pre.codePlaces = kept.flatMap((index) => places[index] ?? []);
+      pre.codePlaces = shownIndexes.flatMap((index) => places[index] ?? []);
     } else {
-      // The author has written this <pre> in HTML, which drops a line break right after the tag.
+      // The author has written this <pre> in HTML. A line break right after the tag is dropped, so the text may begin
+      // on the next line.
+      const tagLine = element.sourceCodeLocation?.startLine ?? 0;
       const textLine = element.childNodes[0]?.sourceCodeLocation?.startLine ?? 0;
-      const start = pre.index + textLine - (element.sourceCodeLocation?.startLine ?? 0);
-      pre.codePlaces = kept.map((index) => this.source.placeOf(start + index));
+      const firstIndex = pre.index + textLine - tagLine;
+      pre.codePlaces = shownIndexes.map((index) => this.source.placeOf(firstIndex + index));
     }
 
     this.parts.push({ text, language: label?.replace(/^diff-/, ""), tags: [pre, ...ancestors] });
@@ -275,11 +244,12 @@ export class MarkdownFile {
   }
 
   /** Reports an element that lacks its end tag, or the code block that it is meant to wrap. */
-  #checkContent(tag: MarkdownTag, hasCode: boolean): void {
+  #checkContent(tag: MarkdownTag, { hasCode }: { hasCode: boolean }): void {
     const { element, localName } = tag;
     const { say } = this.source;
     const report = (mistake: string): void => this.source.report(tag.place, mistake);
 
+    // The markup by which this element wraps a code block, if it has any.
     const wrapper =
       localName === "step-command"
         ? "<step-command>"

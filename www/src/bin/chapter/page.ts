@@ -5,7 +5,8 @@ import { type DefaultTreeAdapterTypes as Html, serializeOuter } from "parse5";
 import { escape } from "../../basics/escape-html.js";
 import { ALL_BLOCKS } from "../../chapter/attributes.js";
 import type { Language } from "../../messages/language.js";
-import { type MarkdownFile, type MarkdownTag, textContent } from "./markdown.js";
+import { textContent } from "./html-text.js";
+import type { MarkdownFile, MarkdownTag } from "./markdown.js";
 import { PAGE_STYLES } from "./page.css.js";
 
 /** Marks the files that `steplog html` may replace without being told to. */

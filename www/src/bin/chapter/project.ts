@@ -1,5 +1,11 @@
 // The files that a chapter names. Its page is published, and its text may be someone else's, so only files from inside
 // its project are read.
+//
+// The project is the nearest folder above the chapter that has `.git`, or else the nearest that has `package.json`.
+// Without either, it is the outermost folder above the chapter that is the working directory or is named on the command
+// line, or else the chapter's own folder.
+//
+// The `find…` methods turn an address in the text into a path. The `read…` methods check the path, and read the file.
 
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, posix, relative, sep } from "node:path";
@@ -9,7 +15,7 @@ import { parse as parseToml } from "smol-toml";
 import { loadEngine } from "../../engine/node.js";
 import type { Language } from "../../messages/language.js";
 import { UsageError } from "../command.js";
-import { isChapter, readExperiment, readJava } from "../experiment-file.js";
+import { isChapter, readExperiment, readTextFile } from "../experiment-file.js";
 import { compileText } from "../experiment.js";
 import type { Include } from "../markdown/includes.js";
 import { CONTENT_TYPES } from "../site-server.js";
@@ -43,6 +49,7 @@ const ancestors = (path: string): string[] => (path === dirname(path) ? [path] :
 const localPath = (address: string): string | undefined =>
   /^($|[?#]|\/\/|[\w+.-]+:)/.test(address) ? undefined : unescape(address.replace(/[?#].*/, ""));
 
+/** The error for a file that is not read. */
 const refusal = (why: (say: ChapterMessages) => string): UsageError =>
   new UsageError((_, language) => why(chapterMessages[language]));
 
@@ -50,6 +57,7 @@ const MDBOOK_FILE = "book.toml";
 
 type Table = Partial<Record<string, unknown>>;
 
+/** Reads `output.html.code.hidelines` from the settings of the mdBook in the folder `book`. */
 function hiddenLinePrefixesIn(book: string | undefined): Table {
   if (book === undefined) return {};
 
@@ -155,7 +163,7 @@ export class Project {
 
   readIncluded(path: string, language: Language): string {
     this.checkText(path);
-    const text = readJava(path, language);
+    const text = readTextFile(path, language);
     if (text.includes("\0")) throw refusal((say) => say.notText(path));
     this.read.add(path);
     return text;
@@ -164,7 +172,7 @@ export class Project {
   readStyleSheet(path: string, language: Language): string {
     this.#checkLocation(path);
     if (extname(realpathSync(path)).toLowerCase() !== ".css") throw refusal((say) => say.notStyleSheet(path));
-    const css = readJava(path, language);
+    const css = readTextFile(path, language);
     this.read.add(path);
     return css;
   }
@@ -187,13 +195,15 @@ export class Project {
   /** Reads an image as a `data:` URL. */
   readImage(path: string): string {
     this.#checkLocation(path);
-    if (CONTENT_TYPES[extname(path).toLowerCase()]?.startsWith("image/") && statSync(path).isFile()) {
-      const bytes = readFileSync(path, "latin1");
-      for (const [type, signature] of Object.entries(IMAGE_SIGNATURES))
-        if (signature.test(bytes)) {
-          this.read.add(path);
-          return `data:${type};base64,${btoa(bytes)}`;
-        }
+    const hasImageExtension = CONTENT_TYPES[extname(path).toLowerCase()]?.startsWith("image/");
+    if (!hasImageExtension || !statSync(path).isFile()) throw refusal((say) => say.notImage(path));
+
+    const bytes = readFileSync(path, "latin1");
+    for (const [type, signature] of Object.entries(IMAGE_SIGNATURES)) {
+      if (!signature.test(bytes)) continue;
+
+      this.read.add(path);
+      return `data:${type};base64,${btoa(bytes)}`;
     }
     throw refusal((say) => say.notImage(path));
   }

@@ -1,4 +1,7 @@
 // What `steplog check` prints: the items of `--json`, and the same as text.
+//
+// `judge` adds the verdict to a block's result, `blockReport` makes a JSON item of it, and `describe` formats an item.
+// A block's marked output is the code block that the author has marked as its expected output.
 
 import type { Chapter, Fence } from "../../chapter/blocks.js";
 import { markupToPaste, preparedLines } from "../../chapter/plan/description.js";
@@ -25,6 +28,7 @@ export interface BlockReport {
   line: number;
   /** The line of the first command or statement that has failed. */
   failedLine?: number;
+  /** The block's language, such as `java`. */
   language: string;
   status: Status;
   /** Why it has failed or was skipped. */
@@ -34,7 +38,9 @@ export interface BlockReport {
   output: string[];
   /** The brokers and commands that its plan has put before it. */
   prepared?: string[];
+  /** How many records a listing has sent. */
   sent?: number;
+  /** Its marked output, if it has one. */
   expected?: { line: number; output: string[]; differs: boolean; diff: string[] };
 }
 
@@ -78,6 +84,7 @@ function notesOf(judged: JudgedBlock, origin: Place["origin"], language: Languag
   if (hasFailed && origin) notes.push(say.includedFrom(origin.file, origin.line));
   notes.push(...verdict.notes);
 
+  // Another block that is still running may be why the output differs, or why this block got no records.
   const mayBeDisturbed = beside.length > 0 && (update || job?.stall || verdict.caveats.includes("noData"));
   if (mayBeDisturbed) notes.push(say.stillRunning(beside.map(lineOf)));
   if (hasFailed && unprepared) notes.push(...markupToPaste(unprepared, language));
@@ -92,26 +99,27 @@ export function blockReport(file: string, judged: JudgedBlock, language: Languag
   const { check, program } = outcomeOf(judged);
   const hasCompiled = !check?.errors.length;
   const problems = sortedProblems(verdict);
-  const firstLine = problems[0]?.line;
-  const { line: failedLine, origin } = placeIn(block, firstLine ?? 1);
+  // A problem's `line` counts within the block, and `placeIn` turns that into a line of the file.
+  const firstProblemLine = problems[0]?.line;
+  const { line: failedLine, origin } = placeIn(block, firstProblemLine ?? 1);
 
   // The report begins with the place of the first problem, and a compile error states its own position.
   const reasons = problems.map(({ text, line }) => {
-    const needsPlace = hasCompiled && line && line !== firstLine;
+    const needsPlace = hasCompiled && line && line !== firstProblemLine;
     return needsPlace ? `${file}:${placeIn(block, line).line}: ${text}` : text;
   });
   if (update) reasons.push(verdictMessages[language].otherOutput);
 
-  const supplied = preparedLines(prepared, language);
+  const preparation = preparedLines(prepared, language);
   return {
     file,
-    line: hasCompiled || !firstLine ? lineOf(block) : failedLine,
-    ...(firstLine !== undefined && { failedLine }),
+    line: !hasCompiled && firstProblemLine ? failedLine : lineOf(block),
+    ...(firstProblemLine !== undefined && { failedLine }),
     language: block.language ?? "",
     status,
     reasons,
     notes: notesOf(judged, origin, language),
-    ...(supplied.length > 0 && { prepared: supplied }),
+    ...(preparation.length > 0 && { prepared: preparation }),
     caveats,
     output: job?.printed.map(({ text }) => text) ?? [],
     ...(block.language === "java" && { sent: program?.sent ?? 0 }),
@@ -135,7 +143,7 @@ export const skippedReports = (file: string, { skipped }: Chapter, language: Lan
   skipped.map(({ fence, reason }) => skippedReport(file, fence, [skipMessages[language][reason]]));
 
 function blockDetails(
-  { file, status, language: kind, reasons, notes, output, expected, prepared }: BlockReport,
+  { file, status, language: blockLanguage, reasons, notes, output, expected, prepared }: BlockReport,
   language: Language,
   showsOutput: boolean,
 ): string[] {
@@ -146,7 +154,7 @@ function blockDetails(
 
   const details = [...reasons];
   // A failed listing shows its output, but failed commands do not, because their reasons already quote it.
-  const quotesOutput = status === "failed" ? kind === "java" : showsOutput;
+  const quotesOutput = status === "failed" ? blockLanguage === "java" : showsOutput;
   if (expected?.differs) {
     const diff = [...expected.diff.slice(0, LINES_SHOWN), ...omitted(expected.diff)];
     details.push(...quoted(say.diff(`${file}:${expected.line}`), diff));
@@ -160,7 +168,11 @@ function blockDetails(
 }
 
 /** A report as text. With `showsOutput`, a block that has passed shows its output too. */
-export function describe(report: BlockReport | ElementReport, language: Language, showsOutput: boolean): string {
+export function describe(
+  report: BlockReport | ElementReport,
+  language: Language,
+  { showsOutput }: { showsOutput: boolean },
+): string {
   const status = chapterMessages[language].status[report.status];
   let parts: string[];
   if ("element" in report) {

@@ -1,4 +1,7 @@
 // `steplog lab` with a chapter or a folder. It serves those chapters, and the ones that their pages link to.
+//
+// An address is a path in the served site, and the empty address is the first page. A page's version is a hash of the
+// modification times of its files. With `--watch`, the page polls its version, and reloads when that has changed.
 
 import { createHash } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
@@ -126,7 +129,11 @@ class Pages {
 }
 
 /** Rejects if the first page cannot be made now. Later errors are shown in a page's place. */
-export async function chapterRoutes(path: string, language: Language | undefined, isWatched: boolean): Promise<Routes> {
+export async function chapterRoutes(
+  path: string,
+  language: Language | undefined,
+  { isWatched }: { isWatched: boolean },
+): Promise<Routes> {
   const pages = new Pages(path, language);
   await pages.prepare();
 

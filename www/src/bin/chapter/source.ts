@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 
 import { messageOf } from "../../messages/error-message.js";
 import type { Language } from "../../messages/language.js";
-import { isChapter, readJava } from "../experiment-file.js";
+import { isChapter, readTextFile } from "../experiment-file.js";
 import { type FrontMatter, readFrontMatter } from "./front-matter.js";
 import { type ChapterMessages, chapterMessages } from "./messages.js";
 import { Project } from "./project.js";
@@ -35,7 +35,7 @@ export class Source {
   readonly project: Project;
   readonly frontMatter: FrontMatter | undefined;
   readonly lines: Line[];
-  /** Markup that cannot mean what its author wanted, each as `FILE:LINE: why`. */
+  /** Markup that cannot mean what its author wanted, each as `FILE:LINE: why`. `report` adds to this list. */
   readonly mistakes: string[] = [];
   /** The real path of each file that it includes. */
   readonly includedFiles = new Set<string>();
@@ -43,10 +43,11 @@ export class Source {
   readonly #warnings = new Map<string, number>();
   #includedLines = 0;
 
+  /** `given` are the paths of the command line. A folder among them can be the chapter's project. */
   constructor(path: string, language: Language, given?: string[]) {
     this.path = path;
     this.language = language;
-    const text = withLineFeeds(readJava(path, language));
+    const text = withLineFeeds(readTextFile(path, language));
     this.project = new Project(dirname(path), given);
     this.frontMatter = this.#readFrontMatter(text, { line: 1 });
 
@@ -104,6 +105,7 @@ export class Source {
     return undefined;
   }
 
+  /** Reads the lines of `file` that an include selects. `place` is where the include is written. */
   #read(file: string, include: Include, place: Place): Line[] {
     if (this.#includedLines > INCLUDED_LINES_MAX) throw new Error(this.say.includesTooMuch(INCLUDED_LINES_MAX));
 
@@ -116,6 +118,7 @@ export class Source {
     const dropsFrontMatter = ["comment", "import"].includes(include.syntax) && isChapter(file) && !include.range;
     const frontMatter = dropsFrontMatter ? this.#readFrontMatter(text, placeOf(1)) : undefined;
 
+    // A string is the name of an error.
     const selection = selectLines(all.slice(frontMatter?.lineCount), include);
     if (selection === "noLines") throw new Error(this.say.noLines(file));
     if (typeof selection === "string") throw new Error(this.say[selection](file, include.region));
@@ -125,7 +128,10 @@ export class Source {
     return selection.lines;
   }
 
-  /** Expands the includes, and then Docusaurus' syntax. `enclosing` has the ids of the includes around these lines. */
+  /**
+   * Expands the includes, and then Docusaurus' syntax, in which a partial is an imported Markdown file.
+   * `enclosing` has the ids of the includes around these lines. An id is a file's real path, with any region or range.
+   */
   #expandAll(lines: Line[], enclosing: string[]): Line[] {
     const readPartial = (path: string, line: Line): Line[] => {
       try {

@@ -2,7 +2,8 @@
 
 import { parse } from "node:path";
 
-import { type MarkdownFile, textContent } from "./markdown.js";
+import { textContent } from "./html-text.js";
+import type { MarkdownFile } from "./markdown.js";
 
 /**
  * `needsHeading` says that the page must add the title as an `<h1>`, because only the front matter has it.

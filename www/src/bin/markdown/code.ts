@@ -102,6 +102,7 @@ function addTab(group: CodeGroup, label: string, pre: string): string {
   return `<label><input type="radio" name="${group.name}"${checked}>${escape(label)}</label><div>${pre}</div>`;
 }
 
+/** The plugin. It replaces each code block's token with HTML, and records the places of its lines in `places`. */
 export function code(markdown: MarkdownIt, source: Source, highlight: Highlight, places: CodePlaces): void {
   const snippets = addSnippetRule(markdown, source);
 
@@ -110,6 +111,7 @@ export function code(markdown: MarkdownIt, source: Source, highlight: Highlight,
     for (const token of tokens) {
       const start = token.map?.[0] ?? 0;
       const info = token.info.trim();
+      // A group ends at its closing token, which is the next token at the group's own level.
       const opensGroup = token.nesting > 0 && /^code-group\b/.test(info);
       if (opensGroup) group = { level: token.level, name: `tabs-${start}`, tabCount: 0 };
       else if (token.level === group?.level) group = undefined;

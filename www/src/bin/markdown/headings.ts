@@ -1,4 +1,5 @@
-// Gives headings their anchors, and fills in a table of contents.
+// A markdown-it plugin that gives headings their anchors, and fills in a table of contents.
+// A heading gets GitHub's id, and VitePress' id as an alias, so that a link that was written for either works.
 
 import Slugger from "github-slugger";
 import createMarkdown, { type MarkdownIt, type Token } from "markdown-it";
@@ -66,12 +67,14 @@ function readHeadings(tokens: Token[]): Heading[] {
       continue;
     }
 
+    // VitePress numbers the repetitions of an id: `setup`, `setup-1`, `setup-2`.
     const slug = vitePressSlug(text);
     const count = slugCounts.get(slug) ?? 0;
     slugCounts.set(slug, count + 1);
     headings.push({ open, children, text, id: slugger.slug(text), alias: count > 0 ? `${slug}-${count}` : slug });
   }
 
+  // An alias is dropped if it is the id of any heading, including its own.
   const taken = new Set(headings.map(({ id }) => id));
   return headings.map(({ id, alias, ...rest }) => {
     const ids = taken.has(alias) ? [id] : [id, alias];

@@ -10,10 +10,14 @@ import { CODE_INDENT, INTERRUPTS, indentOf, lineBreaks, pushBlock, readIndented,
 const BRACES_DEPTH_MAX = 6;
 /** The pattern of a `{…}` with braces nested up to this depth. */
 const braces = (depth: number): string => String.raw`\{(?:[^{}]${depth > 1 ? `|${braces(depth - 1)}` : ""})*\}`;
+/** A JavaScript expression in braces. */
 const EXPRESSION = braces(BRACES_DEPTH_MAX);
+/** An attribute with its leading space: `name`, `name="text"`, `name={value}`, or a spread such as `{...props}`. */
 const ATTRIBUTE = String.raw`\s+(?:[\w:-]+(?:\s*=\s*(?:"[^"]*"|'[^']*'|${EXPRESSION}))?|${EXPRESSION})`;
+/** A start tag, an end tag, or a JavaScript comment in braces. */
 const TAG_OR_COMMENT = String.raw`</?[A-Za-z][\w.-]*(?:${ATTRIBUTE})*\s*/?>|\{\s*/\*(?:(?!\*/)[^])*\*/\s*\}`;
 const INLINE = new RegExp(TAG_OR_COMMENT, "y");
+/** Tags and comments up to the end of a line, unless they begin with a `<pre>`, a `<script>` or a `<style>`. */
 const WHOLE_LINES = new RegExp(String.raw`(?!<(?:pre|script|style)\b)(?:(?:${TAG_OR_COMMENT})[ \t]*)+$`, "my");
 /** The start of an import or an export. A sentence can begin with these words too, so it checks what follows. */
 const IMPORT_OR_EXPORT = String.raw`import\s+(?=["'{*]|[\w$]+\s*(?:,|from\b))|export\s+(?=[{*]|(?:const|let|var|function|async|class|default)\b)`;

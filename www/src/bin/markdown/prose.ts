@@ -39,11 +39,20 @@ const QUOTED_CHARACTERS_MAX = 60;
 const isComponent = (name: string): boolean =>
   /^[A-Z].*[a-z]/.test(name) && html.getTagID(name.toLowerCase()) === html.TAG_ID.UNKNOWN;
 
-function warnOfForeign(text: string, line: number, source: Source, isMdx: boolean): void {
+/** Warns of the first syntax of another generator in `text`. With `isMdx`, a JavaScript expression counts too. */
+function warnOfForeign(text: string, line: number, source: Source, { isMdx = false } = {}): void {
   let found = FOREIGN.exec(text)?.[0];
   // In MDX, braces have JavaScript in them.
   if (isMdx) found ??= /\{(?!#).*?(\}|$)/.exec(text)?.[0];
   if (found) source.warn(source.placeOf(line), source.say.notUnderstood(found.slice(0, QUOTED_CHARACTERS_MAX)));
+}
+
+/** Warns of the components and other generators' syntax in one line of the author's HTML. */
+function warnOfUnreadHtml(text: string, line: number, source: Source): void {
+  warnOfForeign(text, line, source);
+  for (const [, name = ""] of text.matchAll(/<(\w+)/g)) {
+    if (isComponent(name)) source.warn(source.placeOf(line), source.say.component(name));
+  }
 }
 
 /** Returns the author's HTML as the page needs it, with a `data-line` on its tags. */
@@ -57,8 +66,11 @@ function readHtml({ content, block }: Token, line: number, source: Source, isMdx
 
   // A comment, a script or a style stays as it is. One without its end would hide the rest of the chapter.
   if (/^\s*<(!--|script|style)/.test(content)) {
-    if (block && !/-->|<\/(script|style)>/.test(content))
-      source.report(source.placeOf(line), say.hidesRest(content.trim().split(/\s/, 1).join()));
+    const isClosed = /-->|<\/(script|style)>/.test(content);
+    if (block && !isClosed) {
+      const [opening = ""] = content.trim().split(/\s/, 1);
+      source.report(source.placeOf(line), say.hidesRest(opening));
+    }
     return content.replace(/^\s*<script(?=[^>]* src=)/, `$& data-line="${line}"`);
   }
 
@@ -67,7 +79,7 @@ function readHtml({ content, block }: Token, line: number, source: Source, isMdx
   if (isComponent(bare) && !source.lines.some(({ text }) => text.includes(`</${bare}`))) return escape(content);
 
   const markup = isMdx
-    ? jsxAsHtml(content, (kind, text, at) => source.warn(source.placeOf(line + at), say[kind](text)))
+    ? jsxAsHtml(content, (kind, text, lineInJsx) => source.warn(source.placeOf(line + lineInJsx), say[kind](text)))
     : content;
   // Write `<Tag />` as `<Tag></Tag>`. HTML ignores the slash, and would put the rest of the chapter into the element.
   const closed = markup.replace(SELF_CLOSING, (tag, name: string, attributes: string) =>
@@ -76,11 +88,7 @@ function readHtml({ content, block }: Token, line: number, source: Source, isMdx
 
   const isCode = /<(pre|script|style)\b/.test(closed);
   const lines = closed.split("\n").map((text, index) => {
-    if (!isCode) {
-      warnOfForeign(text, line + index, source, false);
-      for (const [, name = ""] of text.matchAll(/<(\w+)/g))
-        if (isComponent(name)) source.warn(source.placeOf(line + index), say.component(name));
-    }
+    if (!isCode) warnOfUnreadHtml(text, line + index, source);
     return text.replace(NUMBERED, `$& data-line="${line + index}"`);
   });
   return lines.join("\n");
@@ -107,22 +115,23 @@ function recordOffsets(markdown: MarkdownIt): Map<Token, number> {
 export function prose(markdown: MarkdownIt, source: Source, isMdx: boolean): void {
   const offsets = recordOffsets(markdown);
 
+  // `start` is the token's first line.
   const visit = (token: Token, start: number): void => {
     const { type, content } = token;
     if (type === "link_open" || type === "image") token.attrSet("data-line", String(start));
     else if (type === "math") source.warn(source.placeOf(start), source.say.mathematics);
-    else if (type === "text") warnOfForeign(content, start, source, isMdx);
+    else if (type === "text") warnOfForeign(content, start, source, { isMdx });
     else if (type.startsWith("html_")) token.content = readHtml(token, start, source, isMdx);
 
     if (type !== "inline") return;
 
     // Find each child's line, by counting the line breaks between the previous child and this one.
     let line = start;
-    let counted = 0;
+    let previousOffset = 0;
     for (const child of token.children ?? []) {
-      const offset = Math.max(counted, offsets.get(child) ?? 0);
-      line += lineBreaks(content.slice(counted, offset));
-      counted = offset;
+      const offset = Math.max(previousOffset, offsets.get(child) ?? 0);
+      line += lineBreaks(content.slice(previousOffset, offset));
+      previousOffset = offset;
       visit(child, line);
     }
   };

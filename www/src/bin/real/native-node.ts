@@ -32,6 +32,7 @@ export class NativeNode {
   readonly #owner: NodeOwner;
   readonly #sockets = new Map<number, Socket>();
   #child: ChildProcess | undefined;
+  /** The signal with which the process has been told to end. An exit without one is a failure. */
   #stoppedBy: "SIGKILL" | "SIGTERM" | undefined;
   /** A start that waits for the previous process, which holds the directory's lock until it has exited. */
   #nextStart: Start | undefined;
@@ -74,6 +75,7 @@ export class NativeNode {
   /** The node advertises its simulated address, so tools print the same hosts and ports as in the page. */
   #arguments({ properties, features, listeners }: Start): string[] {
     const { ports } = this.#owner;
+    // Writes the listeners as `NAME://ADDRESS,…`. `locate` maps a simulated address to the one to write.
     const listed = (locate: (address: string) => string): string =>
       Object.entries(listeners)
         .map(([name, address]) => `${name}://${locate(address)}`)
@@ -118,12 +120,17 @@ export class NativeNode {
   #onExit(code: number, log: string): void {
     this.#child = undefined;
     this.#closeSockets();
-    if (this.#nextStart) this.#start(this.#nextStart);
-    else if (this.#stoppedBy === "SIGTERM") this.#report({ exited: code });
-    else if (!this.#stoppedBy)
+
+    if (this.#nextStart) {
+      this.#start(this.#nextStart);
+    } else if (this.#stoppedBy === "SIGTERM") {
+      // Only the exit after an orderly shutdown is reported, and not that after SIGKILL.
+      this.#report({ exited: code });
+    } else if (this.#stoppedBy === undefined) {
       this.#owner.onFailure(
         new LocalizedError((language) => `${realMessages[language].exited(this.id, code)}\n${log}`.trim()),
       );
+    }
   }
 
   #connect(conn: number, address: string): void {

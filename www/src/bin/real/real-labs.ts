@@ -39,6 +39,7 @@ export class RealLabs<L extends Lab> implements Host<L>, RunOwner {
   readonly openScenario: Host<L>["openScenario"];
   readonly #simulated: Result[];
   readonly #runs: RealRun[] = [];
+  /** The messages of the errors that `refusal` has made. They tell a block to be skipped from one that has failed. */
   readonly #refusals = new Set<Message>();
 
   /** `simulated` are the chapter's results in the simulator. */

@@ -12,7 +12,7 @@ import type { ChangedFile, RealEffect, RealInput, Session, UserAction } from "..
 import type { ChapterRun, Job } from "../../chapter/job.js";
 import type { Waits } from "../../chapter/limits.js";
 import { textsOf } from "../../messages/error-message.js";
-import { LiveRun } from "../../run/live-run.js";
+import { type ApplyOptions, LiveRun } from "../../run/live-run.js";
 import type { RealMessages } from "./messages.js";
 import { NativeNode, type NodeOwner } from "./native-node.js";
 import { Ports } from "./ports.js";
@@ -42,9 +42,12 @@ export class RealRun extends LiveRun implements ChapterRun {
   /** The callbacks that resolve the promises of `#until` at the next step. */
   readonly #waiting: (() => void)[] = [];
   #timer: NodeJS.Timeout | undefined;
+  /** Whether a call of `#step` is already scheduled. */
   #isStepDue = false;
   #steppedAtMs = 0;
+  /** Whether the session has reached t = 0. Before that, the nodes start and the lab's topics are created. */
   #hasBegun = false;
+  /** The first error. It ends the loop of steps. */
   #failure: unknown;
 
   constructor(session: Session, owner: RunOwner) {
@@ -69,6 +72,7 @@ export class RealRun extends LiveRun implements ChapterRun {
 
   override async seek(us: number): Promise<void> {
     await this.#until(() => this.us >= us);
+    // A skip of no time reads the state that the run has reached.
     await super.skip(0);
   }
 
@@ -81,9 +85,9 @@ export class RealRun extends LiveRun implements ChapterRun {
     return this.#until(() => this.us >= us);
   }
 
-  override async apply(action: UserAction, settles?: boolean): Promise<void> {
+  override async apply(action: UserAction, options?: ApplyOptions): Promise<void> {
     if (this.#failure) throw this.#failure;
-    await super.apply(action, settles);
+    await super.apply(action, options);
     if (this.#failure) throw this.#failure;
     this.#stepSoon();
   }
@@ -97,6 +101,7 @@ export class RealRun extends LiveRun implements ChapterRun {
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 });
   }
 
+  /** Waits, step by step, until `isDone`, or until the run has closed or failed. */
   async #until(isDone: () => boolean): Promise<void> {
     while (!isDone() && !this.closed && !this.#failure)
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
@@ -143,8 +148,12 @@ export class RealRun extends LiveRun implements ChapterRun {
     if (effect.kind === "signal" && effect.signal !== "SIGKILL" && process.platform === "win32")
       throw this.#owner.refusal((say) => say.noSignal(effect.signal));
 
-    if (effect.kind === "signal" || (effect.kind === "start" && this.#hasBegun)) this.#waits.onNodeChange(this.us);
-    (this.#nodes.get(id) ?? this.#addNode(id)).execute(effect);
+    // A signal or a later start may cause a failover, during which blocks get longer waits.
+    const changesNode = effect.kind === "signal" || (effect.kind === "start" && this.#hasBegun);
+    if (changesNode) this.#waits.onNodeChange(this.us);
+
+    const node = this.#nodes.get(id) ?? this.#addNode(id);
+    node.execute(effect);
   }
 
   #addNode(id: number): NativeNode {

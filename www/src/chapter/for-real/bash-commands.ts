@@ -43,7 +43,7 @@ function withoutPrompts(line: string): string {
 
 function typedCommands(text: string): TypedCommand[] {
   const commands: TypedCommand[] = [];
-  for (const pasted of readTranscript(text, false)) {
+  for (const pasted of readTranscript(text)) {
     const { kind, line } = pasted;
     const previous = commands.at(-1);
     if (kind === "record") {

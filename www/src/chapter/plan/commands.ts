@@ -1,7 +1,8 @@
 // Finds out which of a chapter's commands can run, and which tools they call. It enters them into a dry run: a console
 // that parses commands and keeps variables and files, but has no cluster.
 //
-// A limit, here and in the rest of the plan, is a message that says why steplog cannot run something.
+// A limit, here and in the rest of the plan, is a message that says why steplog cannot run something. In a block that
+// the author has not marked (`isOptional`), a command with a limit is left out, and the other commands still run.
 
 import { hereDocument, shellQuoted } from "../../basics/shell-words.js";
 import type { DryLine, DryRun, ListedCall, Message } from "../../engine/index.js";
@@ -45,12 +46,14 @@ export interface Commands {
   limit?: Message | undefined;
 }
 
+/** A command, with what the dry run has found out about it. */
 interface Entered extends DryLine {
   /** The command's first line, and the lines that continue it. */
   lines: PastedLine[];
 }
 
 export interface Surroundings {
+  /** All code blocks of the chapter. Some of them may print the content of a file that a command needs. */
   fences: Fence[];
   /** Whether the blocks have a lab. Its file, or its reader, may have given the console files and variables. */
   hasLab: boolean;
@@ -67,6 +70,13 @@ function leaveOut(commands: Commands, first: PastedLine, isForKafka: boolean, wh
 
   const [command = ""] = first.line.trim().split("\n");
   commands.leftOut.push({ command, why });
+}
+
+/** Whether a command has a mistake that a Run should show, even if the block calls no tool. */
+function showsMistake({ hasMistake, isIncomplete }: Entered, first: PastedLine, isForKafka: boolean): boolean {
+  // A wrong assignment, such as `NAME = t`, is why a later command lacks its variable.
+  const isAssignment = first.line.search(ASSIGNMENT) >= 0;
+  return (isForKafka || isAssignment) && (hasMistake || isIncomplete);
 }
 
 /** Whether an option gives the cluster's address. `-b` is kcat's. */
@@ -88,8 +98,10 @@ export class CommandReader {
     const commands: Commands = { lines: [], calls: [], leftOut: [], addresses: [], files: [] };
     // An unmarked block may be a transcript with root's prompt, `#`, which would otherwise begin a comment.
     const asRoot = block.isOptional ? rootTranscript(block.text) : undefined;
-    const unread = asRoot || readTranscript(block.text, false);
+    const unread = asRoot || readTranscript(block.text);
+    // The limit of the first Kafka command that is left out.
     let firstKafkaLimit: Message | undefined;
+    // Whether any command calls a tool that can run, or shows a mistake.
     let isWorthRunning = false;
 
     while (unread[0]) {
@@ -108,28 +120,24 @@ export class CommandReader {
       unread.splice(0, entered.lines.length);
 
       const isForKafka = callsKafka(textOf(entered.lines));
-      const why = block.isOptional ? this.#limitOf(entered, isForKafka, commands) : undefined;
-      if (why) {
-        leaveOut(commands, first, isForKafka, why);
-        if (isForKafka) firstKafkaLimit ??= why;
+      const limit = block.isOptional ? this.#limitOfCommand(entered, isForKafka, commands) : undefined;
+      if (limit) {
+        leaveOut(commands, first, isForKafka, limit);
+        if (isForKafka) firstKafkaLimit ??= limit;
         continue;
       }
 
       const hasRecords = unread.find(({ kind }) => kind !== "output")?.kind === "record";
-      const calls = entered.calls.filter((call) => !this.#limitOfCall(call));
-      commands.calls.push(...calls.map((call) => ({ ...call, hasRecords })));
+      const runnableCalls = entered.calls.filter((call) => !this.#limitOfCall(call));
+      commands.calls.push(...runnableCalls.map((call) => ({ ...call, hasRecords })));
       commands.lines.push(...entered.lines);
-
-      // A wrong assignment, such as `NAME = t`, is why a later command lacks its variable.
-      const isNeeded = isForKafka || first.line.search(ASSIGNMENT) >= 0;
-      const showsMistake = isNeeded && (entered.hasMistake || entered.isIncomplete);
-      if (calls.some(isKafkaTool) || showsMistake) isWorthRunning = true;
+      if (runnableCalls.some(isKafkaTool) || showsMistake(entered, first, isForKafka)) isWorthRunning = true;
     }
 
-    // The block calls no tool that can run, and shows no mistake. Say why, if anything was left out.
+    // The whole block gets no Run if its Kafka commands were left out, or if all of its commands were.
     if (!isWorthRunning) {
-      const isEmpty = commands.lines.every(({ kind }) => kind === "output");
-      commands.limit = firstKafkaLimit ?? (isEmpty ? commands.leftOut[0]?.why : undefined);
+      const hasNoCommandLeft = commands.lines.every(({ kind }) => kind === "output");
+      commands.limit = firstKafkaLimit ?? (hasNoCommandLeft ? commands.leftOut[0]?.why : undefined);
     }
     return commands;
   }
@@ -141,6 +149,7 @@ export class CommandReader {
       const result = this.#console.enter(index > 0 && hasPrompts ? withoutInputPrompt(line) : line);
       if (result.isIncomplete && index + 1 < lines.length) continue;
 
+      // A command that is still incomplete, or that waits for input, must not take the next command as its own.
       this.#console.interrupt();
       return { ...result, lines: lines.slice(0, index + 1) };
     }
@@ -220,25 +229,30 @@ export class CommandReader {
     return lacksFile && this.#surroundings.hasLab ? undefined : limit;
   }
 
-  /** Why a command is left out. Undefined if some of it can run, or if it has a mistake that its Run should show. */
-  #limitOf(entered: Entered, isForKafka: boolean, { calls, leftOut }: Commands): Message | undefined {
-    const limits = entered.calls.filter(isKafkaTool).map((call) => this.#limitOfCall(call));
-    const canAnyCallRun = limits.includes(undefined);
+  /**
+   * Why a command is left out. Undefined if some of it can run, or if it has a mistake that its Run should show.
+   * `earlier` has the block's commands before this one.
+   */
+  #limitOfCommand(entered: Entered, isForKafka: boolean, earlier: Commands): Message | undefined {
+    const callLimits = entered.calls.filter(isKafkaTool).map((call) => this.#limitOfCall(call));
+    const canAnyCallRun = callLimits.includes(undefined);
     if (canAnyCallRun) return undefined;
 
-    const unset = this.#limitOfVariable(entered.unsetVariable);
     // The command is for Kafka, but an unset variable has kept it from calling any tool.
-    if (unset && isForKafka && limits.length === 0 && !entered.limit) return unset;
+    const variableLimit = this.#limitOfVariable(entered.unsetVariable);
+    const callsNoTool = callLimits.length === 0;
+    if (variableLimit && isForKafka && callsNoTool && !entered.limit) return variableLimit;
 
     // Invalid text after a command is probably its output or prose. A loop is the exception: if its head were left out,
     // its body would run by itself.
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
     const isOtherText = entered.isInvalid && !entered.limit && !isForKafka && !isLoop;
-    const followsCommand = calls.length > 0 || leftOut.length > 0;
+    const followsCommand = earlier.calls.length > 0 || earlier.leftOut.length > 0;
     if (isOtherText && followsCommand) return inBoth((language) => planMessages[language].notCommand);
 
-    if (limits[0]) return limits[0];
+    if (callLimits[0]) return callLimits[0];
     // With a lab, only an invalid command is left out, because the lab may provide what any other command lacks.
-    return this.#surroundings.hasLab && !entered.isInvalid ? undefined : entered.limit;
+    if (this.#surroundings.hasLab && !entered.isInvalid) return undefined;
+    return entered.limit;
   }
 }

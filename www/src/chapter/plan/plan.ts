@@ -1,5 +1,10 @@
 // The plan of one cluster: which of its blocks can run, why the others cannot, and what is prepared for them.
 // It depends only on the author's text, so a reader's edit never changes it.
+//
+// The plan enters the commands into a console without a cluster (commands.ts), and compiles the listings. From both it
+// lists each block's uses of brokers, topics and groups (uses.ts). What those uses assume becomes steps, which are
+// commands that run before the blocks (preparation.ts). Each result is computed when it is first needed.
+// A limit is a message that says why steplog cannot run something.
 
 import type { Engine, JavaCheck, Message } from "../../engine/index.js";
 import { nextTask } from "../../engine/scheduler.js";
@@ -74,7 +79,7 @@ class Plan {
     return blocks.length === this.#blocks.length && this.#blocks.every(isSame);
   }
 
-  /** Why a block gets no Run. */
+  /** Why a block gets no Run. Undefined if it gets one, as a block that the author has marked always does. */
   async limitOf(block: Block): Promise<Message | undefined> {
     if (!block.isOptional) return undefined;
     if (block.language !== "java") return (await this.#commandsOf(block))?.limit;
@@ -104,6 +109,7 @@ class Plan {
   async assumedBy(block: Block): Promise<Assumed> {
     this.#preparation ??= await this.#derivePreparation();
     const { brokers, start, before } = this.#preparation;
+    // The block's files are written before each Run, because another block may have given them other content.
     const files = (await this.#commandsOf(block))?.files.map((command) => ({ command, repeats: true })) ?? [];
     return { brokers, start, own: [...(before[this.#indexOf(block)] ?? []), ...files] };
   }
@@ -115,13 +121,14 @@ class Plan {
   /** Compiles the author's text of a listing, once. */
   async #compile(block: Block): Promise<JavaCheck> {
     // The page may have been read again, which makes new objects for the same blocks. The cache has the original ones.
-    const own = this.#blocks[this.#indexOf(block)] ?? block;
+    const original = this.#blocks[this.#indexOf(block)] ?? block;
     const compiler = await this.#host.loadCompiler();
 
-    // Compiling takes long, so the page gets a turn first.
-    if (!this.#checks.has(own)) await nextTask();
-    const check = this.#checks.get(own) ?? compileBlock(compiler, this.#chapter, own, [], ({ text }) => text);
-    this.#checks.set(own, check);
+    // Compiling takes long, so the browser gets to run its other tasks first.
+    if (!this.#checks.has(original)) await nextTask();
+    const authorsText = ({ text }: Fence): string => text;
+    const check = this.#checks.get(original) ?? compileBlock(compiler, this.#chapter, original, [], authorsText);
+    this.#checks.set(original, check);
     return check;
   }
 

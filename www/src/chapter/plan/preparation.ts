@@ -1,6 +1,8 @@
 // Works out what a chapter assumes of its cluster, and writes the commands that prepare it. For example, if the blocks
 // consume from a topic that none of them creates or writes, the topic is created and gets sample records.
-// The input is the list of each block's uses (uses.ts).
+//
+// The input is the list of each block's uses: what the block does with brokers, topics and groups (uses.ts). A use is
+// refused if its command fails as it is written, as a command for an older Kafka does.
 
 import { shellQuoted } from "../../basics/shell-words.js";
 import { ADDRESS } from "./cluster-file.js";
@@ -25,7 +27,7 @@ export interface Step {
 export interface Preparation {
   brokers: number[];
   start: Step[];
-  /** The steps before each block, which must wait until the earlier blocks have run. */
+  /** The steps that run just before a block, by the block's index. They depend on what earlier blocks have done. */
   before: Step[][];
 }
 
@@ -35,6 +37,7 @@ type Placed<U = Use> = U & Use & { block: number };
 
 const tool = (name: string, options: string): string => `kafka-${name}.sh --bootstrap-server ${ADDRESS} ${options}`;
 
+/** Whether the cluster has room for a topic of this size. */
 const fits = ({ partitions, replicas = 1 }: TopicUse): boolean =>
   partitions <= PARTITIONS_MAX && replicas <= BROKERS_MAX;
 
@@ -68,9 +71,11 @@ function brokersFor(uses: Use[]): number[] {
       countMin = Math.max(countMin, use.replicas);
   }
 
-  // A text that names broker 3 has brokers 1 and 2 as well. In one that names only 0, or only 101, ids start there.
+  // A text that names broker 3 has brokers 1 and 2 as well. If it names only broker 0, or only large ids such as 101,
+  // the ids start at the lowest that it names.
   const highestSmallId = Math.max(0, ...named.filter((id) => id < BROKERS_MAX));
-  const firstId = named.length > 0 && highestSmallId === 0 ? Math.min(...named) : 1;
+  const startsAtOne = named.length === 0 || highestSmallId > 0;
+  const firstId = startsAtOne ? 1 : Math.min(...named);
   const ids = new Set(named);
   for (let id = firstId; id <= highestSmallId; id++) ids.add(id);
 
@@ -169,6 +174,7 @@ class Builder {
 
     // The samples can only be written once the topic exists, so they precede each later consumer.
     const consumers = readsWithoutRecords.filter(({ block }) => block > (working ?? created).block);
+    // If a consumer reads a partition other than the first, every partition gets samples.
     const partitions = partitionsNeeded(readsWithoutRecords) > 1 ? created.partitions : 1;
     this.#addBefore(consumers, samples(created.topic, partitions));
   }
@@ -204,6 +210,7 @@ class Builder {
     // Prefer the topics that the text names together with the group, and else the latest one.
     const named = existing.filter((topic) => uses.some((use) => "onTopic" in use && use.onTopic === topic));
     const topics = named.length > 0 ? named : [existing.at(-1) ?? SAMPLE_TOPIC];
+    // Each of these blocks gets the steps, and they run only once: before whichever block the reader starts first.
     const dependent = isJoinedLater ? uses.filter(({ block }) => block === firstBlock) : uses;
     for (const step of this.#groupCreation(name, topics)) this.#addBefore(dependent, step);
   }

@@ -1,4 +1,6 @@
-// What a command or a listing does with the cluster's brokers, topics and groups.
+// Lists the uses of a command or a listing: what it does with the cluster's brokers, topics and groups.
+// For example, `kafka-console-consumer.sh --topic orders --group billing` consumes `orders` and joins `billing`.
+// preparation.ts works out from all uses what must exist beforehand. A call is one start of a tool by a command.
 
 import type { JavaCheck } from "../../engine/index.js";
 import { type Call, isBootstrapOption } from "./commands.js";
@@ -92,6 +94,7 @@ export function sampleLines(call?: Call): string[] {
 }
 
 function groupToolUses(call: Call): Use[] {
+  // The option's value may list partitions, as in `--topic orders:0,1`.
   const [topic = "", partitions] = valuesOf(call, "topic")[0]?.split(":") ?? [];
   const topics = topicUses("inspect", [topic], partitionsFor(partitions));
 

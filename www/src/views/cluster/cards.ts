@@ -19,9 +19,12 @@ export interface Cards {
   hasDatabase: boolean;
 }
 
+/** A live run is one that the reader controls, as in the playground. A lesson has fixed steps. */
+export type RunKind = "live" | "lesson";
+
 export const hasQuorum = ({ nodes }: Scene): boolean => nodes.filter(({ controller }) => controller).length > 1;
 
-export function cardsOf(scenes: Scene[], isLive: boolean, namedGroups: string[]): Cards {
+export function cardsOf(scenes: Scene[], runKind: RunKind, namedGroups: string[]): Cards {
   const inAnyScene = <Item>(items: (scene: Scene) => Item[]): Item[] => [...new Set(scenes.flatMap(items))];
   const nodeIds = (isDrawn: (node: NodeView, scene: Scene) => boolean): number[] =>
     inAnyScene((scene) => scene.nodes.filter((node) => isDrawn(node, scene)).map(({ id }) => id));
@@ -30,7 +33,7 @@ export function cardsOf(scenes: Scene[], isLive: boolean, namedGroups: string[])
   // Most lessons are not about the controller. So a dedicated controller is drawn only in a live run, while it is not
   // running, or if it is one of several.
   const controllers = nodeIds(
-    ({ broker, status }, scene) => !broker && (isLive || status !== "running" || hasQuorum(scene)),
+    ({ broker, status }, scene) => !broker && (runKind === "live" || status !== "running" || hasQuorum(scene)),
   );
 
   // Real clients that have disconnected come last, or they would push the active ones out of view.

@@ -18,7 +18,7 @@
 // 5. the width of a cell, and so the number of cells in a strip (`cellSize`).
 
 import type { ClientView, LessonInfo, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
-import { cardsOf, type Cards } from "./cards.js";
+import { cardsOf, type Cards, type RunKind } from "./cards.js";
 import { keyLabel } from "./keys.js";
 import { columnsOf, consumes, isMarker, partitionName, shortLabel } from "./labels.js";
 
@@ -225,23 +225,23 @@ export function layoutOf(
   lesson: LessonInfo,
   space: Space,
   labels: LabelWidths,
-  isLive: boolean,
+  runKind: RunKind,
   groups: string[] = [],
 ): Layout {
-  const cards = cardsOf(scenes, isLive, groups);
+  const cards = cardsOf(scenes, runKind, groups);
   const contents = contentsOf(scenes, cards);
 
   const { names, nameWidth } = namePlacement(contents, space, labels);
   const stripWidth = Math.max(STRIP_WIDTH_MIN, space.width - CARD_PADDING_X - nameWidth);
-  const compact = compactSides(contents, space, isLive);
+  const compact = compactSides(contents, space, runKind);
 
   const heights = new LogHeights(contents, lesson, names);
   const room = roomForLogs(contents, lesson, space);
-  const { tiles, followerTiles } = tilingOf(contents, heights, room, isLive);
+  const { tiles, followerTiles } = tilingOf(contents, heights, room, runKind);
 
   const spareAt = (density: Density): number =>
     room - (followerTiles ? heights.withFollowerTiles(density) : heights.allStrips(density));
-  const candidates = allowsHuge(contents, compact, isLive) ? DENSITIES : DENSITIES.slice(1);
+  const candidates = allowsHuge(contents, compact, runKind) ? DENSITIES : DENSITIES.slice(1);
   const density = fittingDensity(candidates, spareAt);
   const spare = spareAt(density) - (density.name === "huge" ? contents.brokers * HUGE_HEADER_HEIGHT : 0);
 
@@ -272,12 +272,12 @@ function tilingOf(
   { replicas, replicatedPartitions, shareRows }: Contents,
   heights: LogHeights,
   room: number,
-  isLive: boolean,
+  runKind: RunKind,
 ): Pick<Layout, "tiles" | "followerTiles"> {
   if (replicas > LOGS_MAX) return { tiles: true, followerTiles: false };
 
   // A lesson's text may refer to the records of followers, so only a live run can hide them.
-  const canHideFollowers = isLive && replicatedPartitions > 0;
+  const canHideFollowers = runKind === "live" && replicatedPartitions > 0;
   const mayScroll = replicas <= SCROLLED_LOGS_MAX && shareRows === 0;
   const overflows = heights.allStrips(DENSEST) > room;
   return { tiles: false, followerTiles: canHideFollowers && overflows && !mayScroll };
@@ -357,9 +357,13 @@ function roomForLogs(contents: Contents, { details }: LessonInfo, space: Space):
 }
 
 /** Decides for the producers and for the consumers whether their cards are drawn wide and low, to save height. */
-function compactSides({ scenes, cards, clients }: Contents, { tight = [] }: Space, isLive: boolean): Layout["compact"] {
+function compactSides(
+  { scenes, cards, clients }: Contents,
+  { tight = [] }: Space,
+  runKind: RunKind,
+): Layout["compact"] {
   const withGauges = clients.filter(({ gauges }) => gauges);
-  const hasManyConsumers = cards.consumers.length > (isLive ? 1 : CLIENTS_WITH_ROOM);
+  const hasManyConsumers = cards.consumers.length > (runKind === "live" ? 1 : CLIENTS_WITH_ROOM);
   // Each share consumer lists both received and processed records.
   const hasSeveralShareConsumers = scenes.some(
     (scene) => scene.clients.filter(({ role }) => role === "share-consumer").length > 1,
@@ -379,7 +383,7 @@ function compactSides({ scenes, cards, clients }: Contents, { tight = [] }: Spac
 function allowsHuge(
   { scenes, cards, clients, transactionalIds }: Contents,
   compact: Layout["compact"],
-  isLive: boolean,
+  runKind: RunKind,
 ): boolean {
   if (cards.producers.length + cards.consumers.length > HUGE_CLIENTS_MAX) return false;
   if (transactionalIds > 0 || compact.producers || compact.consumers) return false;
@@ -389,7 +393,7 @@ function allowsHuge(
   if (hasTallClient || scenes.some(({ lagCharts }) => lagCharts)) return false;
 
   const hasLongName = clients.some(({ name }) => name.length > HUGE_NAME_MAX);
-  return !isLive || (!cards.hasDatabase && !hasLongName);
+  return runKind === "lesson" || (!cards.hasDatabase && !hasLongName);
 }
 
 /** How many records a client's list shows: one to three lines of chips, depending on how crowded its side is. */

@@ -26,24 +26,29 @@ type Drawn = HTMLElement | SVGElement;
 const hopOf = ({ dataset }: Drawn): number => Number(dataset["hop"]);
 const keyOf = ({ dataset }: Drawn): string => `${dataset["record"]} ${dataset["place"]}`;
 
+interface FlightOptions {
+  /** Whether new records fly to their places. If not, as after a rewind or on another branch, they just appear. */
+  animates: boolean;
+}
+
 export class Motion {
   #drawn = new Set<string>();
   #flights: Animation[] = [];
 
-  /** Call after each change of position. `forward` is false after a rewind or on another branch. */
-  update(root: ParentNode, forward: boolean): void {
+  /** Call after each change of position. */
+  update(root: ParentNode, options: FlightOptions): void {
     for (const flight of this.#flights) flight.cancel();
-    this.follow(root, forward);
+    this.follow(root, options);
   }
 
   /**
    * Starts the flights of new records as `update` does, but lets earlier flights continue. Call this while time runs.
    */
-  follow(root: ParentNode, forward: boolean): void {
+  follow(root: ParentNode, { animates }: FlightOptions): void {
     const records = [...root.querySelectorAll<Drawn>("[data-record]")];
     const arrived = records.filter((record) => hopOf(record) > Hop.Producer && !this.#drawn.has(keyOf(record)));
     this.#drawn = new Set(records.map(keyOf));
-    const moves = forward && !prefersReducedMotion();
+    const moves = animates && !prefersReducedMotion();
     this.#flights = moves ? fly(arrived, records) : [];
   }
 }

@@ -88,7 +88,11 @@ function restartLine(
 }
 
 /** A program's output and state. The host needs `terminalStyles`, `outputBoxStyles` and `resultStyles`. */
-export function javaOutput(process: JavaProcess, isPlaying: boolean, language: Language): TemplateResult {
+export function javaOutput(
+  process: JavaProcess,
+  language: Language,
+  { isPlaying }: { isPlaying: boolean },
+): TemplateResult {
   const isRunning = isPlaying && process.state.kind === "running";
   const lines = isRunning ? process.output.slice(-PLAYING_LINES_MAX) : process.output;
   const earlierStarts = process.earlierOutput.map(
