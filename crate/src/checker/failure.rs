@@ -1,18 +1,20 @@
 //! Reports a failed run of the checker: sentences that explain it, and the actions with which the page replays it.
 //!
-//! An "item" is the value of a record or the key of a database row. "The item" is the one that violates a requirement.
+//! An *item* is the value of a record or the key of a database row. "The item" is the one that violates a requirement.
+//! A *trial* is one run, and each of its *points* is a fault at a step of the program. An *owner* is one instance of
+//! the program, as an index into the experiment's clients.
 
 use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::frame_faults::RESPONSE_DELAY;
-use super::history::Subject;
-use super::points::{Point, Variation};
+use super::fault_text::{ItemReference, describe_faults, describe_step};
+use super::history_text::{self, Subject};
 use super::requirements::{Unmet, find_record};
 use super::round::Round;
 use super::step::{Call, Step, StepKind};
-use super::trial::{DURATION_MAX, Problem, Taken, Trial};
+use super::trace::UncaughtException;
+use super::trial::{AppliedIntervention, DURATION_MAX, Problem, Trial};
 use crate::experiment::Experiment;
 use crate::experiment::exercise::{ExerciseFault, FAILURES_MAX, ITEM};
 use crate::history::action::{Entry, TimePosition, UserAction};
@@ -23,7 +25,8 @@ use crate::message::{Message, message};
 use crate::sim::ReplayDiverged;
 use crate::spelling::excerpt;
 
-/// A line that concerns one item more often than this, in a run without faults, is in an endless loop.
+/// A line that concerns one item more often than this, in a run without faults, is in an endless loop. A consumer's
+/// position must also be above it before the failure suspects that the program reads its own output.
 const REPEATS_MAX: usize = 20;
 /// How many lines of a stack trace a failure quotes.
 const QUOTED_LINES_MAX: usize = 6;
@@ -59,23 +62,27 @@ impl Failure {
         let items = items_of(problem);
         let item = items.first().map(String::as_str);
         let last_fault = trial.points.last();
-        let repeated = trial.trace.repeated_step(REPEATS_MAX);
+        let endless_loop = trial
+            .trace
+            .repeated_step(REPEATS_MAX)
+            .map(|(step, count)| EndlessLoop { step, count });
 
         let Explanation { description, mut causes } = match last_fault {
-            Some(_) => Explanation { description: describe(problem), causes: fault_causes(trial, problem, item) },
-            None => explain_without_fault(trial, problem, repeated),
+            Some(_) => explain_with_faults(trial, problem, item),
+            None => explain_without_fault(trial, problem, endless_loop),
         };
         if trial.trace.has_zombie(&trial.lab) {
             causes.push(message!("check-zombie"));
         }
 
-        let call = call_to_show(trial, problem, repeated.map(|(step, _)| step));
-        let at = match (trial.before_fault, call) {
-            (Some((_, before_last_fault)), _) => before_last_fault,
+        // The page opens the run right before the last fault, or else at the call to show, or else at the last step.
+        let call = call_to_show(trial, problem, endless_loop);
+        let shown_at = match (trial.before_fault, call) {
+            (Some(before_fault), _) => before_fault.at,
             (None, Some(call)) => call.at,
             (None, None) => trial.trace.steps.last().map_or(trial.trace.active_at, |step| step.at),
         };
-        let owner = match last_fault {
+        let shown_owner = match last_fault {
             Some(point) => point.owner,
             None => trial.trace.owners().next().unwrap_or(0),
         };
@@ -88,9 +95,9 @@ impl Failure {
             faults: trial.points.iter().map(|point| point.fault).collect(),
             line: call.map(|call| call.line),
             actions: link_actions(round)?,
-            program: trial.name_of(owner).clone(),
-            us: since(trial.lab.begun().unwrap_or_default(), at),
-            event: trial.before_fault.map(|(event, _)| event),
+            program: trial.name_of(shown_owner).clone(),
+            us: since(trial.lab.begun().unwrap_or_default(), shown_at),
+            event: trial.before_fault.map(|before_fault| before_fault.ordinal),
         })
     }
 }
@@ -101,12 +108,11 @@ struct Explanation {
     causes: Vec<Message>,
 }
 
-/// How a sentence refers to the item.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum ItemReference {
-    Name,
-    /// The sentence says "it", because the preceding sentence has named the item.
-    Pronoun,
+/// A step that the program has taken `count` times, with the same line and items.
+#[derive(Clone, Copy)]
+struct EndlessLoop<'a> {
+    step: &'a Step,
+    count: usize,
 }
 
 /// The items whose history explains the problem.
@@ -119,14 +125,15 @@ fn items_of(problem: &Problem) -> &[String] {
     }
 }
 
-/// The call whose line the failure points to. `repeated` is the step of an endless loop.
-fn call_to_show(trial: &Trial, problem: &Problem, repeated: Option<&Step>) -> Option<Call> {
-    let at_cause = match trial.points.last() {
+/// The call whose line the failure points to. That is the first of these that exists: the call at the last fault or in
+/// the endless loop, the call that the unmet requirement blames, and the last call that concerns the item.
+fn call_to_show(trial: &Trial, problem: &Problem, endless_loop: Option<EndlessLoop<'_>>) -> Option<Call> {
+    let call_at_cause = match trial.points.last() {
         Some(point) => point.step.iter().chain(&point.previous).find_map(Step::call),
-        None => repeated.and_then(Step::call),
+        None => endless_loop.and_then(|endless_loop| endless_loop.step.call()),
     };
-    if at_cause.is_some() {
-        return at_cause;
+    if call_at_cause.is_some() {
+        return call_at_cause;
     }
 
     if let Problem::Unmet(unmet) | Problem::TooManyEvents(Some(unmet)) = problem
@@ -140,35 +147,19 @@ fn call_to_show(trial: &Trial, problem: &Problem, repeated: Option<&Step>) -> Op
     latest_first.filter(|step| step.concerns(item)).find_map(Step::call)
 }
 
-/// One sentence for each fault of the run.
-fn fault_causes(trial: &Trial, problem: &Problem, item: Option<&str>) -> Vec<Message> {
+fn explain_with_faults(trial: &Trial, problem: &Problem, item: Option<&str>) -> Explanation {
     let problem_names_item =
         matches!(problem, Problem::Unmet(Unmet::Requirement { item: named, .. }) if item == Some(named));
     let reference = if problem_names_item { ItemReference::Pronoun } else { ItemReference::Name };
-    let mut causes = Vec::from_iter(
-        trial
-            .points
-            .iter()
-            .map(|point| describe_fault(point, item, reference)),
-    );
-
-    if let [first, second] = causes.as_mut_slice() {
-        *second = if first == second {
-            message!("check-again")
-        } else {
-            // The first cause may name another item, so the second must not call the item "it".
-            message!("check-later", cause = describe_fault(&trial.points[1], item, ItemReference::Name))
-        };
-    }
-    causes
+    Explanation { description: describe(problem), causes: describe_faults(&trial.points, item, reference) }
 }
 
-/// Explains a run that has failed without any fault. `repeated` is the step of an endless loop, and its count.
-fn explain_without_fault(trial: &Trial, problem: &Problem, repeated: Option<(&Step, usize)>) -> Explanation {
+/// Explains a run that has failed without any fault.
+fn explain_without_fault(trial: &Trial, problem: &Problem, endless_loop: Option<EndlessLoop<'_>>) -> Explanation {
     let mut description = describe(problem);
-    let mut causes = Vec::from_iter(cause_without_fault(trial, problem, repeated));
+    let mut causes = Vec::from_iter(cause_without_fault(trial, problem, endless_loop));
 
-    let is_endless = repeated.is_some() || matches!(problem, Problem::TooManyEvents(_) | Problem::NeverIdle);
+    let is_endless = endless_loop.is_some() || matches!(problem, Problem::TooManyEvents(_) | Problem::NeverIdle);
     if is_endless && let Some(feedback) = feedback_loop(trial) {
         match problem {
             // The usual description gives advice about a poll's timeout, which would not help here.
@@ -179,8 +170,8 @@ fn explain_without_fault(trial: &Trial, problem: &Problem, repeated: Option<(&St
     Explanation { description, causes }
 }
 
-fn cause_without_fault(trial: &Trial, problem: &Problem, repeated: Option<(&Step, usize)>) -> Option<Message> {
-    if let Some((step, count)) = repeated {
+fn cause_without_fault(trial: &Trial, problem: &Problem, endless_loop: Option<EndlessLoop<'_>>) -> Option<Message> {
+    if let Some(EndlessLoop { step, count }) = endless_loop {
         return Some(message!("check-repeats", step = describe_step(step, None, ItemReference::Name), count));
     }
 
@@ -221,7 +212,7 @@ fn history(Round { trial, baseline, .. }: &Round, items: &[String]) -> Vec<Messa
 
     let has_several_instances = trial.trace.owners().count() > 1;
     let name_of = |owner| has_several_instances.then(|| trial.name_of(owner).clone());
-    sentences.extend(trial.trace.history.describe(&Subject { items, sources }, &name_of));
+    sentences.extend(history_text::describe(&trial.trace.history, &Subject { items, sources }, &name_of));
     sentences
 }
 
@@ -258,13 +249,16 @@ fn feedback_loop(trial: &Trial) -> Option<Message> {
 
 /// The run's uncaught exceptions, as a JVM prints them.
 pub(super) fn uncaught(trial: &Trial) -> Option<Message> {
-    let quote = |(thread, stack_trace): &(String, String)| {
+    let quote = |UncaughtException { thread, stack_trace }: &UncaughtException| {
         let lines: Vec<&str> = stack_trace.lines().take(QUOTED_LINES_MAX).collect();
         Message::verbatim(format!("Exception in thread \"{thread}\" {}", lines.join("\n").replace('\t', "  ")))
     };
 
-    let all = &trial.trace.uncaught;
-    (!all.is_empty()).then(|| Message::joined(all.iter().map(quote).collect(), "\n"))
+    let exceptions = &trial.trace.uncaught;
+    if exceptions.is_empty() {
+        return None;
+    }
+    Some(Message::joined(exceptions.iter().map(quote).collect(), "\n"))
 }
 
 /// The message for [`Failure::exception`].
@@ -306,120 +300,15 @@ fn describe(problem: &Problem) -> Message {
     }
 }
 
-/// The step that the description of a fault names. For a crash, this is the first step with the item that the crash has
-/// prevented, if there is one. Otherwise it is the step at which the fault was injected.
-fn interrupted_step<'a>(point: &'a Point, item: Option<&str>) -> Option<&'a Step> {
-    let is_prevented = |step: &Step| step.owner == point.owner && step.at >= point.at;
-    if point.fault == ExerciseFault::Crash
-        && let Some(step) = point
-            .run
-            .iter()
-            .find(|step| is_prevented(step) && step.concerns(item))
-    {
-        return Some(step);
-    }
-    point.step.as_ref()
-}
-
-/// Describes one fault as a sentence.
-fn describe_fault(point: &Point, item: Option<&str>, preferred_reference: ItemReference) -> Message {
-    let step = interrupted_step(point, item);
-    let previous = point.previous.as_ref();
-    let lacks_response = step.is_some_and(|step| matches!(step.kind, StepKind::Produce { has_response: false, .. }));
-    let record = excerpt(step.and_then(|step| step.items.first()).map_or("", String::as_str));
-
-    // "It" would be ambiguous in a sentence that also names another item.
-    let is_about_other_item = |step: &Step| !step.items.is_empty() && !step.concerns(item);
-    let names_other_item = step.is_some_and(is_about_other_item) || previous.is_some_and(is_about_other_item);
-    let reference = if names_other_item { ItemReference::Name } else { preferred_reference };
-    let step_phrase = step.map(|step| describe_step(step, item, reference));
-    let previous_phrase = previous.map(|step| describe_step(step, item, reference));
-
-    // A fault without a step is at the start of the process, or after its last step.
-    let Some(step_phrase) = step_phrase else {
-        return match point.variation {
-            Some(Variation::InstanceAtStart) => message!("check-instance-at-start"),
-            _ => message!("check-crash-after", after = Message::list(Vec::from_iter(previous_phrase))),
-        };
-    };
-
-    let seconds = point.duration_max().as_ms() / 1000;
-    match point.fault {
-        ExerciseFault::Crash => match previous_phrase {
-            Some(after) if after == step_phrase => message!("check-crash-after", after),
-            Some(after) => message!("check-crash-between", after, before = step_phrase),
-            None => message!("check-crash-before", before = step_phrase),
-        },
-        ExerciseFault::LostResponse if lacks_response => message!("check-connection-closed", step = step_phrase),
-        ExerciseFault::LostResponse => message!("check-lost-response", step = step_phrase),
-        ExerciseFault::Hang if point.is(Variation::HangThatReturns) => message!("check-hang-returns", record, seconds),
-        ExerciseFault::Hang => message!("check-hang", record, seconds),
-        ExerciseFault::RetriableError => {
-            // Every batch of the request fails. So if the request has the item, name that instead of its first record.
-            let is_in_request = point.step.as_ref().is_some_and(|step| step.concerns(item));
-            let record = match item {
-                Some(item) if is_in_request => excerpt(item),
-                _ => record,
-            };
-            message!("check-retriable-error", record)
-        }
-        ExerciseFault::Reject => message!("check-reject", record),
-        ExerciseFault::Outage => message!("check-outage", seconds),
-        ExerciseFault::Expiry if point.is(Variation::ExpiryAfterRequest) => {
-            message!("check-expiry-after", expiry = message!("check-expiry", seconds), step = step_phrase)
-        }
-        ExerciseFault::Expiry => message!("check-expiry", seconds),
-        ExerciseFault::Failover if point.is(Variation::LongFailover) => message!("check-long-failover", seconds),
-        ExerciseFault::Failover => message!("check-failover"),
-        ExerciseFault::Shutdown => message!("check-shutdown", step = step_phrase),
-        ExerciseFault::Slow => message!("check-slow", seconds = RESPONSE_DELAY.as_ms() / 1000, step = step_phrase),
-        ExerciseFault::Throw => message!("check-throw", step = step_phrase),
-        ExerciseFault::Pause => message!("check-pause", step = step_phrase),
-        ExerciseFault::Rebalance => message!("check-rebalance", step = step_phrase),
-    }
-}
-
-/// Describes a step as a clause in the past tense.
-fn describe_step(step: &Step, item: Option<&str>, reference: ItemReference) -> Message {
-    let what = if step.concerns(item) && reference == ItemReference::Pronoun {
-        message!("check-it")
-    } else if step.concerns(item) {
-        message!("check-item", item = excerpt(item.unwrap_or_default()))
-    } else if step.kind.commits_offsets() {
-        message!("check-offsets")
-    } else {
-        message!("check-item", item = excerpt(step.items.first().map_or("", String::as_str)))
-    };
-    let who = match step.line {
-        Some(line) => message!("check-line", line),
-        None => message!("check-the-program"),
-    };
-
-    match &step.kind {
-        StepKind::Handle { .. } => message!("check-step-handle", who, what),
-        StepKind::Write { table, value: Some(_) } => message!("check-step-write", who, what, table = excerpt(table)),
-        StepKind::Write { table, value: None } => message!("check-step-delete", who, what, table = excerpt(table)),
-        StepKind::CommitDatabase => message!("check-step-commit-database", who),
-        StepKind::Send => message!("check-step-send", who, what),
-        StepKind::Produce { .. } => message!("check-step-produce", what),
-        StepKind::Fail => message!("check-step-fail", who),
-        StepKind::CommitOffsets if step.line.is_none() => message!("check-step-auto-commit", what),
-        StepKind::CommitOffsets => message!("check-step-commit", who, what),
-        StepKind::SendOffsets => message!("check-step-send-offsets", who),
-        StepKind::EndTransaction { commits: true } => message!("check-step-commit-transaction", who),
-        StepKind::EndTransaction { commits: false } => message!("check-step-abort-transaction", who),
-    }
-}
-
 /// Converts the trial's interventions into the journal entries of a share link. A link identifies frames and positions
 /// differently from a trial, so the trial is replayed as a live run, which records the entries.
 fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, RunError> {
-    if trial.taken.is_empty() {
+    if trial.interventions.is_empty() {
         return Ok(Vec::new());
     }
 
     let mut run = WarmUp::new(Arc::clone(experiment), None)?.finish()?;
-    for Taken { at, ordinal, trace_hash, intervention } in trial.taken.iter().cloned() {
+    for AppliedIntervention { at, ordinal, trace_hash, intervention } in trial.interventions.iter().cloned() {
         let us = since(trial.lab.begun().unwrap_or_default(), at);
         // `events` is how many events of the instant `us` the replay may run first. A control comes before all of them.
         // A frame fault is located by its ordinal, so it needs no such limit.
@@ -434,6 +323,7 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, Ru
         run.set_horizon(TimePosition { us, events });
         while run.advance() {}
 
+        // The replay must have reached the same state as the trial had at this intervention.
         match run.locate(&placement) {
             Some(intervention) if run.lab().world().trace_hash().value() == trace_hash => run.act(intervention),
             _ => return Err(ReplayDiverged { branch: 0, ordinal }.into()),

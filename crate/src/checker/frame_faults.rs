@@ -1,4 +1,7 @@
 //! Injects the faults that affect a program's requests: a lost response, a late response, or an error code.
+//!
+//! [`FrameFaults::begin`] notes which request a point, which is a fault at a step, is aimed at. After each event,
+//! [`FrameFaults::affected`] returns the frames of that event that get a fault.
 
 use super::points::{Point, Variation};
 use super::step::{Request, Step, StepKind};
@@ -27,31 +30,31 @@ struct Refusal {
     topic: Uuid,
     value: String,
     error: ErrorCode,
-    /// How many requests it has failed so far.
+    /// How many requests have failed so far.
     failures: u32,
+    /// A temporary error ends at this instant. A permanent error has none.
+    until: Option<Instant>,
     /// A temporary error also ends once the program has started more often than this.
     starts_max: usize,
-    /// When the error ends, or `None` if it is permanent.
-    until: Option<Instant>,
 }
 
 impl Refusal {
     /// Whether this request gets the error. `starts` is how many times the program has started so far.
     fn applies_to(&self, request: &Step, starts: usize) -> bool {
         let StepKind::Produce { is_first, .. } = &request.kind else { return false };
-        let is_used_up = self.failures == FAILURES_MAX || starts > self.starts_max;
-        let is_over = match self.until {
-            Some(until) => request.at > until || is_used_up,
-            None => false,
-        };
         // A broker accepts any sequence number from a new producer. So a retriable error in a producer's first batch
         // can break even an idempotent producer, and no program could pass.
         let is_exempt = *is_first && self.error == ErrorCode::NOT_ENOUGH_REPLICAS;
-        if is_over || is_exempt {
+        if is_exempt || self.has_ended(request.at, starts) {
             return false;
         }
 
         request.kind.topics().any(|topic| topic == self.topic) && request.items.contains(&self.value)
+    }
+
+    fn has_ended(&self, now: Instant, starts: usize) -> bool {
+        let Some(until) = self.until else { return false };
+        now > until || self.failures == FAILURES_MAX || starts > self.starts_max
     }
 }
 
@@ -64,42 +67,36 @@ pub(super) struct Affected {
 }
 
 impl FrameFaults {
-    /// Starts the point's fault. `is_restarted` says whether the program is restarted after it exits with an error. If
-    /// so, a rejection is temporary, and otherwise permanent. `starts` is how many times the program has started so
-    /// far.
-    pub fn begin(&mut self, point: &Point, is_restarted: bool, starts: usize) {
+    /// Starts the point's fault. `starts` is how many times the program has started so far.
+    ///
+    /// A rejection is temporary if the program is restarted after it exits with an error, and otherwise permanent.
+    pub fn begin(&mut self, point: &Point, restarts_after_error: bool, starts: usize) {
         let Some(step) = &point.step else { return };
 
-        let (error, until) = match point.fault {
-            ExerciseFault::LostResponse | ExerciseFault::Expiry => {
-                self.lost.extend(step.request);
-                return;
+        match point.fault {
+            ExerciseFault::LostResponse | ExerciseFault::Expiry => self.lost.extend(step.request),
+            ExerciseFault::Slow => self.slow.extend(step.request),
+            ExerciseFault::Reject => {
+                let until = if restarts_after_error { Some(point.at + LONG_FAULT) } else { None };
+                self.refuse(step, ErrorCode::INVALID_RECORD, until, starts);
             }
-            ExerciseFault::Slow => {
-                self.slow.extend(step.request);
-                return;
-            }
-            ExerciseFault::Reject => (ErrorCode::INVALID_RECORD, is_restarted.then_some(point.at + LONG_FAULT)),
-            _ if point.is(Variation::LongRetriableError) => {
-                (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + point.duration_max()))
-            }
-            // The usual retriable error. It lasts twice as long as the program takes to reach its last send, so that
-            // the batch is still being retried when a program that sleeps between its sends makes the next one.
+            // The only other fault of frames is `RetriableError`.
             _ => {
-                let last_send = point.run.iter().rfind(|step| step.kind == StepKind::Send);
-                let last_send_at = last_send.map_or(point.at, |send| send.at);
-                let remaining = last_send_at.max(point.at).since(point.at);
-                (ErrorCode::NOT_ENOUGH_REPLICAS, Some(point.at + LONG_FAULT.min(remaining + remaining)))
+                let until = point.at + retriable_error_duration(point);
+                self.refuse(step, ErrorCode::NOT_ENOUGH_REPLICAS, Some(until), starts);
             }
-        };
-
-        if let Some(topic) = step.kind.topics().next()
-            && let Some(value) = step.items.first().cloned()
-        {
-            // The error outlasts one restart, because a program may recover with other code.
-            self.refusals
-                .push(Refusal { topic, value, error, failures: 0, starts_max: starts + 1, until });
         }
+    }
+
+    /// Fails every Produce request that has the first record of `request`, from now on.
+    fn refuse(&mut self, request: &Step, error: ErrorCode, until: Option<Instant>, starts: usize) {
+        let Some(topic) = request.kind.topics().next() else { return };
+        let Some(value) = request.items.first().cloned() else { return };
+
+        // The error outlasts one restart, because a program may recover with other code.
+        let starts_max = starts + 1;
+        self.refusals
+            .push(Refusal { topic, value, error, failures: 0, until, starts_max });
     }
 
     /// The value of a record that is rejected permanently, and that the program does not stop sending.
@@ -113,32 +110,34 @@ impl FrameFaults {
     /// The frames of this event that get a fault. `requests` are those that the program has sent in it.
     pub fn affected(&mut self, event: &Event, requests: &[Step], starts: usize) -> Vec<Affected> {
         let mut affected = Vec::new();
-        // Cut the connection of a request whose response is to be lost, and fail a request that is to be refused.
-        for step in requests {
-            let Some(Request { write, .. }) = step.request else { continue };
-            if self.lost.iter().any(|request| request.write == write) {
-                affected.push(Affected {
-                    write,
-                    action: FrameAction::CutAfter(CONNECTION_CLOSES_AFTER),
-                    is_repeat: false,
-                });
-            } else if let Some(refusal) = self
-                .refusals
-                .iter_mut()
-                .rfind(|refusal| refusal.applies_to(step, starts))
-            {
-                affected.push(Affected {
-                    write,
-                    action: FrameAction::Error(refusal.error.0),
-                    is_repeat: refusal.failures > 0,
-                });
-                refusal.failures += 1;
-            }
+        for request in requests {
+            affected.extend(self.fault_of_request(request, starts));
+        }
+        self.delay_responses(event, &mut affected);
+        affected
+    }
+
+    /// Cuts the connection of a request whose response is to be lost, and fails a request that is to be refused.
+    fn fault_of_request(&mut self, request: &Step, starts: usize) -> Option<Affected> {
+        let write = request.request?.write;
+        if self.lost.iter().any(|lost| lost.write == write) {
+            return Some(Affected { write, action: FrameAction::CutAfter(CONNECTION_CLOSES_AFTER), is_repeat: false });
         }
 
-        // Delay the responses to the requests in `slow`. A response starts with its request's correlation ID.
+        let refusal = self
+            .refusals
+            .iter_mut()
+            .rfind(|refusal| refusal.applies_to(request, starts))?;
+        let is_repeat = refusal.failures > 0;
+        refusal.failures += 1;
+        Some(Affected { write, action: FrameAction::Error(refusal.error.0), is_repeat })
+    }
+
+    /// Delays the event's responses to the requests in `slow`.
+    fn delay_responses(&mut self, event: &Event, affected: &mut Vec<Affected>) {
         for (effect, sent) in (0..).zip(event.effects()) {
             let EffectKind::Send { conn, chunks } = &sent.kind else { continue };
+            // A response starts with its request's correlation ID.
             let is_answered = |request: &Request| {
                 *conn == request.conn
                     && without_size(chunks.clone())
@@ -151,6 +150,20 @@ impl FrameFaults {
                 affected.push(Affected { write, action: FrameAction::Hold(RESPONSE_DELAY), is_repeat: false });
             }
         }
-        affected
     }
+}
+
+/// How long the point's retriable error lasts.
+///
+/// The short form lasts twice as long as the program takes to reach its last send. So the batch is still being retried
+/// when a program that sleeps between its sends makes the next one.
+fn retriable_error_duration(point: &Point) -> Duration {
+    if point.is(Variation::LongRetriableError) {
+        return point.duration_max();
+    }
+
+    let last_send = point.run.iter().rfind(|step| step.kind == StepKind::Send);
+    let last_send_at = last_send.map_or(point.at, |send| send.at);
+    let until_last_send = last_send_at.max(point.at).since(point.at);
+    LONG_FAULT.min(until_last_send + until_last_send)
 }

@@ -1,21 +1,15 @@
-//! Logs the incidents of one run (polls, commits, writes, faults), and describes those that concern one item.
+//! Logs the incidents of one run: polls, commits, writes and faults. `history_text` turns them into sentences.
 //!
-//! An item is the value of a record or the key of a database row. A failure report uses its history to show, for
-//! example, that `order-7` was polled and committed, and that the process then crashed before it handled the record.
+//! An *item* is the value of a record or the key of a database row. An *owner* is one instance of the program, as an
+//! index into the experiment's clients. `handle` and `db` are what an exercise supplies for processing and storing.
 
 use std::sync::Arc;
 
 use super::step::{Step, StepKind, text_of};
-use crate::message::{Message, message};
 use crate::node::{ConsumerRecord, TopicPartition};
-use crate::spelling::excerpt;
 
 /// How many entries a run keeps. The history of a longer run says that it is incomplete.
 const ENTRIES_MAX: usize = 2_000;
-/// How many sentences describe an item. The middle of a longer history is left out, except for its faults.
-const SENTENCES_MAX: usize = 14;
-/// How many values one sentence lists.
-const LISTED_MAX: usize = 4;
 
 #[derive(Debug, Clone)]
 pub(super) struct Record {
@@ -64,9 +58,14 @@ pub(super) enum Incident {
     /// A call has failed with an exception of this class.
     Failed(Step, &'static str),
     /// A send of these values has succeeded, at this offset. The offset is negative if it is unknown.
-    Acknowledged(Vec<String>, TopicPartition, i64),
+    Acknowledged {
+        values: Vec<String>,
+        partition: TopicPartition,
+        offset: i64,
+    },
     /// A database transaction with these keys was rolled back.
     RolledBack(Vec<String>),
+    /// A read of the database has found this row.
     FoundRow {
         table: String,
         key: String,
@@ -76,26 +75,29 @@ pub(super) enum Incident {
         class: String,
     },
     Started,
+    /// The process has exited with this status.
     Exited(i32),
     Crashed,
+    /// The process has had a shutdown signal.
     Interrupted,
     Paused,
     Resumed,
+    /// The broker with this node id has crashed.
     BrokerCrashed(i32),
 }
 
 impl Incident {
-    fn is_fault(&self) -> bool {
+    pub fn is_fault(&self) -> bool {
         matches!(self, Incident::Crashed | Incident::Interrupted | Incident::Paused | Incident::BrokerCrashed(_))
     }
 }
 
 #[derive(Debug, Clone)]
-struct Entry {
-    /// The instance of the program, as an index into the experiment's clients.
-    owner: usize,
-    line: Option<u32>,
-    incident: Incident,
+pub(super) struct Entry {
+    pub owner: usize,
+    /// The line of the program's call. There is none if no call has caused the incident.
+    pub line: Option<u32>,
+    pub incident: Incident,
 }
 
 /// The incidents of one run, oldest first. A keyframe shares the entries with its run.
@@ -107,6 +109,15 @@ pub(super) struct History {
 }
 
 impl History {
+    pub fn entries(&self) -> &[Arc<Entry>] {
+        &self.entries
+    }
+
+    /// Whether later incidents are dropped.
+    pub fn is_full(&self) -> bool {
+        self.entries.len() == ENTRIES_MAX
+    }
+
     pub fn add(&mut self, owner: usize, line: Option<u32>, incident: Incident) {
         if self.entries.len() < ENTRIES_MAX {
             self.entries.push(Arc::new(Entry { owner, line, incident }));
@@ -118,7 +129,7 @@ impl History {
     }
 
     /// Records that the process's last poll has not returned the records from this offset on to the program.
-    pub fn unread(&mut self, owner: usize, partition: &TopicPartition, offset: i64) {
+    pub fn mark_unreturned(&mut self, owner: usize, partition: &TopicPartition, offset: i64) {
         let is_own_poll = |entry: &Entry| entry.owner == owner && matches!(entry.incident, Incident::Polled { .. });
         let Some(last_poll) = self.entries.iter_mut().rfind(|entry| is_own_poll(entry)) else { return };
 
@@ -131,6 +142,7 @@ impl History {
         }
     }
 
+    /// Records that the coordinator has stored the offset `to` for this commit request, unless it was stored already.
     pub fn add_commit(&mut self, request: &Step, partition: &TopicPartition, to: i64) {
         let from = self.committed_offset(partition);
         let is_repeat = from == to && self.committed.iter().any(|(known, _)| known == partition);
@@ -163,6 +175,7 @@ impl History {
         })
     }
 
+    /// Whether the committed offset is past any input record of the item.
     pub fn is_committed(&self, item: &str) -> bool {
         self.sources_of(item)
             .iter()
@@ -191,283 +204,6 @@ impl History {
         }
         Vec::new()
     }
-
-    /// Tells the subject's history in sentences. `name_of` gives the name of a process, if the run has several.
-    pub fn describe(&self, subject: &Subject<'_>, name_of: &dyn Fn(usize) -> Option<String>) -> Vec<Message> {
-        let mut sentences = Vec::<Sentence>::new();
-        // The processes whose last poll has fetched the subject.
-        let mut holders = Vec::new();
-
-        for (index, Entry { owner, line, incident }) in self.entries.iter().map(|entry| &**entry).enumerate() {
-            let earlier = &self.entries[..index];
-            let sentence = subject
-                .sentence(incident, *line)
-                .or_else(|| subject.near_miss(incident, *owner, earlier));
-            if let Incident::Polled { .. } = incident {
-                holders.retain(|holder| holder != owner);
-                if sentence.is_some() {
-                    holders.push(*owner);
-                }
-            }
-            let Some(sentence) = sentence else { continue };
-
-            // Leave out the incidents that match the subject but would explain nothing.
-            let is_relevant = match incident {
-                // Only a restart is of interest, and not the first start.
-                Incident::Started => index > 0,
-                // Likewise, a position of 0 matters only as a rewind.
-                Incident::Positioned(_, 0) => !sentences.is_empty(),
-                Incident::FoundRow { key, .. } => holders.contains(owner) || subject.items.contains(key),
-                // Every later transaction also commits past the subject. Show only the one that processes the subject,
-                // and one that follows its abort.
-                Incident::Committed { is_in_transaction: true, .. } => {
-                    holders.contains(owner) || subject.is_aborted(earlier)
-                }
-                _ => true,
-            };
-            if !is_relevant {
-                continue;
-            }
-
-            let process = match incident {
-                Incident::BrokerCrashed(_) => None,
-                _ => name_of(*owner),
-            };
-            let text = with_origin(sentence, process, *line);
-            match sentences.last_mut() {
-                Some(last) if last.text == text => last.count += 1,
-                _ => sentences.push(Sentence { text, count: 1, is_fault: incident.is_fault() }),
-            }
-        }
-
-        let mut messages = shortened(&sentences);
-        if self.entries.len() == ENTRIES_MAX {
-            messages.push(message!("history-incomplete"));
-        }
-        messages
-    }
-}
-
-/// Puts the name of the process and the line before a sentence.
-fn with_origin(sentence: Message, process: Option<String>, line: Option<u32>) -> Message {
-    match (process, line) {
-        (Some(name), Some(line)) => message!("history-process-and-line", name, line).with_detail(&sentence),
-        (Some(name), None) => Message::verbatim(name).with_detail(&sentence),
-        (None, Some(line)) => message!("check-line", line).with_detail(&sentence),
-        (None, None) => sentence,
-    }
-}
-
-struct Sentence {
-    text: Message,
-    /// How many times in a row it has happened.
-    count: usize,
-    is_fault: bool,
-}
-
-impl Sentence {
-    fn message(&self) -> Message {
-        let sentence = self.text.clone();
-        let count = self.count;
-        if count == 1 { sentence } else { message!("history-times", sentence, count) }
-    }
-}
-
-/// Keeps the first and the last sentences, and the faults. Each stretch between them is replaced by its length.
-fn shortened(sentences: &[Sentence]) -> Vec<Message> {
-    let (start, rest) = sentences.split_at(sentences.len().min(SENTENCES_MAX / 2));
-    let (middle, end) = rest.split_at(rest.len().saturating_sub(SENTENCES_MAX / 2));
-
-    let mut messages = Vec::from_iter(start.iter().map(Sentence::message));
-    for stretch in middle.chunk_by(|one, other| !one.is_fault && !other.is_fault) {
-        messages.push(match stretch {
-            [only] => only.message(),
-            _ => message!("history-more", count = stretch.len()),
-        });
-    }
-    messages.extend(end.iter().map(Sentence::message));
-    messages
-}
-
-/// What a history is about.
-pub(super) struct Subject<'a> {
-    /// Values of records, or keys of rows.
-    pub items: &'a [String],
-    /// The records that they are, or were made from.
-    pub sources: Vec<Record>,
-}
-
-impl Subject<'_> {
-    /// Whether the last transaction that has ended among these entries had the subject, and was aborted.
-    fn is_aborted(&self, entries: &[Arc<Entry>]) -> bool {
-        for entry in entries.iter().rev() {
-            if let Incident::Step(Step { kind: StepKind::EndTransaction { commits }, items, .. }) = &entry.incident {
-                return !commits && self.list_items_in(items).is_some();
-            }
-        }
-        false
-    }
-
-    /// Describes a step that narrowly misses the subject, right after the process has dealt with it: a commit that
-    /// stops one offset short, or a send of other bytes after `poll` has thrown.
-    fn near_miss(&self, incident: &Incident, owner: usize, earlier: &[Arc<Entry>]) -> Option<Message> {
-        let mut latest_first = earlier
-            .iter()
-            .rev()
-            .filter(|entry| entry.owner == owner)
-            .map(|entry| &entry.incident);
-
-        match incident {
-            // For example, the program has handled offset 7 and commits 7 instead of 8.
-            Incident::Committed { partition, to, is_in_transaction: false, .. } => {
-                let what = self.list_sources_in(partition, *to..to.saturating_add(1))?;
-                let is_work =
-                    |incident: &&Incident| matches!(incident, Incident::Step(step) if !step.kind.commits_offsets());
-                let last_work = latest_first.find(is_work)?;
-                let was_on_subject = self.sentence(last_work, None).is_some();
-                was_on_subject.then(|| message!("history-commit-short", place = name_offset(partition, *to), what))
-            }
-            // For example, `poll` could not deserialize the subject, and the program sends something else in its place.
-            Incident::Step(Step { kind: StepKind::Send, .. }) => {
-                let poll = latest_first.find(|incident| matches!(incident, Incident::Polled { .. }))?;
-                let Incident::Polled { records, returned: 0 } = poll else { return None };
-                let unreadable = records.first().filter(|record| self.sources.contains(record))?;
-                Some(message!("history-send-other", what = excerpt(&unreadable.value)))
-            }
-            _ => None,
-        }
-    }
-
-    /// Lists those of `values` that belong to the subject. Returns `None` if none does.
-    fn list_items_in(&self, values: &[String]) -> Option<Message> {
-        let is_subject =
-            |value: &&String| self.items.contains(value) || self.sources.iter().any(|source| source.value == **value);
-        list_values(&mut values.iter().filter(is_subject))
-    }
-
-    /// Lists the subject's records that lie in this range of offsets. Returns `None` if none does.
-    fn list_sources_in(&self, partition: &TopicPartition, offsets: std::ops::Range<i64>) -> Option<Message> {
-        let within = self
-            .sources
-            .iter()
-            .filter(|source| source.partition == *partition && offsets.contains(&source.offset));
-        list_values(&mut within.map(|record| &record.value))
-    }
-
-    /// Describes an incident. Returns `None` if it is about something other than the subject: each `?` below leaves
-    /// when the list of the subject's values in the incident is empty.
-    fn sentence(&self, incident: &Incident, line: Option<u32>) -> Option<Message> {
-        Some(match incident {
-            // The poll has fetched records but returned none, so it has thrown at the first of them.
-            Incident::Polled { records, returned: 0 } => {
-                let first = records.first()?;
-                if !self.sources.iter().any(|source| records.contains(source)) {
-                    return None;
-                }
-                message!(
-                    "history-poll-threw",
-                    what = excerpt(&first.value),
-                    place = name_offset(&first.partition, first.offset)
-                )
-            }
-            Incident::Polled { records, returned } => {
-                let sources = records[..*returned]
-                    .iter()
-                    .filter(|record| self.sources.contains(record));
-                message!("history-polled", what = list_values(&mut sources.map(|record| &record.value))?)
-            }
-            Incident::Positioned(partition, offset) => {
-                let place = self.position_relative_to_sources(partition, *offset)?;
-                let is_seek = line.is_some();
-                if is_seek { message!("history-seek", place) } else { message!("history-position", place) }
-            }
-            Incident::Committed { partition, from, to, is_in_transaction } => {
-                let place = self.commit_relative_to_sources(partition, *from, *to)?;
-                if *is_in_transaction {
-                    message!("history-send-offsets", place)
-                } else if line.is_some() {
-                    message!("history-commit", place)
-                } else {
-                    message!("history-auto-commit", place)
-                }
-            }
-            Incident::Step(step) => self.step_sentence(step)?,
-            Incident::Threw(step) => {
-                let call = if matches!(step.kind, StepKind::Handle { .. }) { "handle" } else { "db" };
-                message!("history-threw", call, what = list_values(&mut step.items.iter())?)
-            }
-            Incident::Failed(Step { kind, items, .. }, class) => {
-                let what = self.list_items_in(items)?;
-                let class = class.rsplit('.').next()?;
-                match kind {
-                    StepKind::Send => message!("history-send-failed", what, class),
-                    StepKind::EndTransaction { .. } => message!("history-transaction-failed", class),
-                    _ => message!("history-commit-failed", class),
-                }
-            }
-            // A negative offset: the producer has reported success without knowing an offset.
-            Incident::Acknowledged(items, _, ..0) => message!("history-reported", what = self.list_items_in(items)?),
-            Incident::Acknowledged(items, partition, offset) => {
-                message!(
-                    "history-acknowledged",
-                    what = self.list_items_in(items)?,
-                    place = name_offset(partition, *offset)
-                )
-            }
-            Incident::FoundRow { table, key } => message!("history-found", key = excerpt(key), table = excerpt(table)),
-            Incident::RolledBack(items) if self.list_items_in(items).is_none() => return None,
-            Incident::RolledBack(_) => message!("history-rolled-back"),
-            Incident::Uncaught { thread, class } => message!("history-uncaught", thread = excerpt(thread), class),
-            Incident::Started => message!("history-started"),
-            Incident::Exited(code) => message!("runner-java-exit", code),
-            Incident::Crashed => message!("history-crashed"),
-            Incident::Interrupted => message!("history-interrupted"),
-            Incident::Paused => message!("history-paused"),
-            Incident::Resumed => message!("history-resumed"),
-            Incident::BrokerCrashed(node) => message!("history-broker-crashed", node),
-        })
-    }
-
-    /// Names a position, and says whether it is past the subject's records. Returns `None` if the partition has none.
-    fn position_relative_to_sources(&self, partition: &TopicPartition, offset: i64) -> Option<Message> {
-        let place = name_offset(partition, offset);
-        if let Some(what) = self.list_sources_in(partition, 0..offset) {
-            return Some(message!("history-past", place, what));
-        }
-
-        let what = self.list_sources_in(partition, 0..i64::MAX)?;
-        Some(message!("history-not-past", place, what))
-    }
-
-    /// Names a committed offset, and the subject's records that the commit has moved across, forward or back. Returns
-    /// `None` if there are none.
-    fn commit_relative_to_sources(&self, partition: &TopicPartition, from: i64, to: i64) -> Option<Message> {
-        let place = name_offset(partition, to);
-        let what = self.list_sources_in(partition, from.min(to)..from.max(to))?;
-        Some(if from < to { message!("history-past", place, what) } else { message!("history-back", place, what) })
-    }
-
-    fn step_sentence(&self, Step { kind, items, .. }: &Step) -> Option<Message> {
-        let what = self.list_items_in(items)?;
-        Some(match kind {
-            StepKind::Handle { .. } => message!("history-handled", what),
-            StepKind::Write { table, value: None } => message!("history-deleted", what, table = excerpt(table)),
-            StepKind::Write { table, value: Some(value) } => {
-                message!("history-wrote", what, value = excerpt(value), table = excerpt(table))
-            }
-            StepKind::CommitDatabase => message!("history-commit-database"),
-            StepKind::Send => message!("history-send", what),
-            StepKind::Produce { .. } => message!("history-produce", what),
-            StepKind::EndTransaction { commits: true } => message!("history-commit-transaction"),
-            StepKind::EndTransaction { commits: false } => message!("history-abort-transaction"),
-            StepKind::CommitOffsets | StepKind::SendOffsets | StepKind::Fail => return None,
-        })
-    }
-}
-
-/// Names an offset of a partition.
-fn name_offset(of: &TopicPartition, offset: i64) -> Message {
-    message!("history-offset", offset, topic = of.topic, partition = of.partition)
 }
 
 /// The records whose values share the longest suffix with the item. A derived value often ends like its input: the item
@@ -486,20 +222,4 @@ fn most_similar(records: &[Record], item: &str) -> Vec<Record> {
         .filter(|record| Some(similarity(record)) == best)
         .cloned()
         .collect()
-}
-
-/// Lists the first few distinct values. Returns `None` if there is no value.
-fn list_values(values: &mut dyn Iterator<Item = &String>) -> Option<Message> {
-    let mut names = Vec::new();
-    for name in values.map(|value| Message::verbatim(excerpt(value))) {
-        if names.contains(&name) {
-            continue;
-        }
-        if names.len() == LISTED_MAX {
-            names.push(Message::verbatim("…"));
-            break;
-        }
-        names.push(name);
-    }
-    (!names.is_empty()).then(|| Message::list(names))
 }

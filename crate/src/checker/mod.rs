@@ -5,9 +5,10 @@
 //! send or a commit. A *point* is a fault at a step. A *trial* is one run. A *round* is a run without faults, followed
 //! by the runs with faults at its steps.
 //!
-//! A check has one round for each data set. A program with threads gets one more with another schedule, and a program
-//! that commits automatically gets one with earlier commits. A consumer's last round has a backlog of records. Every
-//! limit is a count, so the verdict is the same on every machine.
+//! An exercise has one or more *data sets*, each with other input records. A check has one round for each data set. A
+//! program with threads gets one more with another schedule, and a program that commits automatically gets one with
+//! earlier commits. A consumer's last round has a backlog of records. Every limit is a count, so the verdict is the
+//! same on every machine.
 //!
 //! | file | contents |
 //! |---|---|
@@ -17,21 +18,24 @@
 //! | `pairs` | which runs have two faults |
 //! | `trial` | one run: its faults, restarts and end |
 //! | `frame_faults` | its faults of requests and responses |
-//! | `step`, `trace` | the program's steps, and what requirements measure of them |
-//! | `history` | what has happened to a record |
+//! | `step`, `process`, `trace` | the program's steps, and what requirements measure of them |
+//! | `history`, `history_text` | what has happened to a record, as a log and in sentences |
 //! | `requirements` | which requirement a run does not meet |
-//! | `failure` | a failing run, in words and as a journal |
+//! | `failure`, `fault_text` | a failing run, in words and as a journal |
 //! | `linked_faults` | the kinds of fault in an earlier release's link |
 //! | `verdict` | what was tried, and the result |
 
 mod backlog;
 mod failure;
+mod fault_text;
 mod frame_faults;
 mod history;
+mod history_text;
 #[cfg(target_arch = "wasm32")]
 pub(crate) mod linked_faults;
 mod pairs;
 mod points;
+mod process;
 mod requirements;
 mod round;
 mod step;
@@ -68,6 +72,7 @@ pub(crate) struct Checker {
     /// How many rounds have begun.
     rounds: usize,
     runs: RunCounts,
+    /// Whether the program has run its own code in a thread other than `main`.
     is_threaded: bool,
     /// The program's consumer commits automatically, and the exercise has crashes.
     risks_auto_commit: bool,
@@ -117,6 +122,7 @@ impl Checker {
         (passed, passed + runs_left)
     }
 
+    /// The kinds of fault whose runs of the first round have all passed so far.
     #[cfg(target_arch = "wasm32")]
     pub fn survived(&self) -> Vec<ExerciseFault> {
         self.runs.survived(&self.round).collect()
@@ -176,6 +182,7 @@ impl Checker {
 
     /// The round after the current one: the other data sets, another schedule, earlier commits, and last the backlog.
     fn next_round(&mut self) -> Result<Option<Round>, RunError> {
+        // Each data set has one round, so the number of rounds so far is the index of the next data set.
         if let Some(data_set) = self.data_sets.get(self.rounds) {
             return Round::new(data_set.clone(), RoundKind::OtherData).map(Some);
         }

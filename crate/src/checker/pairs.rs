@@ -1,7 +1,11 @@
 //! Chooses the runs with two faults. There are too many pairs to try them all.
 //!
-//! A round samples up to `PAIRS_MAX` pairs: first those that are known to find mistakes, then random ones. In addition,
-//! it tries some faults followed by a crash that comes after an early commit (`Pairs::add_following_crash`).
+//! A *point* is a fault at a step of the program. Once a run with one point has passed, each later point of that run is
+//! a candidate for the second fault. A round tries two sorts of pairs, in this order:
+//!
+//! 1. Up to `PAIRS_MAX` *sampled* pairs: first those that are known to find mistakes, then random ones.
+//! 2. A few *following crashes*. Each is a fault, and then a crash at a moment when the program has committed a record
+//!    that it has not finished.
 
 use std::sync::Arc;
 
@@ -33,22 +37,29 @@ enum Situation {
 }
 
 impl Situation {
+    /// The situation of a pair, if it has one. `has_larger_poll` says whether one `poll` has returned more records in
+    /// the run with `first` than any did without faults.
     fn of(first: &Point, second: &Point, has_larger_poll: bool) -> Option<Situation> {
         if !matches!(second.fault, ExerciseFault::Throw | ExerciseFault::Reject) {
             return None;
         }
 
-        let step = second.step.as_ref()?;
-        if is_new(step, &first.run) {
-            Some(Situation::InErrorHandler { first: first.fault, second: second.fault, line: step.line })
-        } else if first.fault == ExerciseFault::Crash && has_larger_poll {
-            Some(Situation::InBacklog(second.fault))
-        } else {
-            let is_commit_between =
-                |step: &Step| step.kind.commits_offsets() && first.at < step.at && step.at < second.at;
-            let is_repeated = first.fault == second.fault && !second.run.iter().any(is_commit_between);
-            is_repeated.then_some(Situation::Repeated(second.fault))
+        let second_step = second.step.as_ref()?;
+        // `first.run` has the steps of the run without faults, and `second.run` those of the run with `first`.
+        if is_new(second_step, &first.run) {
+            return Some(Situation::InErrorHandler {
+                first: first.fault,
+                second: second.fault,
+                line: second_step.line,
+            });
         }
+        if first.fault == ExerciseFault::Crash && has_larger_poll {
+            return Some(Situation::InBacklog(second.fault));
+        }
+
+        let is_commit_between = |step: &Step| step.kind.commits_offsets() && first.at < step.at && step.at < second.at;
+        let is_repeated = first.fault == second.fault && !second.run.iter().any(is_commit_between);
+        is_repeated.then_some(Situation::Repeated(second.fault))
     }
 }
 
@@ -71,12 +82,12 @@ fn is_new(step: &Step, run: &[Step]) -> bool {
 /// A fault that has passed alone.
 struct Single {
     point: Point,
-    /// The points after it in its run.
-    following: Vec<Following>,
+    /// The points that come after it, in the run in which it has passed.
+    seconds: Vec<SecondFault>,
 }
 
 /// A candidate for the second fault of a pair.
-struct Following {
+struct SecondFault {
     point: Point,
     situation: Option<Situation>,
 }
@@ -92,7 +103,7 @@ struct FollowingCrash {
 struct Pair {
     /// An index into [`Pairs::singles`].
     first: usize,
-    /// An index into [`Single::following`].
+    /// An index into [`Single::seconds`].
     second: usize,
 }
 
@@ -116,13 +127,14 @@ impl Pairs {
         Pairs { singles: Vec::new(), following_crashes: Vec::new(), chosen: Vec::new(), rng, events: 0 }
     }
 
-    /// How many pairs may still be tried. `is_sampled` says whether the round calls [`Pairs::add_single`].
+    /// How many pairs may still be tried. `is_sampled` says whether the round samples pairs at all.
     #[cfg(target_arch = "wasm32")]
     pub fn left(&self, is_sampled: bool) -> usize {
         let sampled = if is_sampled { PAIRS_MAX - self.chosen.len() } else { 0 };
         self.following_crashes.len() + sampled
     }
 
+    /// Counts a simulated event towards `EVENTS_MAX`, once the sampled pairs have begun.
     pub fn count_event(&mut self) {
         if !self.chosen.is_empty() {
             self.events += 1;
@@ -136,14 +148,14 @@ impl Pairs {
     pub fn add_single(&mut self, first: &Point, points: impl Iterator<Item = Point>, has_larger_poll: bool) {
         let is_repeatable = !first.fault.is_once_in_a_run();
         let follows = |next: &Point| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
-        let following = points.filter(Point::is_paired).filter(follows).map(|next| {
+        let seconds = points.filter(Point::is_paired).filter(follows).map(|next| {
             let situation = Situation::of(first, &next, has_larger_poll);
-            Following { point: next, situation }
+            SecondFault { point: next, situation }
         });
 
         let index = self.singles.partition_point(|other| other.point.fault <= first.fault);
         self.singles
-            .insert(index, Single { point: first.clone(), following: following.collect() });
+            .insert(index, Single { point: first.clone(), seconds: seconds.collect() });
     }
 
     /// Pairs `first` with a later crash. `steps` are those of the run in which `first` has passed.
@@ -188,55 +200,77 @@ impl Pairs {
 
     fn points_of(&self, pair: Pair) -> (&Point, &Point) {
         let single = &self.singles[pair.first];
-        (&single.point, &single.following[pair.second].point)
+        (&single.point, &single.seconds[pair.second].point)
     }
 
     fn situation_of(&self, pair: Pair) -> Option<Situation> {
-        self.singles[pair.first].following[pair.second].situation
+        self.singles[pair.first].seconds[pair.second].situation
     }
 
     fn untried(&self) -> Vec<Pair> {
         let mut untried = Vec::new();
         for (first, single) in self.singles.iter().enumerate() {
-            let pairs = (0..single.following.len()).map(|second| Pair { first, second });
+            let pairs = (0..single.seconds.len()).map(|second| Pair { first, second });
             untried.extend(pairs.filter(|pair| !self.chosen.contains(pair)));
         }
         untried
     }
 
-    /// Chooses a shutdown after an exception first, then each new situation, and then at random.
+    /// Chooses the next sampled pair. The first of these rules that has a candidate applies:
+    ///
+    /// 1. The first few pairs have a shutdown during a call that throws, chosen at random.
+    /// 2. The next few have an exception, and then a shutdown during the next successful call.
+    /// 3. Each situation gets one pair.
+    /// 4. Any other pair is chosen at random.
     fn choose(&mut self) -> Option<Pair> {
         let mut untried = self.untried();
         if untried.is_empty() || self.chosen.len() == PAIRS_MAX || self.events > EVENTS_MAX {
             return None;
         }
 
-        // A program that retries a failing call in a `while (running)` loop also leaves that loop at a shutdown.
-        let is_in_failing_call = |pair: &Pair| {
-            let (_, second) = self.points_of(*pair);
-            second.is_in_failing_call()
-        };
-        // A program that waits for its workers may overlook that one has failed.
-        let is_in_next_call = |pair: &Pair| {
-            let (first, second) = self.points_of(*pair);
-            first.fault == ExerciseFault::Throw && second.is(Variation::ShutdownInCall)
-        };
-        let tried = Vec::from_iter(self.chosen.iter().filter_map(|pair| self.situation_of(*pair)));
-        let is_new_situation = |pair: &Pair| {
-            self.situation_of(*pair)
-                .is_some_and(|situation| !tried.contains(&situation))
-        };
-
-        if self.chosen.len() < SHUTDOWNS_IN_FAILING_CALL && untried.iter().any(is_in_failing_call) {
-            untried.retain(is_in_failing_call);
-        } else if self.chosen.len() < SHUTDOWNS_IN_FAILING_CALL + SHUTDOWNS_IN_NEXT_CALL
-            && let Some(earliest) = untried.iter().copied().find(is_in_next_call)
-        {
-            untried = vec![earliest];
-        } else if let Some(earliest) = untried.iter().copied().find(is_new_situation) {
-            return Some(earliest);
+        if self.chosen.len() < SHUTDOWNS_IN_FAILING_CALL && untried.iter().any(|pair| self.is_in_failing_call(*pair)) {
+            untried.retain(|pair| self.is_in_failing_call(*pair));
+            return Some(self.draw(&untried));
         }
 
-        Some(untried[self.rng.below(untried.len() as u64) as usize])
+        if self.chosen.len() < SHUTDOWNS_IN_FAILING_CALL + SHUTDOWNS_IN_NEXT_CALL
+            && let Some(earliest) = untried.iter().copied().find(|pair| self.is_in_next_call(*pair))
+        {
+            // There is only one candidate, but the draw advances the generator, on which the later choices depend.
+            return Some(self.draw(&[earliest]));
+        }
+
+        if let Some(earliest) = self.first_in_new_situation(&untried) {
+            return Some(earliest);
+        }
+        Some(self.draw(&untried))
+    }
+
+    fn draw(&mut self, candidates: &[Pair]) -> Pair {
+        candidates[self.rng.below(candidates.len() as u64) as usize]
+    }
+
+    /// Whether the second fault is a shutdown during a call that throws. A program that retries a failing call in a
+    /// `while (running)` loop also leaves that loop at a shutdown.
+    fn is_in_failing_call(&self, pair: Pair) -> bool {
+        let (_, second) = self.points_of(pair);
+        second.is_in_failing_call()
+    }
+
+    /// Whether the pair is an exception, and a shutdown during the next successful call. A program that waits for its
+    /// workers may overlook that one has failed.
+    fn is_in_next_call(&self, pair: Pair) -> bool {
+        let (first, second) = self.points_of(pair);
+        first.fault == ExerciseFault::Throw && second.is(Variation::ShutdownInCall)
+    }
+
+    /// The first of the `candidates` with a situation that no chosen pair has had.
+    fn first_in_new_situation(&self, candidates: &[Pair]) -> Option<Pair> {
+        let covered = Vec::from_iter(self.chosen.iter().filter_map(|pair| self.situation_of(*pair)));
+        let is_uncovered = |situation: Situation| !covered.contains(&situation);
+        candidates
+            .iter()
+            .copied()
+            .find(|pair| self.situation_of(*pair).is_some_and(is_uncovered))
     }
 }

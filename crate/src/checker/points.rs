@@ -1,7 +1,10 @@
-//! Lists the points of a run: the combinations of a fault and a step of the program at which it is injected.
+//! Lists the *points* of a run: the combinations of a fault and a step of the program at which it is injected.
 //!
-//! A crash anywhere between two steps leaves the same state outside the process. So it is enough to try one crash right
-//! before each step.
+//! A *step* is a change outside the process, such as a database write, a request, or a call of `handle`, which is the
+//! method that an exercise supplies for processing a record. A crash anywhere between two steps leaves the same state
+//! outside the process. So it is enough to try one crash right before each step.
+//!
+//! A kind of fault has its *usual* form at every step that it can affect. Some kinds also have a [`Variation`].
 
 use std::sync::Arc;
 
@@ -13,21 +16,25 @@ use crate::ordered::BTreeSet;
 
 /// How many points one kind of fault has in one run.
 pub(super) const POINTS_MAX: usize = 100;
-/// How long before its step a fault may begin. Its controls need this margin, because no two may share a microsecond.
+/// How long before its step a fault may begin. A fault can consist of several commands to the simulator, and they need
+/// this margin, because no two commands may share a microsecond.
 pub(super) const LEAD: Duration = Duration::from_us(10);
+/// At how many steps a variation is tried, if it is one of those that are tried at several.
+const VARIATION_POINTS_MAX: usize = 3;
 
 /// The second form of a kind of fault, which is tried at only a few steps.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Variation {
-    /// A retry of the call succeeds.
+    /// A call throws only once, so its retry succeeds.
     ThrowOnce,
-    /// The call returns right before the crash.
+    /// A hanging call returns right before the crash that ends the hang.
     HangThatReturns,
-    /// The signal comes when two thirds of a call of `handle` are over.
+    /// The shutdown signal comes when two thirds of a call of `handle` are over.
     ShutdownInCall,
-    /// The broker has handled the request, and its response is lost.
+    /// A send expires although the broker has handled its request, because the response is lost.
     ExpiryAfterRequest,
-    /// The second instance starts with the first. A later one would get no record that was waiting at the start.
+    /// The second instance of the program, which causes the rebalance, starts with the first. An instance that starts
+    /// later would get no record that was waiting at the start.
     InstanceAtStart,
     /// The retriable error lasts for `LONG_FAULT`.
     LongRetriableError,
@@ -63,9 +70,9 @@ impl Variation {
         let points = match self {
             Variation::ShutdownInCall => Vec::from_iter(late_in_call(usual)),
             Variation::InstanceAtStart => Vec::from_iter(at_start(usual)),
-            Variation::ThrowOnce | Variation::ExpiryAfterRequest => sample(usual, 3),
+            Variation::ThrowOnce | Variation::ExpiryAfterRequest => sample(usual, VARIATION_POINTS_MAX),
             Variation::LongFailover => first_of_each_topic(usual),
-            _ => sample(usual, 1),
+            Variation::HangThatReturns | Variation::LongRetriableError => sample(usual, 1),
         };
         points
             .into_iter()
@@ -107,14 +114,15 @@ impl Point {
         self.variation == Some(variation)
     }
 
+    /// Whether the point's step is a call that throws an exception which an earlier fault has injected.
     pub fn is_in_failing_call(&self) -> bool {
         self.step.as_ref().is_some_and(|step| step.kind == StepKind::Fail)
     }
 
     /// Whether the point's step works on a record whose offset is committed already, so that a crash may lose it.
     ///
-    /// The step's item may be derived from the record, and so differ from the committed value. Such a step is
-    /// recognized only if the process has committed all the records that it has polled.
+    /// Usually the step has the value of a committed record among its items. But the step's item may also be derived
+    /// from the record. Such a step is recognized only if the process has committed all the records that it has polled.
     pub fn is_after_its_commit(&self) -> bool {
         let Some(step) = &self.step else { return false };
         if step.kind.commits_offsets() {
@@ -132,6 +140,7 @@ impl Point {
         commits.any(|commit| step.is_all_committed || commit.items.iter().any(|item| step.items.contains(item)))
     }
 
+    /// Whether the process's previous step has committed offsets.
     pub fn follows_commit(&self) -> bool {
         self.previous.as_ref().is_some_and(|step| step.kind.commits_offsets())
     }
@@ -157,7 +166,7 @@ impl Point {
 ///
 /// If there are more than `limit` steps for the fault, they are sampled evenly.
 pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) -> Vec<Point> {
-    let point = |at, owner, step| {
+    let point_at = |at, owner, step| {
         let previous = steps
             .iter()
             .rfind(|earlier| earlier.owner == owner && earlier.at < at);
@@ -166,14 +175,15 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
 
     let mut usual = Vec::new();
     for step in steps.iter().filter(|step| can_affect(fault, step, steps)) {
-        usual.push(point(instant_of(fault, step), step.owner, Some(step.clone())));
+        usual.push(point_at(instant_of(fault, step), step.owner, Some(step.clone())));
     }
     // A crash is also tried after the last step.
     if fault == ExerciseFault::Crash
         && let Some(last) = steps.last()
     {
-        usual.push(point(right_after(last.at), last.owner, None));
+        usual.push(point_at(right_after(last.at), last.owner, None));
     }
+    // These faults affect a whole process or broker, so simultaneous steps of one process need only one point.
     if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
         usual.dedup_by_key(|point| (point.at, point.owner));
     }
@@ -240,14 +250,15 @@ pub(super) fn sample(points: &[Point], limit: usize) -> Vec<Point> {
         .collect()
 }
 
+/// The points whose Produce request is the first to write to some topic.
 fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
-    let mut seen = BTreeSet::new();
+    let mut covered_topics = BTreeSet::new();
     let mut firsts = Vec::new();
     for point in points {
         let Some(step) = &point.step else { continue };
-        let Some(new_topic) = step.kind.topics().find(|topic| !seen.contains(topic)) else { continue };
+        let Some(new_topic) = step.kind.topics().find(|topic| !covered_topics.contains(topic)) else { continue };
 
-        seen.insert(new_topic);
+        covered_topics.insert(new_topic);
         firsts.push(point.clone());
     }
     firsts
@@ -259,15 +270,17 @@ fn at_start(points: &[Point]) -> Option<Point> {
     Some(Point { at: right_after(first.step.as_ref()?.started_at), step: None, previous: None, ..first.clone() })
 }
 
-/// A point two thirds into the first successful call of `handle`. If the run has a failing call, only the calls after
-/// it are considered.
+/// A point two thirds into the first successful call of `handle` that takes any time. If the run has a failing call,
+/// only the calls after it are considered.
 fn late_in_call(points: &[Point]) -> Option<Point> {
-    let failure = points.iter().position(Point::is_in_failing_call).unwrap_or(0);
-    points[failure..].iter().find_map(|point| {
-        let Step { kind: StepKind::Handle { called_at }, at: returned_at, .. } = point.step.as_ref()? else {
-            return None;
-        };
-        let at = *called_at + Duration(returned_at.since(*called_at).0 / 3 * 2);
-        (at > *called_at).then(|| Point { at, ..point.clone() })
-    })
+    let first_considered = points.iter().position(Point::is_in_failing_call).unwrap_or(0);
+    for point in &points[first_considered..] {
+        let Some(Step { kind: StepKind::Handle { called_at }, at: returned_at, .. }) = &point.step else { continue };
+        let two_thirds = Duration(returned_at.since(*called_at).0 / 3 * 2);
+        let at = *called_at + two_thirds;
+        if at > *called_at {
+            return Some(Point { at, ..point.clone() });
+        }
+    }
+    None
 }

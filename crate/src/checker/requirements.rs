@@ -1,6 +1,7 @@
 //! Evaluates an exercise's requirements on the cluster, the database and the program's trace.
 //!
-//! Most requirements compare lists of items. An item is the value of a record or the key of a database row.
+//! Most requirements compare lists of items. An *item* is the value of a record or the key of a database row. The other
+//! requirements limit a [`Peak`], which is the highest value of a measurement, such as the time between two polls.
 
 use super::history::Record;
 use super::step::{Call, Step, text_of};
@@ -28,14 +29,14 @@ pub(super) enum Unmet {
 }
 
 /// The result of reading topics. The error is a partition without a running leader.
-type Read<T> = Result<T, TopicPartition>;
+type ReadResult<T> = Result<T, TopicPartition>;
 
 pub(super) fn first_unmet<'a>(
     requirements: impl Iterator<Item = &'a Requirement>,
     lab: &Lab,
     trace: &ProgramTrace,
 ) -> Option<Unmet> {
-    let state = State { lab, trace };
+    let state = RunState { lab, trace };
     for requirement in requirements {
         match state.check(requirement) {
             Ok(None) => {}
@@ -65,13 +66,14 @@ fn blamed_call(trace: &ProgramTrace, condition: &Condition) -> Option<Call> {
     }
 }
 
-struct State<'a> {
+/// What requirements are evaluated on.
+struct RunState<'a> {
     lab: &'a Lab,
     trace: &'a ProgramTrace,
 }
 
-impl State<'_> {
-    fn check(&self, Requirement { condition, text, .. }: &Requirement) -> Read<Option<Unmet>> {
+impl RunState<'_> {
+    fn check(&self, Requirement { condition, text, .. }: &Requirement) -> ReadResult<Option<Unmet>> {
         let Some(item) = self.violation(condition)? else { return Ok(None) };
 
         let subjects = self.subjects(condition, &item)?;
@@ -80,7 +82,7 @@ impl State<'_> {
     }
 
     /// The first item or the number that violates the condition.
-    fn violation(&self, condition: &Condition) -> Read<Option<String>> {
+    fn violation(&self, condition: &Condition) -> ReadResult<Option<String>> {
         let peak = peak(self.trace, condition).value;
         Ok(match condition {
             Condition::AllIn { items, within } => {
@@ -96,13 +98,15 @@ impl State<'_> {
             Condition::Committed { group, topic } => self.first_uncommitted(group, topic)?,
             Condition::Row { table, key, value } => self.wrong_row(table, key, value),
             Condition::Copies { topic, from } => self.first_without_original(topic, from)?,
-            Condition::PollsWithin(most) => (peak > most.0).then(|| Duration::from_us(peak).as_ms().to_string()),
-            Condition::UnhandledAtMost(most) => (peak > *most as u64).then(|| peak.to_string()),
-            Condition::ParallelAtLeast(least) => (peak < *least as u64).then(|| peak.to_string()),
+            Condition::PollsWithin(limit) if peak > limit.0 => Some(Duration::from_us(peak).as_ms().to_string()),
+            Condition::UnhandledAtMost(limit) if peak > *limit as u64 => Some(peak.to_string()),
+            Condition::ParallelAtLeast(minimum) if peak < *minimum as u64 => Some(peak.to_string()),
+            Condition::PollsWithin(_) | Condition::UnhandledAtMost(_) | Condition::ParallelAtLeast(_) => None,
         })
     }
 
-    fn first_uncommitted(&self, group: &str, topic: &str) -> Read<Option<String>> {
+    /// The value of the first record in `topic` that the group's committed offset is not past.
+    fn first_uncommitted(&self, group: &str, topic: &str) -> ReadResult<Option<String>> {
         let matching = groups(self.lab).into_iter().filter(|known| known.id == group);
         let offsets = Vec::from_iter(matching.flat_map(|known| known.offsets));
 
@@ -125,6 +129,7 @@ impl State<'_> {
             .collect();
 
         match values[..] {
+            // A missing row is reported as `null`.
             [] => Some(text_of(None)),
             [only] if only == expected => None,
             _ => Some(values.join(", ")),
@@ -132,7 +137,7 @@ impl State<'_> {
     }
 
     /// The first value in `topic` whose record is not a copy of one in `source_topic`.
-    fn first_without_original(&self, topic: &str, source_topic: &str) -> Read<Option<String>> {
+    fn first_without_original(&self, topic: &str, source_topic: &str) -> ReadResult<Option<String>> {
         let originals = self.read(source_topic)?;
         for stored in self.read(topic)? {
             if !originals.iter().any(|original| stored.is_copy_of(original)) {
@@ -143,7 +148,7 @@ impl State<'_> {
     }
 
     /// Collects the items from all the sources that a requirement names.
-    fn items(&self, Items { values, topics, tables, handled, acknowledged }: &Items) -> Read<Vec<String>> {
+    fn items(&self, Items { values, topics, tables, handled, acknowledged }: &Items) -> ReadResult<Vec<String>> {
         let measures = self.lab.programs().measures();
 
         let mut items = values.clone();
@@ -158,6 +163,7 @@ impl State<'_> {
         }
         if *acknowledged {
             let clients = &self.lab.experiment().clients;
+            // Only the sends of the program under test count, and not those of the experiment's other programs.
             let is_tested = |name: &str| self.trace.owners().any(|owner| clients[owner].name == name);
             let sends = measures
                 .sends
@@ -169,7 +175,7 @@ impl State<'_> {
     }
 
     /// What a `read_committed` consumer gets, partition by partition.
-    fn read(&self, topic: &str) -> Read<Vec<Stored>> {
+    fn read(&self, topic: &str) -> ReadResult<Vec<Stored>> {
         let partitions = self
             .lab
             .topics()
@@ -194,12 +200,12 @@ impl State<'_> {
         (self.lab.world().state(*process) == ProcessState::Running).then_some(leader)
     }
 
-    fn records(&self, topic: &str) -> Read<Vec<Record>> {
+    fn records(&self, topic: &str) -> ReadResult<Vec<Record>> {
         Ok(self.read(topic)?.into_iter().map(|stored| stored.record).collect())
     }
 
     /// The items whose history explains a violation by `item`. The violation of a numeric limit has none.
-    fn subjects(&self, condition: &Condition, item: &String) -> Read<Vec<String>> {
+    fn subjects(&self, condition: &Condition, item: &String) -> ReadResult<Vec<String>> {
         Ok(match condition {
             Condition::InOrder { items, .. } => {
                 let items = self.items(items)?;
@@ -241,7 +247,7 @@ impl Stored {
 
 /// The records of all the experiment's topics that can be read.
 pub(super) fn stored_records(lab: &Lab, trace: &ProgramTrace) -> Vec<Stored> {
-    let state = State { lab, trace };
+    let state = RunState { lab, trace };
     let topics = lab.experiment().topics.iter();
     topics
         .filter_map(|topic| state.read(&topic.name).ok())
@@ -262,7 +268,8 @@ fn first_duplicate(items: &[String]) -> Option<String> {
     Some(items[index].clone())
 }
 
-/// The first item that is missing, in another partition than the first item, or ahead of the one before it.
+/// The first item that is missing from `records`, has copies in several partitions, or does not come after the previous
+/// item in the same partition.
 fn first_out_of_order(items: Vec<String>, records: &[Record]) -> Option<String> {
     let mut previous: Option<&Record> = None;
     for item in items {

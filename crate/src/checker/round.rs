@@ -1,10 +1,14 @@
-//! The runs with one data set and one timing of threads and automatic commits.
+//! A *round*: the runs with one data set, and one timing of threads and automatic commits.
 //!
-//! The first run has no faults, and lists the program's steps. Each further run branches from one of its keyframes, and
-//! injects a fault at a step. Pairs of faults follow: in a check's first round a sample, and in each round those with
-//! a crash after an early commit.
+//! A round has three phases. The number of faults in its current run, `trial.points`, tells which phase it is in.
 //!
-//! The round with a backlog continues the first run of another round, and has only crashes after an early commit.
+//! 1. The run without faults lists the program's steps, and leaves *keyframes*, which are copies of that run.
+//! 2. Each *point*, which is a fault at a step, gets a run that branches from the last keyframe before it.
+//! 3. Pairs of faults follow (see `pairs`). The first round of a check tries a sample of all pairs. Every round tries
+//!    the pairs that end in a crash after an early commit, which is a commit of a record that is not finished.
+//!
+//! The round with a backlog differs. It continues the run without faults of another round with many more records, and
+//! its only faults are crashes after an early commit.
 
 use std::sync::Arc;
 
@@ -27,16 +31,20 @@ const LATER_POINTS_MAX: usize = 9;
 /// How many points a long kind of fault has in a later round.
 const LATER_LONG_POINTS_MAX: usize = 3;
 const BACKLOG_CRASHES_MAX: usize = 3;
-/// Most programs that fail with a kind of fault do so at one of its first points, so those of all kinds come early.
+/// How many points of each kind of fault are tried before the others. Most programs that fail with a kind of fault do
+/// so at one of its first points.
 const EARLY_POINTS: usize = 2;
 const KEYFRAMES_MAX: usize = 32;
-/// A larger program is replayed from an earlier keyframe.
+/// No keyframe is kept of programs whose state is larger. Their runs branch from an earlier keyframe.
 const KEYFRAME_BYTES_MAX: usize = 4 << 20;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum RoundKind {
+    /// The first data set, with the most points.
     First,
+    /// A further data set.
     OtherData,
+    /// The program's threads run in another order.
     OtherSchedule,
     /// An automatic commit is due after each poll. In production its interval can end at any poll, but the checker's
     /// runs are too short for that to happen by itself.
@@ -55,6 +63,7 @@ impl RoundKind {
         }
     }
 
+    /// The points of one kind of fault that a round of this kind tries.
     fn points(self, fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
         match (self, fault) {
             (RoundKind::DueAutoCommit, ExerciseFault::Crash) => {
@@ -166,7 +175,7 @@ impl Round {
     }
 
     /// Whether the first round has yet to pass a run with only this kind of fault.
-    pub fn awaits(&self, fault: ExerciseFault) -> bool {
+    pub fn has_runs_left_with(&self, fault: ExerciseFault) -> bool {
         if self.kind != RoundKind::First {
             return false;
         }
@@ -175,6 +184,7 @@ impl Round {
         is_running || self.untried.iter().any(|point| point.fault == fault)
     }
 
+    /// Advances the current run. In the run without faults, each new step gets a keyframe.
     pub fn advance(&mut self) -> Status {
         self.pairs.count_event();
         let steps_before = self.trial.trace.steps.len();
@@ -230,10 +240,10 @@ impl Round {
         let Some(points) = single.or_else(|| self.pairs.take_next()) else { return false };
 
         // Branch from the last keyframe before the first fault.
-        let earlier = self
+        let earlier_count = self
             .keyframes
             .partition_point(|keyframe| keyframe.now() < points[0].begins());
-        let keyframe = &self.keyframes[earlier.saturating_sub(1)];
+        let keyframe = &self.keyframes[earlier_count.saturating_sub(1)];
         self.trial = keyframe.with_faults(points, Arc::clone(&self.exercise), self.exits);
         true
     }
@@ -251,11 +261,11 @@ impl Round {
     /// Lists the faults to try, after the run without faults has passed.
     fn plan_single_faults(&mut self, first_faults: &[ExerciseFault]) {
         let steps = self.trial.trace.steps.as_slice().into();
-        self.untried = in_order(self.injectable_points(&steps), first_faults);
+        self.untried = in_order_of_runs(self.injectable_points(&steps), first_faults);
         self.untried.reverse();
 
         if self.kind == RoundKind::Backlog {
-            // The steps before the backlog have had their crashes.
+            // The first keyframe is the start of the backlog. The steps before it have had their crashes.
             self.untried.retain(|point| point.begins() > self.keyframes[0].now());
             self.drop_unmet_requirements();
         }
@@ -281,10 +291,11 @@ impl Round {
     }
 }
 
-/// Sorts the points into the order in which they are tried.
+/// Sorts the points into the order in which they are tried. `points` are grouped by their kind of fault.
 ///
-/// The points of one kind keep their order. Crashes find most mistakes, so all of them are early.
-fn in_order(points: Vec<Point>, first_faults: &[ExerciseFault]) -> Vec<Point> {
+/// The kinds in `first_faults` come first, in that order. Of the other kinds, the first `EARLY_POINTS` of each come
+/// before the rest. Crashes find most mistakes, so all of them count as early.
+fn in_order_of_runs(points: Vec<Point>, first_faults: &[ExerciseFault]) -> Vec<Point> {
     let kinds = points.chunk_by(|one, other| one.fault == other.fault);
     let mut numbered = Vec::from_iter(kinds.flat_map(|kind| kind.iter().enumerate()));
 

@@ -2,6 +2,9 @@
 //!
 //! A step is a change outside the process, such as a database write or a request to a broker. A call of `send` is a
 //! step too, because a crash can come between the call and its Produce request.
+//!
+//! `handle` is the method that an exercise supplies for processing a record. An *item* is the value of a record or the
+//! key of a database row.
 
 use bytes::Bytes;
 
@@ -23,13 +26,15 @@ pub(super) struct Step {
     pub kind: StepKind,
     /// The line of the call, from 1. There is none if a client acts by itself.
     pub line: Option<u32>,
-    /// The values of the records that it concerns, or the keys of the rows.
+    /// The items that the step concerns.
     pub items: Vec<String>,
     /// The process has polled records, and has committed all of them.
     pub is_all_committed: bool,
+    /// The step's request, if the step is one.
     pub request: Option<Request>,
 }
 
+/// Identifies a request on the simulated network.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Request {
     pub write: WriteId,
@@ -52,20 +57,26 @@ pub(super) enum StepKind {
     CommitDatabase,
     /// A call that throws an injected exception. It changes nothing, and only the first one of a process is a step.
     Fail,
+    /// A call of `send`.
     Send,
     Produce {
         /// Whether the request has a batch with the sequence number 0.
         is_first: bool,
+        /// It is false with acks=0.
         has_response: bool,
         partitions: Vec<(Uuid, i32)>,
     },
+    /// An OffsetCommit request.
     CommitOffsets,
+    /// A TxnOffsetCommit request.
     SendOffsets,
+    /// An EndTxn request.
     EndTransaction {
         commits: bool,
     },
 }
 
+/// A call in the program's source, which a failure can point to.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Call {
     pub at: Instant,

@@ -1,54 +1,36 @@
 //! Observes the program under test, event by event. It records the program's steps (see `step`), its history, and the
 //! measurements that requirements limit, such as the longest time between two polls.
+//!
+//! [`ProgramTrace::add`] reads three sources after each event:
+//!
+//! - the *operations* that the interpreter has noted, which are the program's calls and their results;
+//! - the requests that the program's clients have sent;
+//! - the offsets that a group coordinator has stored.
+//!
+//! A run can have several instances of the program. An *owner* identifies one instance, as an index into the
+//! experiment's clients. `handle` is the method that an exercise supplies for processing a record, and `db` is its
+//! database.
 
 use super::history::{History, Incident, Record};
+use super::process::Process;
 use super::step::{Call, Request, Step, StepKind, text_of};
 use crate::history::state::client_of;
 use crate::lab::Lab;
-use crate::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note, TopicPartition};
+use crate::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note};
 use crate::runner::{ClientCall, Effect, Lifecycle, Operation, ProgramNote};
 use crate::sim::{Event, EventKind, WriteId, peer_of};
-use crate::wire::{ApiKey, RequestFrame, without_size};
+use crate::wire::{RequestFrame, without_size};
 
-/// How many steps a run records. Later steps get no faults.
+/// How many steps a run records. Later steps get no faults. It also limits a process's polled records and pending
+/// calls.
 const STEPS_MAX: usize = 1_000;
 /// The time from the start of a failing call of `handle` or `db` to its `Fail` step. The call lasts longer than this.
 const WITHIN_CALL: Duration = Duration::from_us(500);
 
-/// What is known of a process since its last start.
-#[derive(Debug, Clone, Default)]
-struct Process {
-    /// The instance of the program, as an index into the experiment's clients.
-    owner: usize,
-    started_at: Instant,
-    /// The records that it has polled, each once.
-    polled: Vec<Record>,
-    handled: Vec<Record>,
-    /// The records of `polled` that it has committed.
-    committed: Vec<Record>,
-    /// The calls of `handle` that have not returned yet.
-    handling: Vec<(Record, Step)>,
-    is_running: bool,
-    /// Its `main` thread has ended with an uncaught exception.
-    has_lost_main: bool,
-    /// One of its calls has thrown. It may now stop polling and exit, so the time between polls is no longer measured.
-    has_failed: bool,
-    /// It has had a shutdown signal. This is remembered here, because its `Lifecycle` forgets the signal when it exits.
-    is_stopping: bool,
-    /// The line of its last poll.
-    poll_line: Option<u32>,
-    /// When its last poll returned. `None` during a poll.
-    polled_at: Option<Instant>,
-    /// The line of a seek that has not set a position yet.
-    seek_line: Option<u32>,
-    /// Its sends, commits and ends of transactions that have no result yet.
-    calls: Vec<(CallId, Step)>,
-    /// The values that it has sent in its open Kafka transaction.
-    in_transaction: Vec<String>,
-    /// The keys that it has written in its open database transaction.
-    in_database_transaction: Vec<String>,
-    /// The last thing that it has done is to commit offsets.
-    is_idle_since_commit: bool,
+#[derive(Debug, Clone)]
+pub(super) struct UncaughtException {
+    pub thread: String,
+    pub stack_trace: String,
 }
 
 /// The highest value so far, and the call that first reached it.
@@ -81,119 +63,26 @@ pub(super) struct ProgramTrace {
     pub parallel: Peak,
     /// The most records that one `poll` has returned.
     pub largest_poll: usize,
+    /// Whether the program has run its own code in a thread other than `main`.
     pub is_threaded: bool,
     /// How many times a process has started.
     pub starts: usize,
     /// The exception that an executor's task threw last.
     pub task_failure: Option<String>,
-    /// The thread and the stack trace of the first uncaught exception, and of the last different one.
-    pub uncaught: Vec<(String, String)>,
+    /// The first uncaught exception, and the last one with another stack trace.
+    pub uncaught: Vec<UncaughtException>,
     /// When the program was last active. An empty poll and a repeated commit do not count.
     pub active_at: Instant,
     /// Each instance of the program.
     processes: Vec<Process>,
     /// The requests that commit offsets, and that no broker has received yet.
-    commits: Vec<Step>,
-}
-
-impl Process {
-    fn step(&self, at: Instant, line: Option<u32>, kind: StepKind, items: Vec<String>) -> Step {
-        let is_all_committed = !self.polled.is_empty() && self.committed.len() == self.polled.len();
-        Step { at, owner: self.owner, started_at: self.started_at, kind, line, items, is_all_committed, request: None }
-    }
-
-    /// Marks the polled records below these offsets as committed, or all of them without offsets.
-    ///
-    /// Returns the values of those that no earlier commit has passed.
-    fn commit(&mut self, offsets: Option<&[(TopicPartition, i64)]>) -> Vec<String> {
-        let is_passed = |record: &Record| {
-            let Some(offsets) = offsets else { return true };
-            offsets
-                .iter()
-                .any(|(partition, next)| *partition == record.partition && record.offset < *next)
-        };
-
-        let mut values = Vec::new();
-        for record in &self.polled {
-            if is_passed(record) && !self.committed.contains(record) {
-                values.push(record.value.clone());
-                self.committed.push(record.clone());
-            }
-        }
-        values
-    }
-
-    fn take_call(&mut self, id: CallId) -> Option<Step> {
-        let index = self.calls.iter().position(|(call, _)| *call == id)?;
-        let (_, step) = self.calls.remove(index);
-        Some(step)
-    }
-
-    /// Ends a call that has succeeded. A send stays in `calls` until it is acknowledged.
-    fn complete(&mut self, id: CallId) {
-        let is_pending = self
-            .calls
-            .iter()
-            .any(|(call, step)| *call == id && step.kind != StepKind::Send);
-        if !is_pending {
-            return;
-        }
-
-        let Some(step) = self.take_call(id) else { return };
-        if let StepKind::EndTransaction { .. } = step.kind {
-            self.in_transaction.clear();
-        }
-    }
-
-    /// Forgets the records from this offset on, which the process will poll again.
-    fn rewind(&mut self, partition: &TopicPartition, offset: i64) {
-        self.polled.retain(|record| !record.is_from(partition, offset));
-        self.committed.retain(|record| !record.is_from(partition, offset));
-    }
-
-    fn effect_step(&self, effect: &Effect, now: Instant, line: Option<u32>) -> Step {
-        let (kind, items) = match effect.clone() {
-            Effect::Handle(record) => (StepKind::Handle { called_at: now }, vec![text_of(record.value.as_deref())]),
-            Effect::Write { table, key, value } => (StepKind::Write { table, value }, vec![key]),
-            Effect::CommitDatabase => (StepKind::CommitDatabase, self.in_database_transaction.clone()),
-        };
-        self.step(now, line, kind, items)
-    }
-
-    /// The latest call without a result that makes a request of this API.
-    fn pending_call(&self, api: ApiKey) -> Option<Step> {
-        let (_, step) = self.calls.iter().rfind(|(_, step)| step.kind.api() == Some(api))?;
-        Some(step.clone())
-    }
-
-    /// The step for a request that the process has sent, or `None` if requests of this API are not steps.
-    fn request_step(&mut self, request: &RequestFrame, at: Instant) -> Option<Step> {
-        match request.api_key() {
-            ApiKey::PRODUCE => StepKind::produce(request).map(|(kind, values)| self.step(at, None, kind, values)),
-            ApiKey::END_TXN => Some(match self.pending_call(ApiKey::END_TXN) {
-                Some(call) => Step { at, ..call },
-                // `close` aborts an open transaction.
-                None => self.step(at, None, StepKind::EndTransaction { commits: false }, self.in_transaction.clone()),
-            }),
-            api @ (ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT) => {
-                let kind = if api == ApiKey::OFFSET_COMMIT { StepKind::CommitOffsets } else { StepKind::SendOffsets };
-                // Both kinds of commit are recorded as a `CommitOffsets` call. Without a call, the commit is automatic,
-                // and covers everything that was polled.
-                let (line, items) = match self.pending_call(ApiKey::OFFSET_COMMIT) {
-                    Some(call) => (call.line, call.items),
-                    None => (None, self.commit(None)),
-                };
-                Some(self.step(at, line, kind, items))
-            }
-            _ => None,
-        }
-    }
+    commits_in_flight: Vec<Step>,
 }
 
 impl ProgramTrace {
     /// Starts to observe an instance of the program.
     pub fn follow(&mut self, owner: usize) {
-        self.processes.push(Process { owner, ..Process::default() });
+        self.processes.push(Process::new(owner));
     }
 
     pub fn owners(&self) -> impl Iterator<Item = usize> + '_ {
@@ -214,9 +103,9 @@ impl ProgramTrace {
         })
     }
 
-    /// Finds an endless loop: the step that occurs most often with the same line and items. Returns it and its count,
-    /// if that is more than `times`.
-    pub fn repeated_step(&self, times: usize) -> Option<(&Step, usize)> {
+    /// Finds an endless loop: the step that occurs most often with the same line and items. Returns that step and its
+    /// count, if the count is above `repeats_max`.
+    pub fn repeated_step(&self, repeats_max: usize) -> Option<(&Step, usize)> {
         let count = |step: &Step| {
             self.steps
                 .iter()
@@ -228,17 +117,19 @@ impl ProgramTrace {
             .steps
             .iter()
             .filter(|step| step.line.is_some() && !step.items.is_empty());
+        // `max_by_key` returns the last of equal counts, so the order is reversed to get the earliest step.
         steps
             .rev()
             .map(|step| (step, count(step)))
             .max_by_key(|(_, count)| *count)
-            .filter(|(_, count)| *count > times)
+            .filter(|(_, count)| *count > repeats_max)
     }
 
     /// Records an event, and returns the requests that the program has sent in it. `lab` is right after the event.
     pub fn add(&mut self, event: &Event, lab: &Lab) -> Vec<Step> {
         let programs = lab.programs();
         let now = event.at;
+        // The instance whose client has handled this event, and so may have sent requests in it.
         let sender = match event.what {
             EventKind::Handled { process, .. } => client_of(lab, process).map(|client| programs.owner_of(client)),
             _ => None,
@@ -269,6 +160,7 @@ impl ProgramTrace {
                 self.add_operation(process, operation, now, line);
             }
 
+            // The database has no uncommitted writes once its transaction has ended.
             if programs.uncommitted_writes(owner).is_empty() {
                 process.in_database_transaction.clear();
             }
@@ -292,7 +184,7 @@ impl ProgramTrace {
             self.active_at = self.active_at.max(now);
         }
         if !lifecycle.is_running {
-            *process = Process { owner: process.owner, ..Process::default() };
+            *process = Process::new(process.owner);
         }
     }
 
@@ -307,6 +199,7 @@ impl ProgramTrace {
         process.is_idle_since_commit = false;
     }
 
+    /// Records the calls of `handle` that have returned by `now`.
     fn finish_handling(&mut self, process: &mut Process, now: Instant) {
         while let Some(index) = process.handling.iter().position(|(_, step)| step.at <= now) {
             let (record, step) = process.handling.remove(index);
@@ -323,21 +216,24 @@ impl ProgramTrace {
         let owner = process.owner;
         match operation {
             Operation::Called(id, call) => self.add_call(process, *id, call, now, line),
-            Operation::Completed(id, exception_class) => {
-                let Some(class) = exception_class else { return process.complete(*id) };
+            Operation::Completed(id, None) => process.complete_call(*id),
+            Operation::Completed(id, Some(exception_class)) => {
                 let Some(step) = process.take_call(*id) else { return };
                 process.has_failed = true;
-                self.history.add(step.owner, step.line, Incident::Failed(step, class));
+                self.history
+                    .add(step.owner, step.line, Incident::Failed(step, exception_class));
             }
             Operation::Acknowledged(id, partition, offset) => {
                 let Some(send) = process.take_call(*id) else { return };
-                let incident = Incident::Acknowledged(send.items, partition.clone(), *offset);
+                let incident =
+                    Incident::Acknowledged { values: send.items, partition: partition.clone(), offset: *offset };
                 self.history.add(send.owner, send.line, incident);
             }
             Operation::Polled(records) => self.add_polled(process, records, now),
-            Operation::Effect(effect, at) => {
-                let step = Step { at: *at, ..process.effect_step(effect, now, line) };
+            Operation::Effect(effect, takes_effect_at) => {
+                let step = Step { at: *takes_effect_at, ..process.effect_step(effect, now, line) };
                 if let Effect::Handle(record) = effect {
+                    // The step is recorded when the call returns, in `finish_handling`.
                     self.parallel.raise(process.handling.len() as u64 + 1, now, line);
                     process.handling.push((Record::of(record), step));
                 } else {
@@ -365,15 +261,22 @@ impl ProgramTrace {
             Operation::Threw(effect) => self.add_thrown(process, effect, now, line),
             Operation::Uncaught { thread, class, stack_trace } => {
                 process.has_lost_main |= thread == "main";
-                if self.uncaught.iter().all(|(_, known)| known != stack_trace) {
-                    // Keep the first exception, and replace the latest.
-                    self.uncaught.truncate(1);
-                    self.uncaught.push((thread.clone(), stack_trace.clone()));
-                }
+                self.keep_uncaught(thread, stack_trace);
                 self.history
                     .add(owner, line, Incident::Uncaught { thread: thread.clone(), class: class.clone() });
             }
         }
+    }
+
+    fn keep_uncaught(&mut self, thread: &str, stack_trace: &str) {
+        if self.uncaught.iter().any(|known| known.stack_trace == stack_trace) {
+            return;
+        }
+
+        // Keep the first exception, and replace the latest.
+        self.uncaught.truncate(1);
+        self.uncaught
+            .push(UncaughtException { thread: thread.to_owned(), stack_trace: stack_trace.to_owned() });
     }
 
     /// Records a call of `handle` or `db` that throws an injected exception.
@@ -388,6 +291,7 @@ impl ProgramTrace {
         self.history.add(process.owner, line, Incident::Threw(step));
     }
 
+    /// Records a call of a producer or a consumer.
     fn add_call(&mut self, process: &mut Process, id: CallId, call: &ClientCall, now: Instant, line: Option<u32>) {
         let (kind, items) = match call {
             ClientCall::Poll => {
@@ -403,7 +307,7 @@ impl ProgramTrace {
             ClientCall::Unread(positions) => {
                 for (partition, offset) in positions {
                     process.rewind(partition, *offset);
-                    self.history.unread(process.owner, partition, *offset);
+                    self.history.mark_unreturned(process.owner, partition, *offset);
                 }
                 return;
             }
@@ -414,14 +318,15 @@ impl ProgramTrace {
             }
         };
 
+        // A send is a step already as a call. A commit or the end of a transaction becomes one with its request.
         let step = process.step(now, line, kind, items);
         if step.kind == StepKind::Send {
             process.in_transaction.extend_from_slice(&step.items);
             self.note_activity(process, now);
             self.record_step(step.clone());
         }
-        if process.calls.len() < STEPS_MAX {
-            process.calls.push((id, step));
+        if process.pending_calls.len() < STEPS_MAX {
+            process.pending_calls.push((id, step));
         }
     }
 
@@ -465,6 +370,7 @@ impl ProgramTrace {
         }
     }
 
+    /// Records the requests of this event that are steps, and returns them.
     fn add_requests(&mut self, process: &mut Process, event: &Event) -> Vec<Step> {
         let mut requests = Vec::new();
         for (effect, sent) in (0..).zip(event.effects()) {
@@ -476,8 +382,8 @@ impl ProgramTrace {
             let write = WriteId { ordinal: event.id.ordinal, effect };
             step.request = Some(Request { write, conn: peer_of(conn), correlation_id: frame.correlation_id() });
             if step.kind.commits_offsets() {
-                self.commits.push(step.clone());
-                // An idle consumer repeats its commit for ever.
+                self.commits_in_flight.push(step.clone());
+                // An idle consumer repeats its commit for ever, so the repetitions are no steps.
                 let is_repeat = process.is_idle_since_commit && step.items.is_empty();
                 process.is_idle_since_commit = true;
                 if is_repeat {
@@ -501,10 +407,10 @@ impl ProgramTrace {
                     let is_received =
                         |request: Request| request.conn == *conn && request.correlation_id == *correlation_id;
                     let index = self
-                        .commits
+                        .commits_in_flight
                         .iter()
                         .position(|step| step.request.is_some_and(is_received));
-                    commit = index.map(|index| self.commits.remove(index));
+                    commit = index.map(|index| self.commits_in_flight.remove(index));
                 }
                 Note::OffsetCommitted { partition, offset, .. } if let Some(step) = &commit => {
                     self.history.add_commit(step, partition, *offset);

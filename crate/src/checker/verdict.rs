@@ -52,9 +52,10 @@ impl RunCounts {
         self.single
             .iter()
             .map(|(fault, _)| *fault)
-            .filter(|fault| !round.awaits(*fault))
+            .filter(|fault| !round.has_runs_left_with(*fault))
     }
 
+    /// Lists how many runs of each kind there were.
     fn kinds(&self) -> Message {
         let mut kinds = vec![message!("check-runs-without-faults", count = self.without_faults)];
         for &(fault, count) in &self.single {
@@ -92,8 +93,10 @@ impl Verdict {
     pub(super) fn passed(runs: &RunCounts, data_sets: &[DataSet], uncaught: Option<Message>) -> Verdict {
         let mut summary = message!("check-passed", count = runs.total(), kinds = runs.kinds());
 
-        let untried = faults(data_sets).filter(|fault| runs.single.iter().all(|(tried, _)| tried != fault));
-        let untried: Vec<_> = untried
+        // A kind of fault has had no run if the program has no step that it can affect.
+        let has_no_run = |fault: &ExerciseFault| runs.single.iter().all(|(tried, _)| tried != fault);
+        let untried: Vec<_> = faults(data_sets)
+            .filter(has_no_run)
             .map(|fault| Message::verbatim(format!("`{}`", fault.name())))
             .collect();
         if !untried.is_empty() {

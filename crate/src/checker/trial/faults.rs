@@ -1,7 +1,11 @@
 //! Turns each kind of fault into controls of the simulator, and plans what an operator would do afterwards, such as
 //! restarting the process.
+//!
+//! A [`Point`] is a fault at a step of the program, and its `owner` is the instance of the program that takes the step.
+//! [`Trial::begin_fault`] plans the point's controls, and lists its [`Recovery`]s. [`Trial::recover`] runs at regular
+//! intervals, and plans each recovery once it is due.
 
-use super::{RESTART_AFTER, Trial};
+use super::{BeforeFault, RESTART_AFTER, Trial};
 use crate::checker::frame_faults::CONNECTION_CLOSES_AFTER;
 use crate::checker::points::{LEAD, Point, Variation};
 use crate::checker::step::{Step, StepKind};
@@ -24,7 +28,8 @@ pub(super) enum Recovery {
     Restart,
     /// Restart the process if it exits, with any status, and has left work undone.
     RestartIfUnfinished,
-    /// Shut the process down if it has skipped a failed record without committing it. Its next start retries that.
+    /// Shut the process down if it has skipped a failed record without committing it. The process's next start then
+    /// retries that record.
     Redeploy,
     /// Resume the paused process once another instance has done its work.
     Resume,
@@ -32,15 +37,14 @@ pub(super) enum Recovery {
 
 impl Trial {
     pub(super) fn begin_fault(&mut self, point: &Point) {
-        self.before_fault = Some((self.lab.next_ordinal() - 1, self.lab.now()));
+        self.before_fault = Some(BeforeFault { ordinal: self.lab.next_ordinal() - 1, at: self.lab.now() });
 
-        let name = self.name_of(point.owner).clone();
-        let program = self.lab.experiment().java_program(&name);
-        let is_restarted = program.is_some_and(|program| !program.restart_after.is_empty());
+        let program = self.lab.experiment().java_program(self.name_of(point.owner));
+        let restarts_after_error = program.is_some_and(|program| !program.restart_after.is_empty());
         let recoveries: &[Recovery] = match point.fault {
             ExerciseFault::Shutdown => &[Recovery::Restart],
             // A rejection outlasts one restart (see `FrameFaults::begin`), so the program may need two.
-            ExerciseFault::Reject if is_restarted => &[Recovery::RestartIfUnfinished; 2],
+            ExerciseFault::Reject if restarts_after_error => &[Recovery::RestartIfUnfinished; 2],
             ExerciseFault::Throw => &[Recovery::RestartIfUnfinished, Recovery::Redeploy],
             ExerciseFault::Pause => &[Recovery::Resume],
             _ => &[],
@@ -48,9 +52,16 @@ impl Trial {
         self.recoveries
             .extend(recoveries.iter().map(|recovery| (*recovery, point.clone())));
 
-        // The controls of a fault are applied within the `LEAD` before its point.
+        self.plan_fault(point, restarts_after_error);
+    }
+
+    fn plan_fault(&mut self, point: &Point, restarts_after_error: bool) {
+        // A fault begins within the short margin `LEAD` before its point. Brokers get their controls at the start of
+        // that margin, and the program gets its control at the end.
         let earliest = Instant(point.at.0 - LEAD.0);
         let latest = Instant(point.at.0 - 1);
+
+        let name = self.name_of(point.owner).clone();
         let command = |command| Control::Client { name: name.clone(), command };
         let inject = |fault| Control::Java { name: name.clone(), fault };
         match point.fault {
@@ -58,7 +69,8 @@ impl Trial {
             | ExerciseFault::Slow
             | ExerciseFault::RetriableError
             | ExerciseFault::Reject => {
-                self.frame_faults.begin(point, is_restarted, self.trace.starts);
+                self.frame_faults
+                    .begin(point, restarts_after_error, self.trace.starts);
             }
             ExerciseFault::Crash => self.plan(latest, command(ClientCommand::Crash)),
             ExerciseFault::Shutdown => self.plan(latest, command(ClientCommand::Close)),
@@ -71,7 +83,9 @@ impl Trial {
                 self.plan_instance(point.at + RESTART_AFTER);
             }
             ExerciseFault::Expiry if point.is(Variation::ExpiryAfterRequest) => {
-                self.frame_faults.begin(point, is_restarted, self.trace.starts);
+                // The request's response is lost first. The outage begins when its connection has closed.
+                self.frame_faults
+                    .begin(point, restarts_after_error, self.trace.starts);
                 self.plan_outage(point.at + CONNECTION_CLOSES_AFTER, point);
             }
             ExerciseFault::Outage | ExerciseFault::Expiry => self.plan_outage(earliest, point),
@@ -82,8 +96,9 @@ impl Trial {
     /// Slows down the point's call of `handle`, and no later one. Then the process crashes.
     fn plan_hang(&mut self, at: Instant, point: &Point) {
         let name = self.name_of(point.owner).clone();
-        let usual = self.lab.programs().processing_time(point.owner).unwrap_or_default();
-        let hanging = if point.is(Variation::HangThatReturns) {
+        let usual_time = self.lab.programs().processing_time(point.owner).unwrap_or_default();
+        // The crash comes after `LONG_FAULT`. The call either returns right before that, or would last well beyond it.
+        let hanging_time = if point.is(Variation::HangThatReturns) {
             Duration(LONG_FAULT.0 - RETURNS_BEFORE_CRASH.0)
         } else {
             LONG_FAULT + LONG_FAULT
@@ -91,8 +106,8 @@ impl Trial {
 
         let processing_time =
             |time: Duration| Control::ProcessingTime { client: name.clone(), ms: time.as_ms() as u32 };
-        self.plan(at, processing_time(hanging));
-        self.plan(Instant(point.at.0 + 1), processing_time(usual));
+        self.plan(at, processing_time(hanging_time));
+        self.plan(Instant(point.at.0 + 1), processing_time(usual_time));
         self.plan(point.at + LONG_FAULT, Control::Client { name, command: ClientCommand::Crash });
     }
 
@@ -109,6 +124,7 @@ impl Trial {
         for (topic, index) in point.step.as_ref()?.kind.partitions() {
             let partition = self.lab.metadata()?.topic_by_id(*topic)?.partitions.get(index)?;
             leader = Some(partition.leader);
+            // List each replica once.
             replicas.retain(|node| !partition.replicas.contains(node));
             replicas.extend_from_slice(&partition.replicas);
         }
@@ -153,7 +169,8 @@ impl Trial {
             return true;
         }
 
-        // In a long failover, the follower must remain eligible outside the ISR (KIP-966).
+        // A long failover makes a send expire, so the exercise must allow for an expiry. The follower also drops out of
+        // the ISR, and can be elected only as an eligible leader replica (KIP-966).
         let min_isr = |config| image.topic_configs(&topic.name, config).min_insync_replicas();
         self.exercise.faults.contains(&ExerciseFault::Expiry)
             && image.is_elr_enabled()
@@ -231,15 +248,16 @@ impl Trial {
         })
     }
 
-    /// Whether the program has handled every record but those that failed, and has not committed the point's record.
+    /// Whether the program has skipped the record at which the point throws: it has handled every record but those that
+    /// fail, it has not committed the point's record, and it is still working.
     fn has_skipped_record(&self, point: &Point) -> bool {
         let is_handle = |step: &&Step| matches!(step.kind, StepKind::Handle { .. });
         let Some(call) = point.step.as_ref().filter(is_handle) else { return false };
-        let Some(failed) = call.items.first() else { return false };
+        let Some(failed_item) = call.items.first() else { return false };
 
-        let mut items = point.run.iter().filter(is_handle).flat_map(|step| &step.items);
-        let is_done = items.all(|item| self.trace.handled.contains(item) || self.throws_at(item));
-        is_done && !self.trace.history.is_committed(failed) && !self.trace.has_zombie(&self.lab)
+        let mut all_items = point.run.iter().filter(is_handle).flat_map(|step| &step.items);
+        let is_done = all_items.all(|item| self.trace.handled.contains(item) || self.throws_at(item));
+        is_done && !self.trace.history.is_committed(failed_item) && !self.trace.has_zombie(&self.lab)
     }
 
     /// Whether the run injects an exception into a call that concerns this item.

@@ -1,40 +1,39 @@
-//! One run of the program under test. It injects the faults, and decides when the run is over.
+//! One run of the program under test. [`Trial::advance`] simulates it, and injects its faults on the way.
+//!
+//! A *point* is a fault at a step of the program. When a point begins, `faults` turns it into *controls*, which are
+//! commands to the simulator, such as "crash this process". Each control is planned for an instant of its own. A
+//! regular *review* plans the recovery from a fault, and lets `ending` decide whether the run is over.
 //!
 //! The checker intervenes only in ways that a reader could on the page, so the run can be replayed from a share link.
+//! An *owner* is one instance of the program, as an index into the experiment's clients.
 
+mod ending;
 mod faults;
 
 use std::sync::Arc;
 
+pub(super) use self::ending::DURATION_MAX;
 use self::faults::Recovery;
 use super::backlog::{Backlog, PART_RECORDS};
 use super::frame_faults::{Affected, FrameFaults};
 use super::history::Incident;
 use super::points::{LEAD, Point};
-use super::requirements::{Unmet, first_unmet};
+use super::requirements::Unmet;
 use super::trace::ProgramTrace;
 use crate::client::ConsumerState;
-use crate::experiment::exercise::{Exercise, Requirement};
+use crate::experiment::exercise::Exercise;
 use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::history::run::Intervention;
-use crate::history::state::groups;
 use crate::lab::{Action, Lab};
-use crate::message::{Message, message};
-use crate::node::{Duration, GroupState, Instant};
+use crate::message::Message;
+use crate::node::{Duration, Instant};
 use crate::ordered::BTreeMap;
-use crate::runner::{Ending, Lifecycle};
+use crate::runner::Lifecycle;
 use crate::sim::{Event, Fault, Replayable};
 
-/// A run passes once it meets its requirements and the program has been idle for this long.
-const IDLE: Duration = Duration::from_ms(2_000);
-/// How often, in simulated time, the trial checks whether the run is over.
+/// The simulated time between two reviews.
 const REVIEW_EVERY: Duration = Duration::from_ms(500);
-/// How long a run may continue after its last fault. It is longer than Kafka's default session timeout, and than its
-/// default transaction timeout plus the interval at which that is checked.
-pub(super) const DURATION_MAX: Duration = Duration::from_ms(120_000);
-/// How many events a run may have. Each long fault raises the limit by twice this number.
-const EVENTS_MAX: u64 = 100_000;
-
+/// The time from a crash to the restart, and from a pause to the start of another instance.
 const RESTART_AFTER: Duration = Duration::from_ms(500);
 
 /// A slower `handle` is shortened to this, so that a backlog adds little to the time of a check.
@@ -65,11 +64,20 @@ pub(super) enum Problem {
 
 /// An intervention that was made when `ordinal` events had happened.
 #[derive(Clone)]
-pub(super) struct Taken {
+pub(super) struct AppliedIntervention {
     pub at: Instant,
     pub ordinal: u64,
+    /// The hash of the events before it, which a replay must reproduce.
     pub trace_hash: u64,
     pub intervention: Intervention,
+}
+
+/// The moment right before a fault takes effect.
+#[derive(Clone, Copy)]
+pub(super) struct BeforeFault {
+    /// The ordinal of the last event before the fault.
+    pub ordinal: u64,
+    pub at: Instant,
 }
 
 #[derive(Clone)]
@@ -79,29 +87,31 @@ pub(super) struct Trial {
     /// The run's faults, in order.
     pub points: Vec<Point>,
     /// The interventions that have been made so far.
-    pub taken: Vec<Taken>,
-    /// The ordinal of the last event before the last fault took effect, and its instant.
-    pub before_fault: Option<(u64, Instant)>,
+    pub interventions: Vec<AppliedIntervention>,
+    /// The moment before the latest fault, at which the page opens a failed run.
+    pub before_fault: Option<BeforeFault>,
     exercise: Arc<Exercise>,
     /// How many of `points` have begun.
     begun_points: usize,
     /// The controls that are still to be applied, in order. No two have the same instant.
     planned: Vec<(Instant, Control)>,
     frame_faults: FrameFaults,
+    /// The recoveries that are not due yet, each with the point of its fault.
     recoveries: Vec<(Recovery, Point)>,
-    /// The program is expected to exit. While it has not, it may only be sleeping.
+    /// The program is expected to exit. Until it does, a lack of activity may only mean that it is sleeping.
     awaits_exit: bool,
     /// Every event up to this instant has happened.
     reached: Instant,
     next_review: Instant,
-    /// When the last record of its backlog is sent.
+    /// When the last record of the backlog is sent, if the run has one.
     backlog_ends: Option<Instant>,
     /// The ordinal of the run's first event, from which its events are counted.
     first_ordinal: u64,
 }
 
 impl Trial {
-    /// Starts a run without faults. `lab` is at t = 0, and `timing` applies to the whole run.
+    /// Starts a run without faults. `lab` is at t = 0. `timing` changes the schedule of threads or of automatic commits
+    /// for the whole run.
     pub fn new(lab: Lab, exercise: Arc<Exercise>, timing: Option<JavaFault>) -> Trial {
         let mut trial = Trial {
             awaits_exit: lab
@@ -109,7 +119,7 @@ impl Trial {
                 .java_program(&exercise.client)
                 .is_some_and(|program| !program.is_endless),
             points: Vec::new(),
-            taken: Vec::new(),
+            interventions: Vec::new(),
             before_fault: None,
             begun_points: 0,
             planned: Vec::new(),
@@ -149,15 +159,13 @@ impl Trial {
         self.reached.max(self.lab.now())
     }
 
-    /// Whether the starter calls the supplied `handle`, and the program under test does not.
+    /// Whether the exercise's starter code calls the supplied `handle`, and the program under test does not.
     pub fn ignores_handle(&self) -> bool {
         let program = self.lab.experiment().program_of(&self.exercise.client);
-        let has_handle = program.is_some_and(|program| !program.kept.is_empty());
-        has_handle
-            && !self
-                .trace
-                .owners()
-                .any(|owner| self.lab.programs().calls_handle(owner))
+        // `kept` has the names under which the program stores its results, such as those of `handle`.
+        let expects_handle = program.is_some_and(|program| !program.kept.is_empty());
+        let calls_handle = |owner| self.lab.programs().calls_handle(owner);
+        expects_handle && !self.trace.owners().any(calls_handle)
     }
 
     pub fn instances(&self) -> impl Iterator<Item = Lifecycle<'_>> {
@@ -179,12 +187,16 @@ impl Trial {
         self.instances().all(|instance| instance.ending.is_some())
     }
 
+    /// A copy of this run that continues with these faults.
     pub fn with_faults(&self, points: Vec<Point>, exercise: Arc<Exercise>, awaits_exit: bool) -> Trial {
         Trial { points, exercise, awaits_exit, ..self.clone() }
     }
 
-    /// A copy of this run, which has passed, with a backlog of records planned. The copy has no requirements. The
-    /// exercise whose requirements include the backlog is returned with it.
+    /// A copy of this run, which has passed, with a backlog of records planned. Returns `None` if the program has
+    /// exited, or needs no backlog.
+    ///
+    /// The copy has no requirements, because it only lists the program's steps. The returned exercise has the
+    /// requirements for the runs with faults, which include the backlog's records.
     pub fn with_backlog(&self) -> Option<(Trial, Exercise)> {
         if self.has_exited() {
             return None;
@@ -194,29 +206,35 @@ impl Trial {
         let Backlog { sends, exercise } = Backlog::new(&self.lab, &self.trace, &self.exercise, &producer)?;
         let without_requirements = Exercise { requirements: Vec::new(), ..Exercise::clone(&self.exercise) };
         let mut trial = self.with_faults(Vec::new(), Arc::new(without_requirements), self.awaits_exit);
-
-        let mut at = self.now() + LEAD;
-        let programs = self.lab.programs();
-        let handler = self.trace.owners().find(|owner| programs.calls_handle(*owner));
-        let mut processing = handler
-            .and_then(|owner| programs.processing_time(owner))
-            .unwrap_or_default();
-        if processing > BACKLOG_PROCESSING_MAX {
-            processing = BACKLOG_PROCESSING_MAX;
-            trial.plan(at, Control::ProcessingTime { client: exercise.client.clone(), ms: processing.as_ms() as u32 });
-        }
-
-        trial.plan(at, Control::AddProducer { name: producer, config: BTreeMap::new() });
-        let between_parts = Duration(processing.0 * PART_RECORDS as u64) + BACKLOG_PAUSE;
-        for (index, send) in sends.into_iter().enumerate() {
-            at += if index == PART_RECORDS { between_parts } else { LEAD };
-            trial.plan(at, send);
-        }
-        trial.backlog_ends = Some(at);
+        trial.plan_backlog(producer, sends);
         Some((trial, exercise))
     }
 
-    /// A name for a new client.
+    /// Plans a new producer, and its sends in two parts with a pause between them.
+    fn plan_backlog(&mut self, producer: String, sends: Vec<Control>) {
+        let mut at = self.now() + LEAD;
+        let programs = self.lab.programs();
+        let handler = self.trace.owners().find(|owner| programs.calls_handle(*owner));
+        let mut processing_time = handler
+            .and_then(|owner| programs.processing_time(owner))
+            .unwrap_or_default();
+        if processing_time > BACKLOG_PROCESSING_MAX {
+            processing_time = BACKLOG_PROCESSING_MAX;
+            let client = self.exercise.client.clone();
+            self.plan(at, Control::ProcessingTime { client, ms: processing_time.as_ms() as u32 });
+        }
+
+        self.plan(at, Control::AddProducer { name: producer, config: BTreeMap::new() });
+        // The pause begins when the program has had the time to process the first part.
+        let between_parts = Duration(processing_time.0 * PART_RECORDS as u64) + BACKLOG_PAUSE;
+        for (index, send) in sends.into_iter().enumerate() {
+            at += if index == PART_RECORDS { between_parts } else { LEAD };
+            self.plan(at, send);
+        }
+        self.backlog_ends = Some(at);
+    }
+
+    /// A name for a new client: `stem` with the first free number from 2 on.
     fn unused_name(&self, stem: &str) -> String {
         let mut names = (2..).map(|number| format!("{stem}{number}"));
         names
@@ -266,7 +284,7 @@ impl Trial {
             && let Some(owner) = self.client_named(&name)
         {
             if let Incident::Crashed | Incident::BrokerCrashed(_) = incident {
-                self.before_fault = Some((self.lab.next_ordinal() - 1, at));
+                self.before_fault = Some(BeforeFault { ordinal: self.lab.next_ordinal() - 1, at });
             }
             if let Incident::Crashed = incident {
                 self.plan(at + RESTART_AFTER, Control::Client { name, command: ClientCommand::Restart });
@@ -296,7 +314,8 @@ impl Trial {
     fn intervene(&mut self, at: Instant, intervention: Intervention, action: &Action) {
         let ordinal = self.lab.next_ordinal();
         let trace_hash = self.lab.world().trace_hash().value();
-        self.taken.push(Taken { at, ordinal, trace_hash, intervention });
+        self.interventions
+            .push(AppliedIntervention { at, ordinal, trace_hash, intervention });
 
         self.trace.active_at = self.trace.active_at.max(at);
         self.lab.act(at, action);
@@ -312,9 +331,10 @@ impl Trial {
         self.planned.insert(index, (at, control));
     }
 
+    /// Adds an event to the trace, and injects the faults of the frames that were sent in it.
     fn observe(&mut self, event: &Event) {
-        // Observe an instance of the program that the last control has added.
-        if let Some(last) = self.taken.last()
+        // Start to trace an instance of the program that the last control has added.
+        if let Some(last) = self.interventions.last()
             && let Intervention::Control(Control::AddInstance { name, .. }) = &last.intervention
             && let Some(owner) = self.client_named(name)
             && self.trace.owners().all(|known| known != owner)
@@ -325,8 +345,9 @@ impl Trial {
         let requests = self.trace.add(event, &self.lab);
         for Affected { write, action, is_repeat } in self.frame_faults.affected(event, &requests, self.trace.starts) {
             if !is_repeat {
-                self.before_fault = Some((event.id.ordinal, event.at));
+                self.before_fault = Some(BeforeFault { ordinal: event.id.ordinal, at: event.at });
             }
+            // The run must not count as idle while the fault lasts.
             self.trace.active_at = self.trace.active_at.max(event.at + action.span());
             self.intervene(
                 event.at,
@@ -334,124 +355,5 @@ impl Trial {
                 &Action::Fault(Fault::Frame { write, action }),
             );
         }
-    }
-
-    /// Why the interpreter cannot continue the program, if it cannot.
-    fn stop_reason(&self) -> Option<Message> {
-        let programs = self.lab.programs();
-        let of_instance = self.trace.owners().find_map(|owner| match programs.lifecycle(owner) {
-            Lifecycle { ending: Some(Ending::Stopped { why, at: None }), .. } => Some(why.clone()),
-            Lifecycle { ending: Some(Ending::Stopped { .. }), .. } => programs.failure(owner),
-            Lifecycle { busy_notice: Some(_), .. } => Some(message!("check-busy")),
-            _ => None,
-        });
-
-        if of_instance.is_none() && programs.is_stopped() {
-            return programs.failure_messages().last().cloned();
-        }
-        of_instance
-    }
-
-    fn check_limits(&self) -> Status {
-        if let Some(why) = self.stop_reason() {
-            return Status::Failed(Problem::Stopped(why));
-        }
-        if let Some(value) = self.frame_faults.endless_retry() {
-            return Status::Failed(Problem::EndlessRetry(value.clone()));
-        }
-
-        let long_faults = self
-            .points
-            .iter()
-            .filter(|point| point.duration_max() > Duration::ZERO);
-        let events_max = EVENTS_MAX * (1 + 2 * long_faults.count() as u64);
-        if self.lab.next_ordinal() - self.first_ordinal > events_max {
-            return Status::Failed(Problem::TooManyEvents(self.unmet()));
-        }
-        Status::Running
-    }
-
-    fn unmet(&self) -> Option<Unmet> {
-        let requirements = self.exercise.requirements.iter();
-        first_unmet(requirements.filter(|requirement| !self.is_waived(requirement)), &self.lab, &self.trace)
-    }
-
-    /// Whether a fault of this run, or an exit with an error, exempts the program from the requirement.
-    fn is_waived(&self, requirement: &Requirement) -> bool {
-        let begun = &self.points[..self.begun_points];
-        if begun.iter().any(|point| point.is_one_of(&requirement.without_faults)) {
-            return true;
-        }
-        requirement.unless_error && self.instances().any(|instance| instance.last_error.is_some())
-    }
-
-    /// Whether the program has done nothing for `IDLE`, is in no call of `handle`, and no control is planned.
-    fn is_quiet(&self) -> bool {
-        self.reached >= self.trace.active_at + IDLE && !self.trace.is_handling() && self.planned.is_empty()
-    }
-
-    fn deadline(&self) -> Instant {
-        let fault_ends = self.points.iter().map(|point| point.at + point.duration_max());
-        let latest = fault_ends.chain(self.lab.begun()).chain(self.backlog_ends).max();
-        latest.unwrap_or_default() + DURATION_MAX
-    }
-
-    /// Decides whether the run is over. An unmet requirement may still be met, so a run fails only at its time limit.
-    fn review(&self) -> Status {
-        let is_idle = self.is_idle();
-        let is_past_deadline = self.reached >= self.deadline();
-        if !is_idle && !is_past_deadline {
-            return Status::Running;
-        }
-
-        let has_no_steps = self.trace.steps.iter().all(|step| step.items.is_empty());
-        let have_all_faults_begun = self.begun_points == self.points.len();
-        let problem = match self.unmet() {
-            Some(unmet) => Problem::Unmet(unmet),
-            None if is_idle && has_no_steps => Problem::NoSteps,
-            None if is_idle && have_all_faults_begun => return Status::Passed,
-            None => Problem::NeverIdle,
-        };
-        if is_past_deadline { Status::Failed(problem) } else { Status::Running }
-    }
-
-    /// Whether nothing more is expected to happen, in the program or around it.
-    fn is_idle(&self) -> bool {
-        let is_recovering = self
-            .recoveries
-            .iter()
-            .any(|(recovery, _)| matches!(recovery, Recovery::Restart | Recovery::Resume));
-        let may_be_sleeping = self.awaits_exit && !self.has_exited() && self.reached < self.deadline();
-        if is_recovering || may_be_sleeping {
-            return false;
-        }
-
-        self.is_quiet() && self.is_cluster_settled()
-    }
-
-    fn member_ids(&self, clients: &mut dyn Iterator<Item = usize>) -> Vec<String> {
-        let open = clients.filter(|client| self.lab.programs().is_open(*client));
-        open.filter_map(|client| self.lab.consumer_state(client)?.member_id)
-            .collect()
-    }
-
-    /// Whether the other programs have ended, no group is rebalancing, and none waits for a member that has crashed.
-    fn is_cluster_settled(&self) -> bool {
-        let is_tested = |name: &str| self.trace.owners().any(|owner| self.name_of(owner) == name);
-        let unfinished = self.lab.programs().unfinished();
-        let is_other_program_running = unfinished.iter().any(|program| !is_tested(&program.client));
-        if is_other_program_running {
-            return false;
-        }
-        if self.has_exited() {
-            return true;
-        }
-
-        let live_members = self.member_ids(&mut (0..self.lab.clients().len()));
-        groups(&self.lab).iter().all(|group| {
-            let is_stable = matches!(group.state, GroupState::Stable | GroupState::Empty);
-            let are_all_live = group.members.iter().all(|member| live_members.contains(&member.id));
-            is_stable && (group.is_share_group() || are_all_live)
-        })
     }
 }

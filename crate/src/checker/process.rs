@@ -1,0 +1,160 @@
+//! What the checker knows of one process of the program under test, since that process last started.
+//!
+//! `trace` updates a [`Process`] at each event. The process makes [`Step`]s from its calls and requests, because only
+//! it knows which records a commit or a transaction covers.
+
+use super::history::Record;
+use super::step::{Step, StepKind, text_of};
+use crate::node::{CallId, Instant, TopicPartition};
+use crate::runner::Effect;
+use crate::wire::{ApiKey, RequestFrame};
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Process {
+    /// The instance of the program, as an index into the experiment's clients.
+    pub owner: usize,
+    pub started_at: Instant,
+    pub is_running: bool,
+    /// The `main` thread has ended with an uncaught exception.
+    pub has_lost_main: bool,
+    /// A call has thrown. The process may now stop polling and exit, so the time between polls is no longer measured.
+    pub has_failed: bool,
+    /// The process has had a shutdown signal. This is remembered here, because a `Lifecycle` forgets the signal when
+    /// its process exits.
+    pub is_stopping: bool,
+
+    /// The polled records, each once.
+    pub polled: Vec<Record>,
+    /// The records for which `handle` has returned, each once.
+    pub handled: Vec<Record>,
+    /// The records of `polled` whose offsets the process has committed.
+    committed: Vec<Record>,
+    /// The last thing that the process has done is to commit offsets.
+    pub is_idle_since_commit: bool,
+
+    /// The line of the last poll.
+    pub poll_line: Option<u32>,
+    /// When the last poll returned. `None` during a poll.
+    pub polled_at: Option<Instant>,
+    /// The line of a seek that has not set a position yet.
+    pub seek_line: Option<u32>,
+
+    /// The calls of `handle` that have not returned yet. A step's instant is when its call will return.
+    pub handling: Vec<(Record, Step)>,
+    /// The sends, commits and ends of transactions that have no result yet.
+    pub pending_calls: Vec<(CallId, Step)>,
+    /// The values that were sent in the open Kafka transaction.
+    pub in_transaction: Vec<String>,
+    /// The keys that were written in the open database transaction.
+    pub in_database_transaction: Vec<String>,
+}
+
+impl Process {
+    /// A process that has not started yet.
+    pub fn new(owner: usize) -> Process {
+        Process { owner, ..Process::default() }
+    }
+
+    pub fn step(&self, at: Instant, line: Option<u32>, kind: StepKind, items: Vec<String>) -> Step {
+        let is_all_committed = !self.polled.is_empty() && self.committed.len() == self.polled.len();
+        Step { at, owner: self.owner, started_at: self.started_at, kind, line, items, is_all_committed, request: None }
+    }
+
+    /// Marks the polled records below these offsets as committed. Without offsets, it marks all polled records.
+    ///
+    /// Returns the values of the records that were not committed before.
+    pub fn commit(&mut self, offsets: Option<&[(TopicPartition, i64)]>) -> Vec<String> {
+        let is_covered = |record: &Record| {
+            let Some(offsets) = offsets else { return true };
+            offsets
+                .iter()
+                .any(|(partition, next)| *partition == record.partition && record.offset < *next)
+        };
+
+        let mut values = Vec::new();
+        for record in &self.polled {
+            if is_covered(record) && !self.committed.contains(record) {
+                values.push(record.value.clone());
+                self.committed.push(record.clone());
+            }
+        }
+        values
+    }
+
+    /// Removes a pending call, and returns its step.
+    pub fn take_call(&mut self, id: CallId) -> Option<Step> {
+        let index = self.pending_calls.iter().position(|(call, _)| *call == id)?;
+        let (_, step) = self.pending_calls.remove(index);
+        Some(step)
+    }
+
+    /// Ends a call that has returned without an exception. A send stays pending until it is acknowledged.
+    pub fn complete_call(&mut self, id: CallId) {
+        let ends_on_return = self
+            .pending_calls
+            .iter()
+            .any(|(call, step)| *call == id && step.kind != StepKind::Send);
+        if !ends_on_return {
+            return;
+        }
+
+        let Some(step) = self.take_call(id) else { return };
+        if let StepKind::EndTransaction { .. } = step.kind {
+            self.in_transaction.clear();
+        }
+    }
+
+    /// Forgets the records from this offset on, which the process will poll again.
+    pub fn rewind(&mut self, partition: &TopicPartition, offset: i64) {
+        self.polled.retain(|record| !record.is_from(partition, offset));
+        self.committed.retain(|record| !record.is_from(partition, offset));
+    }
+
+    /// The step for a call of `handle`, or of the database.
+    pub fn effect_step(&self, effect: &Effect, now: Instant, line: Option<u32>) -> Step {
+        let (kind, items) = match effect.clone() {
+            Effect::Handle(record) => (StepKind::Handle { called_at: now }, vec![text_of(record.value.as_deref())]),
+            Effect::Write { table, key, value } => (StepKind::Write { table, value }, vec![key]),
+            Effect::CommitDatabase => (StepKind::CommitDatabase, self.in_database_transaction.clone()),
+        };
+        self.step(now, line, kind, items)
+    }
+
+    /// The latest call without a result that makes a request of this API.
+    fn pending_call(&self, api: ApiKey) -> Option<Step> {
+        let (_, step) = self
+            .pending_calls
+            .iter()
+            .rfind(|(_, step)| step.kind.api() == Some(api))?;
+        Some(step.clone())
+    }
+
+    /// The step for a request that the process has sent, or `None` if requests of this API are not steps.
+    pub fn request_step(&mut self, request: &RequestFrame, at: Instant) -> Option<Step> {
+        match request.api_key() {
+            ApiKey::PRODUCE => StepKind::produce(request).map(|(kind, values)| self.step(at, None, kind, values)),
+            ApiKey::END_TXN => Some(self.end_transaction_step(at)),
+            ApiKey::OFFSET_COMMIT => Some(self.commit_step(StepKind::CommitOffsets, at)),
+            ApiKey::TXN_OFFSET_COMMIT => Some(self.commit_step(StepKind::SendOffsets, at)),
+            _ => None,
+        }
+    }
+
+    fn end_transaction_step(&self, at: Instant) -> Step {
+        match self.pending_call(ApiKey::END_TXN) {
+            Some(call) => Step { at, ..call },
+            // No call has ended the transaction, so `close` is aborting it.
+            None => self.step(at, None, StepKind::EndTransaction { commits: false }, self.in_transaction.clone()),
+        }
+    }
+
+    fn commit_step(&mut self, kind: StepKind, at: Instant) -> Step {
+        // The call is recorded as `CommitOffsets` even if it commits in a transaction. Without a call, the commit is
+        // automatic, and covers everything that was polled.
+        let (line, items) = match self.pending_call(ApiKey::OFFSET_COMMIT) {
+            Some(call) => (call.line, call.items),
+            None => (None, self.commit(None)),
+        };
+        self.step(at, line, kind, items)
+    }
+}
