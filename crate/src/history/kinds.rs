@@ -4,7 +4,8 @@
 //! happened to a record. In the released API, each has a kind and two numbers, `a` and `b`, whose meaning is documented
 //! on the variants below. Inside the crate, typed events carry the same values in named fields.
 
-/// The type of a mark, which defines its `a` and `b`. From `GroupState` on, `b` is an index into the story's strings.
+/// The type of a mark, which defines its `a` and `b`. From `GroupState` on, `b` is an index into the story's strings,
+/// and the variant's "text" says what that string is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]

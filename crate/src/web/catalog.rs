@@ -1,5 +1,8 @@
 //! The exports that only the site's build calls: compiling all experiments together, and measuring a finished run.
 //!
+//! A *lesson* is an experiment file with its *knobs*, which are the options that a reader can choose. A *variant* is
+//! the experiment for one choice of knobs.
+//!
 //! A *twin* is an experiment that another lesson offers as the value of a knob. It gets no page of its own: its name
 //! opens that lesson, with the knob set to it.
 
@@ -62,8 +65,8 @@ pub fn compile_catalog(sources: Ts<CatalogSources>) -> Result<Vec<Ts<CompiledExp
     let mut compiled = Vec::new();
     for lesson in &lessons {
         let offered_by = twins.get(&lesson.name);
-        let served = offered_by.unwrap_or(lesson);
-        let opened = served.variant(&BTreeMap::new())?;
+        let served_lesson = offered_by.unwrap_or(lesson);
+        let opened = served_lesson.variant(&BTreeMap::new())?;
         let left_out = opened.experiment.left_out.iter();
         compiled.push(CompiledExperiment {
             name: lesson.name.clone(),
@@ -82,14 +85,14 @@ pub fn compile_catalog(sources: Ts<CatalogSources>) -> Result<Vec<Ts<CompiledExp
             left_out: left_out
                 .map(|left| (left.place.name().to_owned(), left.reason.clone()))
                 .collect(),
-            bytes: served.to_bytes().into(),
+            bytes: served_lesson.to_bytes().into(),
         });
     }
     list_to_js(compiled)
 }
 
-/// Finds the twins: the experiments that another lesson offers as the value of a knob. Each twin's name maps to that
-/// lesson, with the knob value that selects the twin as its default.
+/// Maps each twin's name to the lesson that offers it, with the knob value that selects the twin as its default.
+/// Fails if two lessons offer the same twin, or if a twin has narration of its own.
 fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
     let mut twins = BTreeMap::<String, Lesson>::new();
     for lesson in lessons {
@@ -101,9 +104,9 @@ fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
                     continue;
                 }
 
-                let mut opened = lesson.clone();
-                opened.knobs[index].default = value.clone();
-                let offered_by = &twins.entry(twin.clone()).or_insert(opened).name;
+                let mut with_twin_selected = lesson.clone();
+                with_twin_selected.knobs[index].default = value.clone();
+                let offered_by = &twins.entry(twin.clone()).or_insert(with_twin_selected).name;
                 if *offered_by != lesson.name {
                     let message = format!("{offered_by} and {} both offer the twin {twin}: keep one", lesson.name);
                     return Err(Message::verbatim(message).into());
@@ -155,7 +158,7 @@ impl FinishedRun {
                 .iter()
                 .map(|topic| (topic.name.as_str(), topic.partitions))
                 .collect(),
-            kept: kept.map(|(name, asks)| (name.as_str(), *asks)).collect(),
+            kept: kept.map(|(name, kind)| (name.as_str(), *kind)).collect(),
             ..Names::default()
         };
 

@@ -1,4 +1,7 @@
 //! The exports behind `createCluster`. Times are milliseconds since the cluster was created.
+//!
+//! Each method converts its arguments, and calls the method of [`Cluster`] that documents it. Times and the ids of
+//! calls and sockets cross the boundary as `f64`, which is a plain JavaScript number.
 
 mod messages;
 

@@ -1,5 +1,8 @@
 //! The exports for the npm package's `run`, `explain`, `grade`, `list` and `new`. They block until the command has
 //! ended.
+//!
+//! Each export calls the same code in `commands` as the native binary does. The parameter `compiled` is always a lesson
+//! in its compiled form, `knobs` selects one of the lesson's variants, and `lang` is `en` or `zh`.
 
 use std::cell::LazyCell;
 
@@ -83,11 +86,11 @@ impl JavaCommand {
         let topics = topics.collect::<std::result::Result<_, _>>()?;
         let until = self.until_us.map(|us| Duration::from_us(us as u64));
         let options = JavaOptions::simulated(self.brokers, topics, seed, until, language);
-        JavaRun::new(compile_files(&self.files, &self.args).map_err(joined)?, options)
+        JavaRun::new(compile_files(&self.files, &self.args).map_err(one_error_per_line)?, options)
     }
 }
 
-fn joined(errors: Vec<ReadError>) -> Message {
+fn one_error_per_line(errors: Vec<ReadError>) -> Message {
     Message::joined(errors.iter().map(Argument::to_message).collect(), "\n")
 }
 
@@ -104,7 +107,7 @@ pub struct FileListings {
 /// Compiles the Java files that follow an experiment on a command line.
 #[wasm_bindgen(js_name = fileListings)]
 pub fn file_listings(files: Ts<ListingFiles>) -> Result<Ts<FileListings>> {
-    let (listings, notes) = client_listings(compile_files(&files.to_rust()?.0, &[]).map_err(joined)?)?;
+    let (listings, notes) = client_listings(compile_files(&files.to_rust()?.0, &[]).map_err(one_error_per_line)?)?;
     to_js(FileListings { listings, notes })
 }
 
@@ -147,8 +150,8 @@ pub fn run_java_command(
     }
 }
 
-/// Runs `steplog explain`. `name` is the lesson's name in the headings, and `lang` is `en` or `zh`. With `all`, every
-/// variant is explained, and `knobs` has no effect.
+/// Runs `steplog explain`. `name` is the lesson's name in the headings. With `all`, every variant is explained, and
+/// `knobs` has no effect.
 #[wasm_bindgen(js_name = explainCommand)]
 pub fn explain_command(
     compiled: &[u8],
@@ -284,6 +287,7 @@ fn language(tag: &str) -> Language {
     if tag == "zh" { Language::Chinese } else { Language::English }
 }
 
+/// The variant that the knobs select. The error is what the command prints if there is no such variant.
 fn chosen_variant<'a>(
     lesson: &'a Lesson,
     knobs: &Knobs,

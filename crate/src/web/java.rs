@@ -22,8 +22,9 @@ pub struct CreatedConfig(Vec<(String, String)>);
 
 /// Compiles a program, and reports its errors. Names that the program uses without declaring them are supplied.
 ///
-/// `earlier` is how many of the other sources precede the program in its chapter, and can lend it their declarations.
-/// Without that number, only customary names such as `producer` are supplied.
+/// `earlier` is how many of the other sources precede the program in its chapter. The program can use their
+/// declarations. Without that number, only the conventional names of Kafka's examples, such as `producer`, are
+/// supplied.
 #[wasm_bindgen(js_name = checkJava)]
 pub fn check_java(sources: Ts<JavaSources>, earlier: Option<usize>) -> Result<Ts<JavaCheck>> {
     to_js(JavaCheck::in_text(sources.to_rust()?.0, earlier))

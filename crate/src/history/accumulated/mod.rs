@@ -1,28 +1,36 @@
 //! State accumulated from past events: the offset of each send, each client's results, and how each process ended.
 //!
-//! A long live run is *summarized*: it keeps only its newest records one by one, and the older ones as counts and
-//! offset sets.
+//! [`History::add`] folds one event into the state. It passes the event to the file for its process: `clients` for a
+//! client of the experiment, `partitions` and `shares` for a server, and `terminals` for a console tool or a real
+//! client.
+//!
+//! A *live* run is one without an end, as in the playground. A long live run is *summarized*: it keeps only its newest
+//! records one by one, and the older ones as counts and offset sets.
 
 mod append_times;
+mod client_records;
 mod clients;
 mod meter;
 mod offset_set;
 mod partitions;
 mod rejection;
+mod replicas;
 mod sends;
 mod shares;
 mod terminals;
 mod tools;
 
-pub(crate) use clients::{ClientHistory, Missed, OlderRecords, Processed, Received, acks};
-pub(crate) use partitions::{Leadership, PartitionHistory, ReplicaHistory, TAIL_OFFSETS};
+pub(crate) use client_records::{Missed, OlderRecords, Processed, Received};
+pub(crate) use clients::{ClientHistory, acks};
+pub(crate) use partitions::{Leadership, PartitionHistory, TAIL_OFFSETS};
 pub(crate) use rejection::Rejection;
+pub(crate) use replicas::ReplicaHistory;
 pub(crate) use sends::{Append, Send, SendState, Sender};
 pub(crate) use tools::ToolClient;
 
 use bytes::Bytes;
 
-use self::clients::ProcessedOffsets;
+use self::client_records::OffsetsByPartition;
 use self::sends::Sends;
 use self::shares::Shares;
 use self::terminals::TerminalHistory;
@@ -60,7 +68,7 @@ pub(crate) struct History {
     pub partitions: BTreeMap<TopicPartition, PartitionHistory>,
     /// Parallel to the experiment's clients, up to the last one that has had an event.
     pub clients: Vec<ClientHistory>,
-    /// Real clients, and those of console tools.
+    /// The clients that the experiment does not declare: real clients, and those of console tools.
     pub undeclared: BTreeMap<Sender, ClientHistory>,
     /// The clients of console tools, in the order in which they have started.
     pub tools: Vec<ToolClient>,
@@ -80,9 +88,10 @@ pub(crate) struct History {
     pub frame_faults: BTreeSet<WriteId>,
     /// The transactional ids whose producer has begun a transaction that the coordinator does not know of yet.
     pub begun_transactions: BTreeSet<String>,
+    /// The pending sends of each console's process, and of each real client's gateway.
     terminals: BTreeMap<ProcessId, TerminalHistory>,
     /// The offsets that each group has processed.
-    group_processed: BTreeMap<String, ProcessedOffsets>,
+    group_processed: BTreeMap<String, OffsetsByPartition>,
     /// The end offset of the metadata log that each node's broker has applied.
     metadata_ends: BTreeMap<i32, i64>,
     /// The brokers that have reported the creation of each topic.
@@ -90,6 +99,11 @@ pub(crate) struct History {
 }
 
 impl History {
+    /// The history before the warm-up, which has `first_event` events.
+    pub fn new(first_event: u64) -> History {
+        History { first_event, ..History::default() }
+    }
+
     /// The groups of [`state::groups`], with the progress of share groups, which a group coordinator does not have.
     pub fn groups(&self, lab: &Lab) -> Vec<GroupView> {
         let mut groups = state::groups(lab);
@@ -110,11 +124,6 @@ impl History {
         groups
     }
 
-    /// The history before the warm-up, which has `first_event` events.
-    pub fn new(first_event: u64) -> History {
-        History { first_event, ..History::default() }
-    }
-
     /// Adds the next event. `lab` is at or after it.
     pub fn add(&mut self, event: &Event, lab: &Lab, recording: &Recording) {
         self.events = event.id.ordinal + 1;
@@ -125,14 +134,7 @@ impl History {
 
         match (&event.what, client) {
             (EventKind::Fault(fault), _) => self.apply_fault(event, *fault, lab, recording),
-            (EventKind::Lost { write, why, .. }, _) => {
-                if let Some(write) = WriteId::of(*write) {
-                    let is_produce = self.sends.leave_network(write);
-                    if is_produce || *why == LostWhy::Cut {
-                        self.frame_faults.insert(write);
-                    }
-                }
-            }
+            (EventKind::Lost { write, why, .. }, _) => self.apply_lost_frame(WriteId::of(*write), why),
             (EventKind::Handled { process, .. }, Some(client)) => {
                 self.shares.client_event(*process, event);
                 self.client_event(client, event, recording);
@@ -172,10 +174,20 @@ impl History {
         }
     }
 
+    /// Applies the loss of a frame. A lost Produce request counts as a fault, and so does any frame that was cut off.
+    fn apply_lost_frame(&mut self, write: Option<WriteId>, why: &LostWhy) {
+        let Some(write) = write else { return };
+        let is_produce = self.sends.leave_network(write);
+        if is_produce || *why == LostWhy::Cut {
+            self.frame_faults.insert(write);
+        }
+    }
+
     fn apply_fault(&mut self, event: &Event, fault: Fault, lab: &Lab, recording: &Recording) {
         let ordered = |(a, b): (ProcessId, ProcessId)| (a.min(b), a.max(b));
         match fault {
             Fault::Start { process, .. } => {
+                // A client that has been down before is restarting.
                 if let Some(client) = client_of(lab, process)
                     && self.went_down.contains_key(&process)
                 {
@@ -188,6 +200,7 @@ impl History {
             _ => {}
         }
 
+        // A fault that has a status, such as a kill, takes its process down.
         if let Some(process) = fault.process()
             && let Some(status) = Appearance::of(&fault).status
         {
@@ -261,7 +274,7 @@ impl History {
 }
 
 /// The start of a key or value. It is a copy, so that it does not keep a whole frame in memory.
-fn kept(bytes: &Option<Bytes>) -> Option<Bytes> {
+fn kept_prefix(bytes: &Option<Bytes>) -> Option<Bytes> {
     bytes
         .as_ref()
         .map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))

@@ -1,13 +1,15 @@
-//! The leaders of each partition, the extent of each replica's log, and what leaders have appended.
+//! The leaders of each partition, its replicas, and what leaders have appended, from the brokers' notes.
+//!
+//! A *send* is one call of a producer's `send` (see `sends`). A summarized history (see [`History`]) keeps only the
+//! newest sends one by one. The others are "only counted", and their offsets are kept here, in [`EpochOffsets`].
 
-use std::ops::Range;
 use std::sync::Arc;
 
 use super::append_times::AppendTimes;
 use super::meter::Meter;
 use super::offset_set::OffsetSet;
 use super::sends::Sends;
-use super::{Append, History, Rejection, Send, SendState, frame_read};
+use super::{Append, History, Rejection, ReplicaHistory, Send, SendState, frame_read};
 use crate::history::recording::Recording;
 use crate::history::status::RecordMark;
 use crate::node::{Effect, EffectKind, Note, TopicPartition};
@@ -26,11 +28,13 @@ pub(crate) struct PartitionHistory {
     /// An offset of the metadata log by which the partition exists: the end of the metadata that the broker had applied
     /// when it reported `leadership`.
     pub listed_at: i64,
+    /// The broker that last took up the leadership. It stays here while the partition has no leader.
     pub last_leader: Option<LastLeader>,
     /// The end of the log after the last append by a leader.
     pub end: i64,
     /// Whether any replica has been compacted.
     pub is_compacted: bool,
+    /// The last batch that a leader did not append because of its sequence number.
     pub rejection: Option<Rejection>,
     /// What leaders have appended, without transaction markers.
     pub meter: Meter,
@@ -83,29 +87,6 @@ pub(crate) struct LastLeader {
     pub lost_data: bool,
 }
 
-/// A replica as its broker last reported it.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct ReplicaHistory {
-    pub start: i64,
-    pub high_watermark: i64,
-    /// What recovery cut from the end of the log at the broker's last start, until the next append.
-    pub truncated_bytes: u64,
-    /// Whether it has truncated its log as a follower, until the next append.
-    pub is_truncated: bool,
-    end: i64,
-    /// Where each leader epoch begins in the log, ascending.
-    epochs: Vec<EpochStart>,
-}
-
-/// The start of a part of a replica's log. The part ends where the next one starts.
-#[derive(Debug, Clone, Copy, PartialEq)]
-struct EpochStart {
-    offset: i64,
-    /// The epoch of the leader that wrote the part. It is `None` for offsets that the replica skipped, because its
-    /// leader had deleted or compacted them.
-    epoch: Option<i32>,
-}
-
 /// Some of the offsets that the leader of one epoch has written.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct EpochOffsets {
@@ -117,72 +98,6 @@ pub(crate) struct EpochOffsets {
     pub duplicates: OffsetSet,
 }
 
-impl ReplicaHistory {
-    /// The ranges of offsets below `end` that the log has received from the leader of this epoch, even if it has since
-    /// deleted them. Ranges that the replica skipped count for every epoch.
-    pub fn ranges_of(&self, leader_epoch: i32, end: i64) -> impl Iterator<Item = Range<i64>> {
-        // Each epoch ends where the next one begins.
-        let epoch_ends = self.epochs.iter().skip(1).map(|next| next.offset).chain([end]);
-        self.epochs
-            .iter()
-            .zip(epoch_ends)
-            .filter(move |(start, _)| start.epoch.is_none_or(|epoch| epoch == leader_epoch))
-            .map(move |(start, epoch_end)| start.offset..epoch_end.min(end))
-    }
-
-    /// The leader epoch of an offset, unless the replica skipped that offset.
-    pub fn epoch_at(&self, offset: i64) -> Option<i32> {
-        self.epochs.iter().rfind(|start| start.offset <= offset)?.epoch
-    }
-
-    /// Whether both logs have the same leaders' records below `end`.
-    pub fn agrees_with(&self, other: &ReplicaHistory, end: i64) -> bool {
-        let is_below = |start: &&EpochStart| start.offset < end;
-        self.epochs
-            .iter()
-            .filter(is_below)
-            .eq(other.epochs.iter().filter(is_below))
-    }
-
-    /// Whether the log has this append, or has had it and deleted it.
-    fn has_append(&self, append: &Append) -> bool {
-        self.ranges_of(append.leader_epoch, self.end)
-            .any(|offsets| offsets.contains(&append.offset))
-    }
-
-    /// Truncates the log to `end`, or skips ahead to it.
-    fn set_end(&mut self, end: i64) {
-        self.epochs.retain(|start| start.offset < end);
-        if end > self.end {
-            self.begin_epoch(None);
-        }
-        self.end = end;
-    }
-
-    fn begin_epoch(&mut self, epoch: Option<i32>) {
-        if self.epochs.last().is_none_or(|last| last.epoch != epoch) {
-            self.epochs.push(EpochStart { offset: self.end, epoch });
-        }
-    }
-
-    fn append(&mut self, offsets: Range<i64>, leader_epoch: i32) {
-        // A gap between two appends of the same epoch counts as part of that epoch.
-        let is_same_epoch = self
-            .epochs
-            .last()
-            .is_some_and(|last| last.epoch == Some(leader_epoch));
-        let continues = is_same_epoch && offsets.start >= self.end;
-        if !continues {
-            self.set_end(offsets.start);
-            self.begin_epoch(Some(leader_epoch));
-        }
-
-        self.end = offsets.end;
-        self.truncated_bytes = 0;
-        self.is_truncated = false;
-    }
-}
-
 impl PartitionHistory {
     /// The log start offset of the last leader.
     pub(super) fn log_start(&self) -> Option<i64> {
@@ -191,11 +106,11 @@ impl PartitionHistory {
 
     /// The send that the leader of this epoch wrote at this offset.
     pub fn send_at(&self, leader_epoch: i32, offset: i64) -> Option<usize> {
-        let ((_, base), sends) = self
+        let ((_, base_offset), batch_sends) = self
             .appends
             .range((leader_epoch, 0)..=(leader_epoch, offset.max(0)))
             .next_back()?;
-        sends.get(usize::try_from(offset - base).ok()?).copied()
+        batch_sends.get(usize::try_from(offset - base_offset).ok()?).copied()
     }
 
     /// The mark of a record whose send is only counted, because a summarized history no longer keeps it.
@@ -276,20 +191,22 @@ impl History {
             .find(|batch| batch.partition == *name && batch.sends.len() as i64 == count);
         let send_ids: Option<Arc<[usize]>> = batch.map(|batch| batch.sends.as_slice().into());
 
-        if let Some(send_ids) = send_ids {
-            let first = Append { event: event.id.ordinal, offset: offsets.start, leader_epoch };
-            partition.add_batch(&mut self.sends, send_ids, first);
-        } else if !is_leader {
-            // A follower has copied the batch.
-            return;
-        } else if *size == MARKER_BYTES && !causing_events(event, effect, recording).any(receives_produce) {
-            // An append of a marker's size that no Produce request caused is a transaction marker.
-            let epoch = partition.epochs.entry(leader_epoch).or_default();
-            epoch.markers.insert(offsets.start);
-            return;
+        // Without a known request, a follower has copied the batch, or the leader has written a transaction marker or
+        // the batch of a client whose sends are not tracked. Copies and markers do not count as produced.
+        match send_ids {
+            Some(send_ids) => {
+                let first = Append { event: event.id.ordinal, offset: offsets.start, leader_epoch };
+                partition.add_batch(&mut self.sends, send_ids, first);
+            }
+            None if !is_leader => return,
+            None if *size == MARKER_BYTES && !is_caused_by_produce(event, effect, recording) => {
+                let epoch = partition.epochs.entry(leader_epoch).or_default();
+                epoch.markers.insert(offsets.start);
+                return;
+            }
+            None => {}
         }
 
-        // Only new records count as produced, so copies and markers have returned above.
         self.produced += count.unsigned_abs();
         partition.meter.add(event.at, count.unsigned_abs());
         if is_leader {
@@ -304,6 +221,7 @@ impl History {
             Note::TopicCreated { topic, .. } => self.create_topic(node, topic),
             Note::PartitionChanged { partition, partition_epoch, .. } => {
                 let partition = user_partition(&mut self.partitions, partition)?;
+                // Every broker reports the same change, so only a higher partition epoch is new.
                 let known = partition.leadership.as_ref();
                 if known.is_none_or(|known| known.partition_epoch < *partition_epoch) {
                     partition.listed_at = self.metadata_ends.get(&node).copied().unwrap_or(i64::MAX);
@@ -325,13 +243,7 @@ impl History {
             Note::LogCreated { partition } => {
                 *self.partitions.get_mut(partition)?.replicas.get_mut(&node)? = ReplicaHistory::default();
             }
-            Note::LogStart { partition, offset } => {
-                let replica = self.replica_or_default(partition, node)?;
-                replica.start = *offset;
-                replica.set_end(replica.end.max(*offset));
-                let partition = self.partitions.get_mut(partition)?;
-                partition.append_times.discard_before(partition.log_start()?);
-            }
+            Note::LogStart { partition, offset } => self.set_log_start(partition, node, *offset)?,
             Note::LogLoaded { partition, log_start, log_end, truncated } => {
                 let replica = self.replica_or_default(partition, node)?;
                 replica.start = *log_start;
@@ -353,6 +265,17 @@ impl History {
         Some(())
     }
 
+    /// Moves a replica's log start offset, and its end with it if necessary.
+    fn set_log_start(&mut self, name: &TopicPartition, node: i32, offset: i64) -> Option<()> {
+        let replica = self.replica_or_default(name, node)?;
+        replica.start = offset;
+        replica.set_end(replica.end.max(offset));
+
+        let partition = self.partitions.get_mut(name)?;
+        partition.append_times.discard_before(partition.log_start()?);
+        Some(())
+    }
+
     /// Handles a broker's report that a topic was created. Every broker reports it once, so a second report from the
     /// same broker means that the topic was deleted and created again. The old topic's history is then forgotten.
     fn create_topic(&mut self, node: i32, topic: &str) {
@@ -366,7 +289,7 @@ impl History {
                 processed.retain(|name, _| name.topic != topic);
             }
             for client in self.clients.iter_mut().chain(self.undeclared.values_mut()) {
-                client.forget_offsets(topic);
+                client.records.forget_offsets(topic);
             }
         }
 
@@ -395,9 +318,10 @@ fn causing_events<'a>(
     std::iter::once(event).chain(earlier)
 }
 
-fn receives_produce(event: &Event) -> bool {
-    event
-        .notes()
+/// Whether any of the events that have caused an append has received a Produce request.
+fn is_caused_by_produce(event: &Event, effect: &Effect, recording: &Recording) -> bool {
+    causing_events(event, effect, recording)
+        .flat_map(Event::notes)
         .any(|note| matches!(note, Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::PRODUCE))
 }
 

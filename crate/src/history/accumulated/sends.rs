@@ -1,5 +1,9 @@
 //! Each send, from its call to its callback, and the offsets at which leaders appended it.
 //!
+//! A [`Send`] begins as buffered, is put into a batch, and enters the network with each request for that batch. Its
+//! callback makes it acknowledged or failed. A *real client* is a program outside the simulation. It connects through
+//! a *gateway*, which observes its requests, so its sends are known only from those.
+//!
 //! A summarized history (see [`History`]) keeps only some sends one by one. The others are "only counted".
 
 use std::sync::Arc;
@@ -7,7 +11,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::partitions::is_user_topic;
-use super::{History, TAIL_OFFSETS, kept};
+use super::{History, TAIL_OFFSETS, kept_prefix};
 use crate::node::{ObservedRecord, ProducerRecord, TopicPartition};
 use crate::numbered;
 use crate::ordered::BTreeMap;
@@ -32,7 +36,7 @@ pub(crate) struct Sends {
     pub never_appended: NeverAppended,
     /// Whether any send had acks=0. Such a send succeeds without a response from a broker.
     pub has_acks_zero: bool,
-    /// The first send of each value, key and topic.
+    /// The id of the first send of each value, key and topic.
     originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
     /// The batches of each Produce request. Shared with checkpoints.
     requests: BTreeMap<WriteId, Arc<[ProducerBatch]>>,
@@ -60,8 +64,8 @@ pub(crate) struct Send {
     pub has_partition: bool,
     /// Which of its client's retries last included this send, counting from 1. It is 0 if the send was never retried.
     pub last_retry: usize,
-    /// The first send with the same topic, key and value. It differs if a scripted program sent the record again, or a
-    /// real client retried it in another partition or after its acknowledgement.
+    /// The id of the first send of this record. That is the send's own id, unless a scripted program has sent an equal
+    /// record before, or a real client has retried the record in another partition or after its acknowledgement.
     pub original: usize,
     /// A real client's number for the record, which its retries share.
     pub observed_id: Option<u64>,
@@ -121,6 +125,7 @@ pub(super) struct SendOptions {
 #[derive(Debug, Clone)]
 pub(super) struct ProducerBatch {
     pub partition: TopicPartition,
+    /// The ids of its sends, in the order of their records.
     pub sends: Vec<usize>,
 }
 
@@ -180,6 +185,7 @@ impl Sends {
         }
     }
 
+    /// Changes those of the sends that are kept one by one.
     pub(super) fn update(&mut self, ids: &[usize], mut change: impl FnMut(&mut Send)) {
         for id in ids {
             if let Some(index) = self.index_of(*id) {
@@ -210,8 +216,8 @@ impl Sends {
             id,
             sender,
             topic: topic.clone(),
-            key: kept(key),
-            value: kept(value),
+            key: kept_prefix(key),
+            value: kept_prefix(value),
             bytes: one_record_size_upper_bound(key.as_deref(), value.as_deref(), headers),
             has_partition: record.partition.is_some(),
             last_retry: 0,
@@ -254,7 +260,7 @@ impl Sends {
         });
     }
 
-    /// The send that stands for a real producer's record.
+    /// The send that represents a real producer's record in lists and totals. `record` is its [`Send::observed_id`].
     pub(super) fn observed(&self, gateway: ProcessId, record: u64) -> Option<&Send> {
         self.recent.iter().map(Arc::as_ref).rfind(|send| {
             send.observed_id == Some(record)
@@ -280,6 +286,7 @@ impl Sends {
         });
     }
 
+    /// Records that a Produce request with these batches was sent.
     pub(super) fn enter_network(&mut self, request: WriteId, batches: Vec<ProducerBatch>) {
         for batch in &batches {
             self.update(&batch.sends, |send| {
@@ -309,6 +316,7 @@ impl Sends {
             .collect()
     }
 
+    /// Marks the appended sends of a topic that was deleted and created again.
     pub(super) fn make_obsolete(&mut self, topic: &str) {
         for send in &mut self.recent {
             if send.topic == topic && !send.appends.is_empty() {
@@ -348,6 +356,7 @@ impl History {
     /// Whether a send's last append is within [`TAIL_OFFSETS`] of the end of its partition's log.
     fn is_at_end_of_log(&self, send: &Send) -> bool {
         let Some(partition) = send.appended_to().and_then(|name| self.partitions.get(name)) else { return false };
+        // An append can lie beyond the end, if a new leader has a shorter log.
         let tail = partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS;
         send.appends
             .last()
@@ -388,7 +397,8 @@ impl History {
         }
     }
 
-    /// Forgets the requests, batches and appends whose sends are all complete.
+    /// Forgets the requests and batches that have no open send, and the appends whose sends are all only counted. A
+    /// send is open if later events may still refer to it.
     fn forget_closed_batches(&mut self, first_recent: usize) {
         let mut requests = std::mem::take(&mut self.sends.requests);
         // A recent send counts as open even if it is complete. With acks=0 a send completes at once, while its append

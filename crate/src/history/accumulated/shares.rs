@@ -1,4 +1,7 @@
 //! The state of each record in each share group, from the notes of the partitions' leaders.
+//!
+//! The states are stored as ranges of offsets. An offset from the group's start offset on that is in no range has never
+//! been delivered. Below the start offset, only the *finished* ranges are kept: acknowledged or archived ones.
 
 use std::ops::Range;
 
@@ -62,13 +65,13 @@ impl SharePartitionHistory {
     /// Every offset whose state is known, including the undelivered ones below `high_watermark`.
     pub fn states(&self, high_watermark: i64) -> Vec<(Range<i64>, DeliveryState)> {
         let mut states = Vec::new();
-        let mut next = self.start_offset;
+        let mut unlisted_from = self.start_offset;
         for (offsets, state) in &self.ranges {
-            states.push((next..offsets.start, DeliveryState::UNDELIVERED));
+            states.push((unlisted_from..offsets.start, DeliveryState::UNDELIVERED));
             states.push((offsets.clone(), state.clone()));
-            next = next.max(offsets.end);
+            unlisted_from = unlisted_from.max(offsets.end);
         }
-        states.push((next..high_watermark, DeliveryState::UNDELIVERED));
+        states.push((unlisted_from..high_watermark, DeliveryState::UNDELIVERED));
         states.retain(|(offsets, _)| !offsets.is_empty());
         states
     }
@@ -104,27 +107,28 @@ impl SharePartitionHistory {
 
         let lock = transition.lock.map(|lock| (transition.member_id.clone(), now + lock));
         let state = DeliveryState { state: transition.state, delivery_count: transition.delivery_count, lock };
-        let mut first = self.split_at(offsets.start);
-        let mut end = self.split_at(offsets.end);
+        // The new range replaces those at these indexes.
+        let mut replaced = self.split_at(offsets.start)..self.split_at(offsets.end);
 
         // A neighbour in the same state is merged into the new range.
-        if let Some((before, before_state)) = self.ranges[..first].last()
+        if let Some((before, before_state)) = self.ranges[..replaced.start].last()
             && before.end == offsets.start
             && *before_state == state
         {
             offsets.start = before.start;
-            first -= 1;
+            replaced.start -= 1;
         }
-        if let Some((after, after_state)) = self.ranges.get(end)
+        if let Some((after, after_state)) = self.ranges.get(replaced.end)
             && after.start == offsets.end
             && *after_state == state
         {
             offsets.end = after.end;
-            end += 1;
+            replaced.end += 1;
         }
 
-        self.ranges.drain(first..end);
-        self.ranges.insert(first, (offsets, state));
+        let index = replaced.start;
+        self.ranges.drain(replaced);
+        self.ranges.insert(index, (offsets, state));
     }
 
     /// Moves the start offset. A leader may crash before it reports how a record ended, so unfinished states below the
@@ -179,6 +183,7 @@ impl Shares {
         Some(())
     }
 
+    /// Starts over from `start_offset`, because `leader` has loaded the share partition.
     fn load(&mut self, leader: i32, group: &str, partition: &TopicPartition, start_offset: i64) {
         let Some(index) = self.index_of(group, partition) else {
             self.partitions.push(SharePartitionHistory {
@@ -218,10 +223,12 @@ impl Shares {
     }
 }
 
+/// The ShareGroupHeartbeat request that an effect sends, if it sends one.
 fn heartbeat(effect: &EffectKind) -> Option<ShareGroupHeartbeatRequest> {
     let EffectKind::Send { chunks, .. } = effect else { return None };
     let Slice::Bytes(frame) = chunks.first()? else { return None };
     let frame = without_prefix(frame);
+    // A request starts with its API key.
     if !frame.starts_with(&ApiKey::SHARE_GROUP_HEARTBEAT.0.to_be_bytes()) {
         return None;
     }

@@ -16,8 +16,9 @@ use crate::wire::messages::produce::ProduceRequest;
 /// The pending sends of the tool that runs in a terminal.
 #[derive(Debug, Clone, Default)]
 pub(super) struct TerminalHistory {
+    /// The id of each call's send.
     pub(super) sends: BTreeMap<CallId, usize>,
-    /// The highest call that has been added to a batch.
+    /// The highest call id that has been added to a batch.
     last_call: Option<CallId>,
     /// The batches that have no result yet, by id. They are shared with checkpoints.
     pub(super) batches: BTreeMap<u64, Arc<TerminalBatch>>,
@@ -32,8 +33,8 @@ pub(super) struct TerminalBatch {
 
 impl TerminalHistory {
     /// Adds a call's record to a batch.
-    fn add_to_batch(&mut self, sends: &mut Sends, process: ProcessId, call: CallId, batch: u64) {
-        let Some(TerminalBatch { batch, calls }) = self.batches.get_mut(&batch).map(Arc::make_mut) else { return };
+    fn add_to_batch(&mut self, sends: &mut Sends, process: ProcessId, call: CallId, batch_id: u64) {
+        let Some(TerminalBatch { batch, calls }) = self.batches.get_mut(&batch_id).map(Arc::make_mut) else { return };
         calls.push(call);
 
         let was_batched_before = self.last_call.is_some_and(|last_call| call <= last_call);
@@ -43,6 +44,7 @@ impl TerminalHistory {
             // A real producer retries a send that seemed complete.
             earlier.id
         } else {
+            // The note has no key or value. They are filled in later, if they become known.
             let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
             sends.add(None, &record, SendOptions::default())
         };
@@ -76,6 +78,7 @@ impl TerminalHistory {
 impl History {
     pub(super) fn terminal_event(&mut self, process: ProcessId, event: &Event) {
         let terminal = self.terminals.entry(process).or_default();
+        // A new start of the process abandons the sends of its previous run.
         if matches!(event.what, EventKind::Handled { input: Input::Started, .. }) {
             let pending: Vec<usize> = std::mem::take(terminal).sends.into_values().collect();
             self.sends.set_pending_state(&pending, SendState::Abandoned);

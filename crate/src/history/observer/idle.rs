@@ -1,4 +1,7 @@
-//! Why a consumer has nothing to read, or a producer cannot send.
+//! Why a consumer has nothing to read (it is *idle*), or why a producer cannot send (it is *stalled*).
+//!
+//! A [`Sender`] identifies any client, including a consumer. A *tool* is a console tool, such as the console consumer,
+//! whose hints name its options.
 
 use serde::Serialize;
 
@@ -9,6 +12,7 @@ use crate::history::state;
 use crate::message::{Message, ids, message};
 use crate::node::pattern::whole_name_regex;
 use crate::node::{GroupState, Instant, TopicPartition, re2};
+use crate::ordered::BTreeSet;
 use crate::wire::ErrorCode;
 
 pub(crate) struct Idle {
@@ -47,6 +51,15 @@ impl ReadableOffsets {
     fn has_records(&self) -> bool {
         self.log_start < self.high_watermark
     }
+}
+
+/// The end of its partitions that a consumer has reached.
+enum ReachedEnd {
+    /// An open transaction keeps a `read_committed` consumer from reading further.
+    BeforeOpenTransaction,
+    /// None of the consumer's partitions has a record.
+    OfEmptyPartitions,
+    AfterRecords,
 }
 
 impl Subscription {
@@ -99,6 +112,7 @@ impl Observer<'_> {
     pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
         let history = self.history_of(sender)?;
         let client = self.running(sender)?;
+        // Only the records since the consumer's last restart count.
         let has_received = history
             .records
             .received
@@ -140,65 +154,84 @@ impl Observer<'_> {
         if let Some(topic) = self.undiscovered_topic(&consumer) {
             return Some(Idle { why: message!("idle-undiscovered", topic), reads });
         }
-
-        let ConsumerState { topics, positions, paused, member_id, group, is_read_committed, starts_at_end, .. } =
-            consumer;
-        let group = group.as_deref().unwrap_or("");
-        let is_tool = matches!(sender, Sender::ToolConsumer(_));
         if !state::servers(self.snapshot.lab).any(|(node, _)| self.is_up(node)) {
             return Some(message!("idle-no-broker").into());
         }
 
+        if !self.has_records(&consumer.topics) {
+            let is_subscribed = !consumer.topics.is_empty() || consumer.member_id.is_some();
+            if !is_subscribed {
+                return None;
+            }
+            return Some(Idle { why: no_records(consumer.topics.iter()), reads });
+        }
+        if consumer.positions.is_empty() {
+            let group = consumer.group.as_deref().unwrap_or("");
+            return Some(self.why_unassigned(group, consumer.member_id.as_ref()).into());
+        }
+        if consumer.paused == consumer.positions.len() {
+            return Some(message!("idle-paused").into());
+        }
+
+        Some(match self.reached_end(&consumer)? {
+            ReachedEnd::BeforeOpenTransaction => message!("idle-open-transaction").into(),
+            ReachedEnd::OfEmptyPartitions => Idle { why: message!("idle-empty-partitions"), reads },
+            ReachedEnd::AfterRecords => Idle { why: self.why_past_records(sender, &consumer), reads },
+        })
+    }
+
+    /// Whether any partition of these topics has records.
+    fn has_records(&self, topics: &BTreeSet<String>) -> bool {
         let mut partitions = self
             .history
             .partitions
             .keys()
             .filter(|partition| topics.contains(&partition.topic));
-        if !partitions.any(|partition| {
+        partitions.any(|partition| {
             self.readable_offsets(partition)
                 .is_some_and(|ends| ends.has_records())
-        }) {
-            let is_subscribed = !topics.is_empty() || member_id.is_some();
-            return is_subscribed.then(|| Idle { why: no_records(topics.iter()), reads });
-        }
-        if positions.is_empty() {
-            return Some(self.why_unassigned(group, member_id.as_ref()).into());
-        }
-        if paused == positions.len() {
-            return Some(message!("idle-paused").into());
-        }
+        })
+    }
 
-        // The consumer is idle only if it has reached the readable end of every partition.
+    /// Where the consumer has stopped. Returns `None` unless it has reached the readable end of every partition.
+    fn reached_end(&self, consumer: &ConsumerState) -> Option<ReachedEnd> {
         let mut has_passed_records = false;
         let mut is_blocked_by_transaction = false;
-        for (partition, position) in &positions {
+        for (partition, position) in &consumer.positions {
             let ends = self.readable_offsets(partition)?;
             let position = (*position)?;
-            let readable_end = if is_read_committed { ends.last_stable } else { ends.high_watermark };
+            let readable_end = if consumer.is_read_committed { ends.last_stable } else { ends.high_watermark };
             if position < readable_end {
                 return None;
             }
             has_passed_records |= ends.log_start < position;
             is_blocked_by_transaction |= position < ends.high_watermark;
         }
-        if is_blocked_by_transaction {
-            return Some(message!("idle-open-transaction").into());
-        }
 
-        let why = if !has_passed_records {
-            message!("idle-empty-partitions")
-        } else if starts_at_end && !self.has_group_received(group) {
+        Some(if is_blocked_by_transaction {
+            ReachedEnd::BeforeOpenTransaction
+        } else if has_passed_records {
+            ReachedEnd::AfterRecords
+        } else {
+            ReachedEnd::OfEmptyPartitions
+        })
+    }
+
+    /// Why a consumer's positions are past the records of its partitions.
+    fn why_past_records(&self, sender: Sender, consumer: &ConsumerState) -> Message {
+        let group = consumer.group.as_deref().unwrap_or("");
+        let is_tool = matches!(sender, Sender::ToolConsumer(_));
+        if consumer.starts_at_end && !self.has_group_received(group) {
             // `auto.offset.reset=latest` has skipped the existing records.
             if is_tool { message!("idle-tool-latest") } else { message!("idle-latest") }
-        } else if member_id.is_some() {
+        } else if consumer.member_id.is_some() {
             // The group's committed offsets are at the end.
             if is_tool { message!("idle-tool-committed", group) } else { message!("idle-committed", group) }
         } else if is_tool {
             message!("idle-tool-at-end")
         } else {
             message!("idle-at-end")
-        };
-        Some(Idle { why, reads })
+        }
     }
 
     /// Why a consumer has no partitions: its stable group has given it none, or it is still joining.
@@ -212,6 +245,7 @@ impl Observer<'_> {
         }
     }
 
+    /// Why a share consumer is idle. Returns `None` unless its group's start offset is at the end of every partition.
     fn why_share_consumer_idle(&self, group: &str) -> Option<Idle> {
         let group = self.group(group)?;
         if group.offsets.is_empty() {

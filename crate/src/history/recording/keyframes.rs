@@ -53,7 +53,7 @@ impl Keyframes {
     }
 
     /// Keeps a temporary copy of `lab` if one is due.
-    pub fn pass(&self, lab: &Lab, actions: usize) {
+    pub fn add_temporary_if_due(&self, lab: &Lab, actions: usize) {
         let is_due = lab.next_ordinal().is_multiple_of(TEMPORARY_EVERY);
         if is_due && lab.programs().clone_bytes() <= TEMPORARY_PROGRAM_BYTES_MAX {
             let mut temporary = self.temporary.borrow_mut();

@@ -1,7 +1,18 @@
 //! The events of one history, with the keyframes and actions that replay it, and a position in it.
 //!
-//! The *frontier* is the simulation after the last computed event. The *position* is the point that the reader looks
-//! at. The state at an earlier position is replayed from the nearest keyframe.
+//! A *lab* is the whole simulation. An event's *ordinal* is its number, so a lab's next ordinal is how many events it
+//! has had. An *action* is something that the reader does to the lab between two events.
+//!
+//! ```text
+//!   earliest          keyframe       position              frontier
+//!      |-----------------|-- replay -->|---------------------|-- not computed yet
+//! ```
+//!
+//! The *frontier* is the lab after the last computed event. The *position* is the point that the reader looks at. A
+//! *keyframe* is a clone of the lab, and the state at an earlier position is replayed from the nearest one.
+//!
+//! Some entries of the simulator's queue cause no event, so a lab can be stepped further without getting one. That is
+//! called *idling*. It changes the lab, so a replay must idle in the same way before each action.
 //!
 //! An action discards everything after the position, so there are no branches. The oldest events can be discarded too.
 
@@ -58,8 +69,7 @@ struct HashCheck {
 struct RecordedAction {
     ordinal: u64,
     at: Instant,
-    /// The instant up to which the world's queue had been processed before the action. A replay must do the same,
-    /// because some entries of the queue cause no event, and so are not covered by `ordinal`.
+    /// The instant up to which the lab had idled before the action.
     idle_until: Option<Instant>,
     action: Action,
 }
@@ -77,13 +87,19 @@ pub(crate) struct Recording {
     /// The state hashes, in the order of their ordinals.
     checks: Vec<HashCheck>,
     frontier: Lab,
-    /// The frontier has been stepped up to this instant since its last event, without finding another one.
+    /// The instant up to which the frontier has idled since its last event.
     idle_until: Option<Instant>,
     /// Every event before this instant has been computed.
     reached: Instant,
     position: Position,
     /// The state at the position, replayed on demand. Unused while the position is the frontier.
     state: OnceCell<State>,
+}
+
+/// The state that a replay has reached. It is the state at the position, unless `result` reports a divergence.
+struct Replayed {
+    state: State,
+    result: Result<(), ReplayDiverged>,
 }
 
 impl Trace for VecDeque<Event> {
@@ -166,7 +182,7 @@ impl Recording {
         }
         // The state is missing only if the frontier has moved on since the position was set. The result of the replay
         // is ignored here, because only a seek can report a divergence.
-        &self.state.get_or_init(|| self.replay(None).0).lab
+        &self.state.get_or_init(|| self.replay(None).state).lab
     }
 
     /// The ordinal of the oldest stored event.
@@ -179,17 +195,20 @@ impl Recording {
             .get(usize::try_from(ordinal.checked_sub(self.first_stored())?).ok()?)
     }
 
+    /// What the programs have processed during this event.
     pub fn processing(&self, ordinal: u64) -> &[Processing] {
-        let first = self
+        let start = self
             .processing
             .partition_point(|processing| processing.event < ordinal);
-        let from = &self.processing[first..];
-        &from[..from.partition_point(|processing| processing.event == ordinal)]
+        let rest = &self.processing[start..];
+        &rest[..rest.partition_point(|processing| processing.event == ordinal)]
     }
 
+    /// What the Java programs have noted during this event.
     pub fn java_notes(&self, ordinal: u64) -> &[JavaNote] {
-        let from = &self.java_notes[self.java_notes.partition_point(|note| note.event < ordinal)..];
-        &from[..from.partition_point(|note| note.event == ordinal)]
+        let start = self.java_notes.partition_point(|note| note.event < ordinal);
+        let rest = &self.java_notes[start..];
+        &rest[..rest.partition_point(|note| note.event == ordinal)]
     }
 
     /// Whether, before this event, the reader has taken direct control of the cluster.
@@ -210,9 +229,9 @@ impl Recording {
     /// Computes the next event, unless it is after `limit`. At the instant `limit` itself, at most `events_max` events
     /// are computed; `usize::MAX` allows all. Returns whether there was an event.
     pub fn compute_until(&mut self, limit: Instant, events_max: usize) -> bool {
-        let at_limit = self.events.iter().rev().take_while(|event| event.at == limit);
-        let is_full = events_max < usize::MAX && at_limit.count() >= events_max;
-        let bound = if is_full { Instant(limit.0.saturating_sub(1)) } else { limit };
+        let events_at_limit = self.events.iter().rev().take_while(|event| event.at == limit);
+        let has_enough_at_limit = events_max < usize::MAX && events_at_limit.count() >= events_max;
+        let bound = if has_enough_at_limit { Instant(limit.0.saturating_sub(1)) } else { limit };
 
         let has_advanced = self.frontier.step_until(bound, &mut self.events);
         if has_advanced {
@@ -229,6 +248,7 @@ impl Recording {
         self.frontier.limit_history(bytes);
     }
 
+    /// Records what the frontier's new event has changed.
     fn finish_event(&mut self) {
         let lab = &self.frontier;
         let computed = self.computed();
@@ -287,8 +307,8 @@ impl Recording {
     /// Moves to where `ordinal` events have happened, or as close as possible.
     pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
         let ordinal = ordinal.clamp(self.earliest().ordinal, self.computed());
-        let last = ordinal.checked_sub(1).and_then(|last| self.event(last));
-        self.go_to(self.position_at(ordinal, last.map_or(self.earliest().at, |event| event.at)))
+        let last_event = ordinal.checked_sub(1).and_then(|last| self.event(last));
+        self.go_to(self.position_at(ordinal, last_event.map_or(self.earliest().at, |event| event.at)))
     }
 
     /// Moves to just before an action. Returns false if that is before the earliest position.
@@ -302,6 +322,7 @@ impl Recording {
         Ok(true)
     }
 
+    /// The position after `ordinal` events at the instant `at`, with all the actions that were taken up to there.
     fn position_at(&self, ordinal: u64, at: Instant) -> Position {
         let actions = self
             .actions
@@ -316,28 +337,29 @@ impl Recording {
             return Ok(());
         }
 
-        let (state, result) = self.replay(previous);
+        let Replayed { state, result } = self.replay(previous);
         self.state = OnceCell::from(state);
         result
     }
 
-    /// The state at the position, from the nearest keyframe or from `previous` if that is nearer.
-    fn replay(&self, previous: Option<State>) -> (State, Result<(), ReplayDiverged>) {
-        let Position { ordinal, actions, .. } = self.position;
-        let mut state = self.keyframes.nearest(ordinal, actions, previous);
+    /// Replays to the position, from the nearest keyframe, or from the state `previous` if that is nearer.
+    fn replay(&self, previous: Option<State>) -> Replayed {
+        let target = self.position;
+        let mut state = self.keyframes.nearest(target.ordinal, target.actions, previous);
         loop {
-            let here = state.lab.next_ordinal();
-            let remaining = &self.actions[state.actions..actions];
-            for taken in remaining.iter().take_while(|taken| taken.ordinal == here) {
+            let ordinal = state.lab.next_ordinal();
+            let remaining_actions = &self.actions[state.actions..target.actions];
+            for taken in remaining_actions.iter().take_while(|taken| taken.ordinal == ordinal) {
                 taken.apply(&mut state.lab);
                 state.actions += 1;
             }
-
-            if here >= ordinal {
-                return (state, Ok(()));
+            if ordinal >= target.ordinal {
+                return Replayed { state, result: Ok(()) };
             }
-            if !state.lab.step_until(Instant(u64::MAX), &mut NoTrace) || !self.passes_check(&state.lab) {
-                return (state, Err(ReplayDiverged { branch: 0, ordinal: here + 1 }));
+
+            let has_event = state.lab.step_until(Instant(u64::MAX), &mut NoTrace);
+            if !has_event || !self.matches_first_run(&state.lab) {
+                return Replayed { state, result: Err(ReplayDiverged { branch: 0, ordinal: ordinal + 1 }) };
             }
             self.add_temporary_keyframe(&state.lab, state.actions);
         }
@@ -347,11 +369,12 @@ impl Recording {
     /// back needs temporary keyframes. In other runs, copying them costs more than it saves.
     fn add_temporary_keyframe(&self, lab: &Lab, actions: usize) {
         if !self.java_notes.is_empty() {
-            self.keyframes.pass(lab, actions);
+            self.keyframes.add_temporary_if_due(lab, actions);
         }
     }
 
-    fn passes_check(&self, lab: &Lab) -> bool {
+    /// Compares a replayed lab's state hash with the first run's, if a hash was stored at this ordinal.
+    fn matches_first_run(&self, lab: &Lab) -> bool {
         let ordinal = lab.next_ordinal();
         if !ordinal.is_multiple_of(CHECK_EVERY) {
             return true;
@@ -372,7 +395,7 @@ impl Recording {
         }
 
         let previous = self.state.take();
-        let (State { lab, .. }, _) = self.replay(previous);
+        let lab = self.replay(previous).state.lab;
         self.events.truncate((ordinal - self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event < ordinal);
         self.java_notes.retain(|note| note.event < ordinal);
@@ -380,7 +403,7 @@ impl Recording {
             .map(|client| lab.programs().processed_count(client))
             .collect();
         self.actions.truncate(actions);
-        self.keyframes.retain(|events| events <= ordinal);
+        self.keyframes.retain(|keyframe_ordinal| keyframe_ordinal <= ordinal);
         self.checks.retain(|check| check.ordinal <= ordinal);
         self.frontier = lab;
         self.idle_until = None;
@@ -389,10 +412,11 @@ impl Recording {
     /// Acts at the position, which must be the frontier.
     pub fn act(&mut self, action: Action) {
         let Position { ordinal, at, .. } = self.position;
-        // The order of the world's queue must not depend on how far the first run had looked ahead. So every run first
-        // processes the entries before the action's instant.
-        let before = (at <= self.reached).then(|| Instant(at.0.saturating_sub(1)));
-        let taken = RecordedAction { ordinal, at, idle_until: self.idle_until.take().max(before), action };
+        // The order of the simulator's queue must not depend on how far the first run had looked ahead. So every run
+        // first idles up to the action's instant.
+        let is_reached = at <= self.reached;
+        let before_action = if is_reached { Some(Instant(at.0.saturating_sub(1))) } else { None };
+        let taken = RecordedAction { ordinal, at, idle_until: self.idle_until.take().max(before_action), action };
 
         taken.apply(&mut self.frontier);
         self.actions.push(taken);
@@ -403,7 +427,7 @@ impl Recording {
     /// Makes the keyframe at `ordinal` the earliest position. The events from `first_event` on stay, as causes of later
     /// ones.
     pub fn discard_before(&mut self, ordinal: u64, first_event: u64) {
-        self.keyframes.retain(|events| events >= ordinal);
+        self.keyframes.retain(|keyframe_ordinal| keyframe_ordinal >= ordinal);
         self.events
             .drain(..first_event.saturating_sub(self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event >= ordinal);

@@ -1,6 +1,8 @@
 //! The reader's actions during a run: finding their position, taking them, and listing them for a journal.
 //!
-//! A journal stores an action by names and times ([`UserAction`]). To be taken, it is resolved to an [`Intervention`].
+//! An action has three forms. A journal stores it by names and times, as a [`UserAction`] in an [`Entry`]. A
+//! [`Placement`] is an action that waits to be replayed. [`Run::locate`] resolves that to an [`Intervention`], which
+//! names the frames of this particular run, and which [`Run::act`] can take.
 
 use super::Run;
 use crate::experiment::java::schedule_generation;
@@ -89,6 +91,7 @@ impl Run {
 
         self.taken.truncate(self.actions_taken());
         self.discard_future();
+        // The Java code that the program needs is generated ahead of its start, in short steps.
         if let Intervention::Control(Control::RunJava { name, files }) = &intervention {
             schedule_generation(files, &self.lab().experiment().java_config(name));
         }
@@ -160,7 +163,7 @@ impl Run {
                 intervention.clone()
             }
             Placement::Named(Entry { position, action }) => {
-                let intervention = self.intervention(action)?;
+                let intervention = self.resolve(action)?;
                 self.seek_position(*position, earliest).ok()?;
                 // If the frame is not in flight at that position, the fault is injected right after the frame was sent,
                 // which has the same effect.
@@ -181,7 +184,8 @@ impl Run {
         is_possible.then_some(intervention)
     }
 
-    fn intervention(&self, action: &UserAction) -> Option<Intervention> {
+    /// Returns `None` if the action's frame is not in this run, or if the action applies from the start.
+    fn resolve(&self, action: &UserAction) -> Option<Intervention> {
         match action.clone() {
             UserAction::Reconfigure { client, key, value } => {
                 Some(Intervention::Reconfigure(Setting { client, key, value }))

@@ -2,8 +2,11 @@
 //! a live run.
 //!
 //! A *keyframe* is a clone of the simulation. A *checkpoint* is a copy of what the run has derived from its events: the
-//! [`History`] and the story. A live run keeps only a *window* of its newest events. Any other run is *scripted*, and
-//! keeps all of them.
+//! [`History`] and the *story*, which has the rows of the sequence diagram. There are two policies:
+//!
+//! - A *scripted* run ends with its programs, and keeps all its events. It has many keyframes, and fewer checkpoints.
+//! - A *live* run has no end, and is computed up to a time that the caller sets, its *horizon*. It has a keyframe at
+//!   each checkpoint, and keeps only a *window* of its newest events. A live run that serves real clients is *hosted*.
 //!
 //! Sizes are estimated from the events and the disks, so that every build discards and stops at the same event.
 
@@ -23,8 +26,8 @@ const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
 /// which the limits are checked.
 const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
 
-/// While a run is far from its horizon, the events between two checkpoints must be this many times as large as the
-/// sends that a checkpoint copies. That distance is capped at [`FAR_CHECKPOINT_BYTES_MAX`].
+/// Applies to a hosted run that is far from its horizon. The events between two of its checkpoints must be this many
+/// times as large as the sends that a checkpoint copies, or else reach [`FAR_CHECKPOINT_BYTES_MAX`].
 const FAR_DISTANCE_FACTOR: usize = 8;
 const FAR_CHECKPOINT_BYTES_MAX: usize = WINDOW_BYTES_MAX / 3;
 
@@ -55,6 +58,12 @@ const CHECKPOINT_BYTES_PER_SEND: usize = 300;
 /// The programs' lists grow with the run, and each keyframe copies them. That copy may be this many times as large as
 /// the events since the previous keyframe, so the memory and time of all keyframes are linear in the run's length.
 const PROGRAM_BYTES_PER_EVENT_BYTE: usize = 2;
+
+/// The distance between two checkpoints of a scripted run is at least the number of its events divided by this.
+const SCRIPTED_DISTANCE_DIVISOR: u64 = 8;
+
+/// How many of its newest checkpoints a live run keeps, even if they exceed the window.
+const LIVE_CHECKPOINTS_MIN: usize = 2;
 
 /// The history and the story of the events before some ordinal.
 #[derive(Clone)]
@@ -104,8 +113,8 @@ impl Run {
         }
 
         // Checkpoints grow with the run, so their distance does too.
-        let last = self.checkpoint_at(ordinal).ordinal();
-        if ordinal - last >= CHECKPOINT_EVERY.max(ordinal / 8) {
+        let last_checkpoint = self.checkpoint_at(ordinal).ordinal();
+        if ordinal - last_checkpoint >= CHECKPOINT_EVERY.max(ordinal / SCRIPTED_DISTANCE_DIVISOR) {
             self.checkpoints
                 .push(Checkpoint { history: self.history.clone(), story: None, bytes: 0 });
         }
@@ -142,9 +151,10 @@ impl Run {
     fn is_far_from_horizon(&self) -> bool {
         let ordinal = self.history.events;
         let Some(horizon) = self.horizon else { return false };
-        let Some(first) = self.event(self.checkpoint_at(ordinal).ordinal()) else { return false };
-        let Some(last) = self.event(ordinal - 1) else { return false };
-        last.at + last.at.since(first.at) < self.instant(horizon.us)
+        let Some(at_checkpoint) = self.event(self.checkpoint_at(ordinal).ordinal()) else { return false };
+        let Some(latest) = self.event(ordinal - 1) else { return false };
+        let since_checkpoint = latest.at.since(at_checkpoint.at);
+        latest.at + since_checkpoint < self.instant(horizon.us)
     }
 
     /// Whether the story's length is a multiple of `every`, and enough has happened since the last keyframe.
@@ -177,15 +187,14 @@ impl Run {
             bytes,
         });
 
-        // A host ends its recording at limits of its own.
+        // The host of real clients ends its recording at limits of its own.
         self.limit =
             if lab.is_hosted() { None } else { exceeded_limit(files, disk_bytes, self.history.sends.pending()) };
     }
 
-    /// Discards the oldest checkpoints and their events until the rest fit into the window. The newest two checkpoints
-    /// always stay.
+    /// Discards the oldest checkpoints and their events until the rest fit into the window.
     fn shrink_window(&mut self) {
-        let kept_count = self.checkpoints_in_window().max(2);
+        let kept_count = self.checkpoints_in_window().max(LIVE_CHECKPOINTS_MIN);
         let first_kept = self.checkpoints.len().saturating_sub(kept_count);
         if first_kept == 0 {
             return;
@@ -250,12 +259,13 @@ impl Run {
         &self.checkpoints[after.saturating_sub(1)]
     }
 
+    /// The history at the position that the reader looks at. It is computed from the nearest checkpoint, and cached.
     pub(super) fn position_history(&self) -> &History {
         if self.ordinal() == self.history.events {
             return &self.history;
         }
         self.history_at_position
-            .get_or_init(|| self.fold(self.checkpoint_at(self.ordinal()).history.clone()))
+            .get_or_init(|| self.extend_to_position(self.checkpoint_at(self.ordinal()).history.clone()))
     }
 
     /// Updates the cached history after a seek. The history of the previous position is extended if it lies between
@@ -266,12 +276,11 @@ impl Run {
             && since_checkpoint.contains(&history.events)
             && self.ordinal() != self.history.events
         {
-            self.history_at_position = self.fold(history).into();
+            self.history_at_position = self.extend_to_position(history).into();
         }
     }
 
-    /// Adds the events up to the position.
-    fn fold(&self, mut history: History) -> History {
+    fn extend_to_position(&self, mut history: History) -> History {
         for event in (history.events..self.ordinal()).filter_map(|ordinal| self.event(ordinal)) {
             history.add(event, self.frontier(), &self.recording);
         }

@@ -7,7 +7,10 @@
 //!
 //! A live run discards old frames, so it cannot count them. Its *timed* names are `FROM.TO.API.atUS.N`, such as
 //! `producer.1.Produce.at52000.1`: the n-th frame between those two lanes with that API that was sent in this
-//! microsecond.
+//! microsecond. In a run with Java, the times can *drift* between releases, so a timed name also matches a frame
+//! nearby.
+//!
+//! A *lane* is a process in the sequence diagram, and a *write* is the effect that sent a frame in this particular run.
 
 use super::Run;
 use crate::history::story::{FrameKind, FrameRow, Story};
@@ -23,7 +26,7 @@ const JAVA_DRIFT_US_MAX: i64 = 2_000;
 #[derive(Clone, Default)]
 pub(super) struct FrameNames {
     /// How many of the story's frames have been considered.
-    seen: usize,
+    considered_count: usize,
     /// Each frame's write and name, sorted by write.
     names: Vec<(WriteId, String)>,
     /// Indices into `names`.
@@ -39,7 +42,7 @@ pub(super) struct FrameNames {
 impl FrameNames {
     /// Names the frames that the story has gained.
     fn update(&mut self, story: &Story, events: &dyn Events) {
-        let first_new = std::mem::replace(&mut self.seen, story.frames.len());
+        let first_new = std::mem::replace(&mut self.considered_count, story.frames.len());
         for frame in &story.frames[first_new..] {
             let Some(write) = frame.write().and_then(WriteId::of) else { continue };
             let exchange = (frame.conn, frame.correlation_id);
@@ -64,6 +67,7 @@ impl FrameNames {
             }
             self.fetch_subjects.get(&frame.conn).cloned().unwrap_or_default()
         } else {
+            // These are the ids of the frame's first and last record, or −1 if it has none.
             match frame.records {
                 (-1, _) => String::new(),
                 (first, last) if first == last => format!("_{first}"),
@@ -94,15 +98,15 @@ fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
 
 /// A frame's name in a live run. A frame that no process wrote has none.
 fn timed_name(story: &Story, id: usize) -> Option<String> {
-    let frame = story
-        .frame(id)
-        .filter(|frame| frame.write().and_then(WriteId::of).is_some())?;
-    let earlier = (0..id)
+    let frame = story.frame(id)?;
+    frame.write().and_then(WriteId::of)?;
+
+    let earlier_frames = (0..id)
         .rev()
-        .map_while(|id| story.frame(id))
-        .filter(|earlier| earlier.write().is_some());
-    let simultaneous = earlier.take_while(|earlier| earlier.sent == frame.sent);
-    let number = 1 + simultaneous.filter(|earlier| has_same_route(earlier, frame)).count();
+        .map_while(|earlier_id| story.frame(earlier_id))
+        .filter(|other| other.write().is_some());
+    let simultaneous = earlier_frames.take_while(|other| other.sent == frame.sent);
+    let number = 1 + simultaneous.filter(|other| has_same_route(other, frame)).count();
 
     let from = &story.lanes[frame.from].name;
     let to = &story.lanes[frame.to].name;
@@ -121,20 +125,20 @@ fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
 
 /// The frame that a timed name meant before its time drifted. It must be the only frame with the name's lanes and API
 /// that was sent within `drift_us` of the name's time.
-fn moved_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
-    // The route is the `FROM.TO.API` of the name.
+fn drifted_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
+    // The route is the `FROM.TO.API` of the name. Only the first frame of a microsecond, with N = 1, can be found.
     let (route, sent) = name.strip_suffix(".1")?.rsplit_once(".at")?;
     let sent: i64 = sent.parse().ok()?;
-    let has_route = |name: String| name.rsplit_once(".at").is_some_and(|(other, _)| other == route);
+    let has_route = |other_name: String| {
+        other_name
+            .rsplit_once(".at")
+            .is_some_and(|(other_route, _)| other_route == route)
+    };
     let mut near = story.numbered_frames().filter(|(id, frame)| {
         frame.sent.abs_diff(sent) <= drift_us.unsigned_abs() && timed_name(story, *id).is_some_and(has_route)
     });
     let (_, frame) = near.next()?;
-    if near.next().is_some() {
-        return None;
-    }
-
-    if may_be_neighbour(story, frame, drift_us) {
+    if near.next().is_some() || may_be_neighbour(story, frame, drift_us) {
         return None;
     }
     WriteId::of(frame.write()?)
@@ -180,12 +184,13 @@ impl Run {
         Some(names[index].1.clone())
     }
 
+    /// Finds a frame by its timed name, or else by its counted name.
     pub fn frame_named(&self, name: &str) -> Option<WriteId> {
         if let Some(write) = timed_write(self.story(), name) {
             return Some(write);
         }
         if let Some(drift_us) = self.frame_drift_us()
-            && let Some(write) = moved_write(self.story(), name, drift_us)
+            && let Some(write) = drifted_write(self.story(), name, drift_us)
         {
             return Some(write);
         }

@@ -3,6 +3,12 @@
 //! Only [`Run::advance`] simulates new events; seeking is limited to those that have been computed. A run ends with its
 //! programs unless it is *live*, as in the playground. A live run has no end: it is computed up to a time that the
 //! caller sets, its *horizon*, and keeps only its newest events.
+//!
+//! A [`Run`] has three parts, which it extends together. The *recording* has the events and the simulation (the *lab*).
+//! The *story* has the events as rows of a sequence diagram. The *history* has the state accumulated from them. The
+//! *position* is the point that the reader looks at, and the *frontier* is the end of what has been simulated.
+//!
+//! An event's *ordinal* is its number. Times are microseconds since t = 0, which is the end of the warm-up.
 
 mod actions;
 mod checkpoints;
@@ -165,6 +171,7 @@ impl Run {
         true
     }
 
+    /// Simulates the next event, and samples the state after it. Returns whether there was an event.
     fn compute(&mut self) -> bool {
         let has_advanced = match self.horizon {
             Some(_) if self.limit.is_some() => false,
@@ -189,6 +196,7 @@ impl Run {
     /// Makes the run live, and sets how far [`Run::advance`] computes it.
     pub fn set_horizon(&mut self, horizon: TimePosition) {
         let horizon = Some(TimePosition { us: horizon.us.clamp(0, HORIZON_US_MAX), ..horizon });
+        // A run that had reached its horizon has not reached a different one.
         self.is_computed &= self.horizon == horizon;
         self.horizon = horizon;
     }
@@ -332,7 +340,7 @@ impl Run {
         self.seek_ordinal(event.saturating_add(1))
     }
 
-    /// Moves to the next or previous stop, if there is one. With `fold`, background traffic is skipped.
+    /// Moves to the next or previous step of this kind, if there is one. With `fold`, background traffic is skipped.
     pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), ReplayDiverged> {
         match self.story().step(kind, forward, self.ordinal(), fold) {
             Some(ordinal) => self.seek_ordinal(ordinal),

@@ -22,6 +22,8 @@ impl StoryBuilder {
         let is_from_tool = self.is_terminal(request.from);
         let in_focus = |key: ApiKey| is_from_tool || self.experiment.focus.apis.iter().any(|api| api == key.name());
         match ApiKey(header.api_key) {
+            // The first three arms are for APIs that a focus on a related API includes.
+            //
             // A heartbeat error makes the member rejoin, so it is shown.
             ApiKey::HEARTBEAT if in_focus(ApiKey::HEARTBEAT) || in_focus(ApiKey::JOIN_GROUP) => {
                 decode::<HeartbeatResponse>(response, events).is_some_and(|response| response.error_code == 0)
@@ -37,6 +39,7 @@ impl StoryBuilder {
                 is_idle_share_heartbeat(request, response, events).unwrap_or(false)
             }
             key if !in_focus(key) => true,
+            // A follower's fetch is judged by what the follower appends, and any other fetch by its response.
             ApiKey::FETCH => match appended_topics(response, events) {
                 AppendedTopics::None => self.is_idle_fetch(request, response, events),
                 AppendedTopics::OnlyInternal => true,
@@ -47,9 +50,10 @@ impl StoryBuilder {
         }
     }
 
+    /// Whether a fetch has returned neither records nor an error.
     fn is_idle_fetch(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
         // An experiment that configures long polling needs its empty responses shown.
-        if self.sets(request.from, "fetch.max.wait.ms") || self.sets(request.from, "fetch.min.bytes") {
+        if self.has_setting(request.from, "fetch.max.wait.ms") || self.has_setting(request.from, "fetch.min.bytes") {
             return false;
         }
 
@@ -100,7 +104,8 @@ fn acquires_or_fails(api: ApiKey, response: Option<&Frame>, events: &dyn Events)
     api == ApiKey::SHARE_FETCH && decode(response, events).is_some_and(|response| !is_empty_share_fetch(&response))
 }
 
-/// Whether a KIP-848 heartbeat neither joins nor leaves, and carries no subscription, assignment or error.
+/// Whether a KIP-848 heartbeat neither joins nor leaves, and carries no subscription, assignment or error. Returns
+/// `None` if it has no response yet, or cannot be decoded.
 fn is_idle_heartbeat(request: &Frame, response: Option<&Frame>, events: &dyn Events) -> Option<bool> {
     let response: ConsumerGroupHeartbeatResponse = decode(response, events)?;
     let request: ConsumerGroupHeartbeatRequest = RequestFrame::new(payload(request, events)?).ok()?.read()?;
@@ -109,6 +114,7 @@ fn is_idle_heartbeat(request: &Frame, response: Option<&Frame>, events: &dyn Eve
     Some(request.member_epoch > 0 && response.error_code == 0 && !subscribes && !assigns)
 }
 
+/// Like [`is_idle_heartbeat`], but a share group's heartbeat counts as idle while it has no response.
 fn is_idle_share_heartbeat(request: &Frame, response: Option<&Frame>, events: &dyn Events) -> Option<bool> {
     let request: ShareGroupHeartbeatRequest = RequestFrame::new(payload(request, events)?).ok()?.read()?;
     let response: Option<ShareGroupHeartbeatResponse> = decode(response, events);

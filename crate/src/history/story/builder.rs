@@ -1,5 +1,8 @@
 //! Builds a story one event at a time. Rows are only appended, so their ids are stable; a row may be completed later,
 //! when a frame arrives or a record is acknowledged.
+//!
+//! The story is the sequence diagram of a run, and a *lane* is the column of one process in it. This file has the
+//! builder's state, and [`StoryBuilder::observe`], which passes each event to the files beside it.
 
 use std::sync::Arc;
 
@@ -25,6 +28,7 @@ pub(crate) struct StoryBuilder {
     /// A live run shows every user topic and added node, whatever the experiment's focus.
     pub(crate) is_live: bool,
     pub(super) experiment: Arc<Experiment>,
+    /// The instant of t = 0.
     pub(super) begun: Instant,
     /// Every frame, including those between processes that have no lane.
     pub(super) frames: Frames,
@@ -41,7 +45,7 @@ pub(crate) struct StoryBuilder {
     pub(super) partitions: Vec<PartitionState>,
     /// The outages of the processes that are paused now, as indices into the story's outages.
     pub(super) paused: Vec<usize>,
-    /// The event of each client's first call.
+    /// The ordinal of the event in which each client got its first call, by the client's index in the experiment.
     pub(super) first_calls: BTreeMap<usize, u64>,
     /// The settings with which a Java program has last created each client.
     pub(super) created_configs: BTreeMap<usize, BTreeMap<String, String>>,
@@ -81,7 +85,8 @@ impl StoryBuilder {
     pub(crate) fn observe(&mut self, event: &Event, lab: &Lab, events: &dyn Events, processing: &[Processing]) {
         let ordinal = event.id.ordinal;
         let at = self.at(event);
-        if self.story.events.end == 0 {
+        let is_first_event = self.story.events.end == 0;
+        if is_first_event {
             self.story.events.start = ordinal;
             self.story.start = at.min(0);
         }
@@ -126,6 +131,7 @@ impl StoryBuilder {
         }
     }
 
+    /// The event's time, in microseconds since t = 0.
     pub(super) fn at(&self, event: &Event) -> i64 {
         since(self.begun, event.at)
     }
@@ -140,7 +146,7 @@ impl StoryBuilder {
     }
 
     /// Whether the process is a client for which the experiment or a Java program sets this key.
-    pub(super) fn sets(&self, process: ProcessId, key: &str) -> bool {
+    pub(super) fn has_setting(&self, process: ProcessId, key: &str) -> bool {
         let Some(client) = self.lane(process).and_then(|lane| self.client(lane)) else { return false };
         let declared = || Some(&self.experiment.clients.get(client)?.config);
         self.created_configs
@@ -151,7 +157,7 @@ impl StoryBuilder {
 
     /// Whether the lane is a client that its program had not yet called at this event. The traffic of such a client
     /// is background.
-    pub(super) fn is_idle(&self, lane: usize, event: u64) -> bool {
+    pub(super) fn is_unused_client(&self, lane: usize, event: u64) -> bool {
         self.client(lane)
             .is_some_and(|client| self.first_calls.get(&client).is_none_or(|called| event < *called))
     }

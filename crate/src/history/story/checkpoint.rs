@@ -1,7 +1,8 @@
 //! Restores a story to an earlier event, and discards its oldest rows.
 //!
 //! Rows are only appended, so a checkpoint does not copy them. It stores how many there were, and restoring truncates
-//! the later story to those counts and undoes what later events have filled in.
+//! the later story to those counts and undoes what later events have filled in. A checkpoint does copy the story's
+//! *outline*: the parts that do not grow with each event, such as its lanes.
 
 use super::{FrameRow, RowCounts, Story, StoryBuilder};
 
@@ -21,16 +22,17 @@ pub(crate) struct StoryCheckpoint {
 impl StoryBuilder {
     /// Drops completed calls, frames and batches, so that the builder's size does not depend on the run's length.
     pub(in crate::history) fn prune(&mut self) {
-        let recent = self.story.events.end.saturating_sub(RECENT_EVENTS);
-        self.frames.prune(recent);
+        let first_recent = self.story.events.end.saturating_sub(RECENT_EVENTS);
+        self.frames.prune(first_recent);
         self.rows.prune(&self.frames);
-        self.records.prune(&self.story, &self.frames, recent);
+        self.records.prune(&self.story, &self.frames, first_recent);
         self.labeler
             .retain_calls(|lane, call| self.records.has_call(lane, call));
-        self.invariants.merge(recent);
+        self.invariants.merge(first_recent);
     }
 
     pub(crate) fn checkpoint(&mut self) -> StoryCheckpoint {
+        // The story is moved out while the builder is cloned, so that its rows are not copied.
         let story = std::mem::take(&mut self.story);
         let builder = StoryBuilder { story: story.outline(), ..self.clone() };
 
@@ -48,11 +50,12 @@ impl StoryBuilder {
 
     /// Takes the builder back to `checkpoint`, which must be of this story, and not before its first event.
     pub(in crate::history) fn restore(&mut self, checkpoint: &StoryCheckpoint) {
-        let later = std::mem::replace(self, checkpoint.builder.clone()).story;
+        let later_story = std::mem::replace(self, checkpoint.builder.clone()).story;
         // The outline comes from the checkpoint, and the rows from the later story.
         let Story { lanes, lanes_added, partitions, outages, start, end, events, .. } = std::mem::take(&mut self.story);
-        let events = later.events.start.max(events.start)..events.end;
-        self.story = Story { lanes, lanes_added, partitions, outages, start, end, events, ..later };
+        // The events that were discarded since the checkpoint stay discarded.
+        let events = later_story.events.start.max(events.start)..events.end;
+        self.story = Story { lanes, lanes_added, partitions, outages, start, end, events, ..later_story };
 
         self.story.truncate(checkpoint.counts);
         self.story.reopen_records(self.frames.count());

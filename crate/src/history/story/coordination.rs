@@ -1,4 +1,7 @@
 //! Marks for groups and transactions: what coordinators decide, and what programs call and process.
+//!
+//! A *mark* is a notable event on the *lane* of one process in the sequence diagram. A *background* mark is hidden by
+//! default. The [`Labeler`] decides which commands, notes and replies get a mark, and returns a [`Label`] for each.
 
 use super::{MarkEvent, RecordSpan, ShareDelivery, StoryBuilder};
 use crate::history::recording::Processing;
@@ -29,7 +32,7 @@ impl Label {
 #[derive(Clone, Copy)]
 struct MarkedReplies {
     /// Whether an exception from the call gets a mark.
-    failure: bool,
+    marks_failure: bool,
     /// The mark for `Reply::Done`, which does not identify the command.
     completion: Option<Completion>,
 }
@@ -43,7 +46,7 @@ enum Completion {
 /// Makes labels from the commands and effects of a run, given in order.
 #[derive(Clone, Default)]
 pub(super) struct Labeler {
-    /// The name of each member id: its client id, or the name of a real client's card.
+    /// The name of each member id: its client id, or the name under which the page shows a real client.
     member_names: BTreeMap<String, String>,
     /// The offsets that each group has committed.
     committed: BTreeMap<String, BTreeMap<TopicPartition, i64>>,
@@ -53,15 +56,22 @@ pub(super) struct Labeler {
 
 impl Labeler {
     /// Remembers which replies to a call get a mark, and returns the label of the call itself, if it has one.
-    pub(super) fn command(&mut self, lane: usize, call: CallId, command: &Command, in_group: bool) -> Option<Label> {
+    pub(super) fn label_command(
+        &mut self,
+        lane: usize,
+        call: CallId,
+        command: &Command,
+        in_group: bool,
+    ) -> Option<Label> {
         let text = java_call(command);
         let completion = match command {
             Command::Flush => Some(Completion::Flushed),
             Command::Close { .. } => Some(Completion::Closed),
             _ => None,
         };
-        let failure = text.is_some() || matches!(command, Command::Poll { .. });
-        self.calls.insert((lane, call), MarkedReplies { failure, completion });
+        let marks_failure = text.is_some() || matches!(command, Command::Poll { .. });
+        self.calls
+            .insert((lane, call), MarkedReplies { marks_failure, completion });
 
         // A consumer without a group usually seeks only because the script command `drain` begins with a seek.
         let background = matches!(command, Command::Seek { .. }) && !in_group;
@@ -80,9 +90,9 @@ impl Labeler {
         })
     }
 
-    pub(super) fn effect(&mut self, lane: usize, effect: &EffectKind, lab: &Lab) -> Option<Label> {
+    pub(super) fn label_effect(&mut self, lane: usize, effect: &EffectKind, lab: &Lab) -> Option<Label> {
         match effect {
-            EffectKind::Note(note) => self.note(note, lab),
+            EffectKind::Note(note) => self.label_note(note, lab),
             EffectKind::Reply(call, reply) => reply_label(*self.calls.get(&(lane, *call))?, reply),
             _ => None,
         }
@@ -92,7 +102,7 @@ impl Labeler {
         real_member(lab, id).or(self.member_names.get(id)).unwrap_or(id)
     }
 
-    fn note(&mut self, note: &Note, lab: &Lab) -> Option<Label> {
+    fn label_note(&mut self, note: &Note, lab: &Lab) -> Option<Label> {
         let member = |id: &String| self.member_name(id, lab).clone();
         let mut background = false;
         let what = match note {
@@ -107,25 +117,25 @@ impl Labeler {
             Note::MemberRemoved { member_id, reason, .. } => removal(*reason, member(member_id)),
             Note::MemberAssigned { member_id, generation, partitions, .. } => MarkEvent::MemberAssigned {
                 member: member(member_id),
-                partitions: names(partitions),
+                partitions: partition_names(partitions),
                 generation: *generation,
             },
             Note::OffsetCommitted { partition, offset, producer_id: Some(_), .. } => {
-                MarkEvent::OffsetPending { partition: name(partition), committed_offset: *offset }
+                MarkEvent::OffsetPending { partition: partition_name(partition), committed_offset: *offset }
             }
             Note::OffsetCommitted { group, partition, offset, .. } => {
                 // A commit of an unchanged offset, as auto-commit makes periodically, is background.
                 let committed = self.committed.entry(group.clone()).or_default();
                 let previous = committed.insert(partition.clone(), *offset);
                 background = previous == Some(*offset);
-                MarkEvent::OffsetCommitted { partition: name(partition), committed_offset: *offset }
+                MarkEvent::OffsetCommitted { partition: partition_name(partition), committed_offset: *offset }
             }
             Note::OffsetDeleted { group, partition } => {
                 self.committed.entry(group.clone()).or_default().remove(partition);
-                MarkEvent::OffsetDeleted { partition: name(partition) }
+                MarkEvent::OffsetDeleted { partition: partition_name(partition) }
             }
             Note::ShareStartOffset { group, partition, offset } => {
-                MarkEvent::StartOffset { group: group.clone(), partition: name(partition), offset: *offset }
+                MarkEvent::StartOffset { group: group.clone(), partition: partition_name(partition), offset: *offset }
             }
             Note::TransactionStateChanged { transactional_id, state, producer_epoch, .. } => {
                 MarkEvent::TransactionState {
@@ -172,10 +182,16 @@ fn java_call(command: &Command) -> Option<String> {
         Command::CommitSync { .. } => "commitSync()".into(),
         Command::CommitAsync { .. } => "commitAsync()".into(),
         Command::Acknowledge { partition, offset, kind } => {
-            format!("acknowledge({} @{offset}, {})", name(partition), format!("{kind:?}").to_ascii_uppercase())
+            format!(
+                "acknowledge({} @{offset}, {})",
+                partition_name(partition),
+                format!("{kind:?}").to_ascii_uppercase()
+            )
         }
         Command::OffsetsForTimes { .. } => "offsetsForTimes()".into(),
-        Command::Seek { partition, to: SeekTo::Offset(offset) } => format!("seek({}, {offset})", name(partition)),
+        Command::Seek { partition, to: SeekTo::Offset(offset) } => {
+            format!("seek({}, {offset})", partition_name(partition))
+        }
         Command::Seek { to: SeekTo::Beginning, .. } => "seekToBeginning()".into(),
         Command::Seek { to: SeekTo::End, .. } => "seekToEnd()".into(),
         Command::Transaction(TransactionCommand::Init) => "initTransactions()".into(),
@@ -190,9 +206,9 @@ fn java_call(command: &Command) -> Option<String> {
 fn reply_label(marked: MarkedReplies, reply: &Reply) -> Option<Label> {
     let what = match reply {
         Reply::Rebalance { event, partitions } => {
-            MarkEvent::ListenerCalled { event: *event, partitions: names(partitions) }
+            MarkEvent::ListenerCalled { event: *event, partitions: partition_names(partitions) }
         }
-        Reply::Failed(exception) | Reply::Threw(exception) if marked.failure => {
+        Reply::Failed(exception) | Reply::Threw(exception) if marked.marks_failure => {
             MarkEvent::CallFailed { exception: exception.class, message: exception.message.clone() }
         }
         _ => return None,
@@ -201,8 +217,9 @@ fn reply_label(marked: MarkedReplies, reply: &Reply) -> Option<Label> {
 }
 
 impl StoryBuilder {
+    /// Adds the mark of a change of records' state in a share group.
     pub(super) fn mark_transition(&mut self, lane: usize, transition: &ShareTransition, lab: &Lab) {
-        let variant = match transition.cause {
+        let event_of = match transition.cause {
             TransitionCause::Fetched => MarkEvent::Acquired,
             TransitionCause::Acknowledged(AcknowledgeType::Accept) => MarkEvent::Accepted,
             TransitionCause::Acknowledged(AcknowledgeType::Release) => MarkEvent::Released,
@@ -216,11 +233,12 @@ impl StoryBuilder {
         let ShareTransition { partition, first_offset, last_offset, delivery_count, member_id, .. } = transition;
         let delivery = ShareDelivery {
             member: self.labeler.member_name(member_id, lab).clone(),
-            range: RecordSpan { partition: name(partition), first: *first_offset, last: *last_offset },
+            range: RecordSpan { partition: partition_name(partition), first: *first_offset, last: *last_offset },
             delivery_count: *delivery_count,
         };
-        self.mark(lane, Label::shown(variant(delivery.clone())));
+        self.mark(lane, Label::shown(event_of(delivery.clone())));
 
+        // A record that is archived without being rejected has reached the delivery limit, and gets a second mark.
         let is_rejected = transition.cause == TransitionCause::Acknowledged(AcknowledgeType::Reject);
         if transition.state == RecordState::Archived && !is_rejected {
             self.mark(lane, Label::shown(MarkEvent::Archived(delivery)));
@@ -230,21 +248,21 @@ impl StoryBuilder {
     /// Adds a mark for each range of consecutive offsets that a program processes in the latest event.
     pub(super) fn mark_processed(&mut self, processing: &[Processing]) {
         for Processing { client, records, .. } in processing {
-            for range in records.chunk_by(|a, b| a.partition == b.partition && a.offset + 1 == b.offset) {
-                let Some(lane) = self.story.lanes.iter().position(|lane| lane.client == Some(*client)) else { break };
-                let first = range[0].offset;
-                let last = range[range.len() - 1].offset;
-                let range = RecordSpan { partition: name(&range[0].partition), first, last };
+            let Some(lane) = self.story.lanes.iter().position(|lane| lane.client == Some(*client)) else { continue };
+            for consecutive in records.chunk_by(|a, b| a.partition == b.partition && a.offset + 1 == b.offset) {
+                let first = consecutive[0].offset;
+                let last = consecutive[consecutive.len() - 1].offset;
+                let range = RecordSpan { partition: partition_name(&consecutive[0].partition), first, last };
                 self.mark(lane, Label::shown(MarkEvent::Processed { range }));
             }
         }
     }
 }
 
-fn name(partition: &TopicPartition) -> String {
+fn partition_name(partition: &TopicPartition) -> String {
     format!("{}-{}", partition.topic, partition.partition)
 }
 
-fn names(partitions: &[TopicPartition]) -> Vec<String> {
-    partitions.iter().map(name).collect()
+fn partition_names(partitions: &[TopicPartition]) -> Vec<String> {
+    partitions.iter().map(partition_name).collect()
 }

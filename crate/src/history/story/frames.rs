@@ -1,7 +1,11 @@
 //! The arrows of the sequence diagram: Kafka frames, and the TCP segments that open and close connections.
 //!
 //! "The world's frames" are all frames of the simulation. A frame becomes a row of the story only if both its ends have
-//! a lane, so its index among the world's frames differs from the id of its row.
+//! a *lane*, which is a column of the diagram. So a frame's `index` among the world's frames differs from the `id` of
+//! its row. A *background* row is hidden by default.
+//!
+//! A Kafka frame gets its row when it is sent, and the row is completed when the frame arrives or is lost. A TCP
+//! control segment gets its row only when it arrives.
 
 use bytes::Bytes;
 
@@ -92,10 +96,18 @@ const LOST: u8 = 2;
 /// The placeholder for the connection number of a refused attempt. It is small enough to be exact in JavaScript.
 const NO_CONNECTION: u64 = u64::MAX >> 12;
 
+/// A TCP segment without a payload.
+struct ControlSegment {
+    from: ProcessId,
+    to: ProcessId,
+    conn: u64,
+    kind: FrameKind,
+}
+
 #[derive(Clone, Default)]
 pub(super) struct FrameState {
     /// How many of the world's frames have been considered for a row.
-    seen: usize,
+    considered_count: usize,
     /// The frames in flight, by index into the world's frames, each with the id of its row if it has one.
     in_flight: BTreeMap<usize, Option<usize>>,
     /// The process at each end, for segments that name only the connection.
@@ -109,12 +121,46 @@ impl FrameState {
     pub(super) fn prune(&mut self, frames: &Frames) {
         self.ends.retain(|conn, _| frames.has_connection(*conn));
     }
+
+    /// The control segment that arrives in this event, if one does. `cause` is the event that has sent it. This also
+    /// remembers the processes that later segments of the connection will need.
+    fn arriving_segment(&mut self, event: &Event, cause: &Event) -> Option<ControlSegment> {
+        Some(match &event.what {
+            EventKind::Handled { process, input: Input::Opened { conn, by, .. }, .. } => {
+                self.ends.insert(*conn, *process);
+                // Both ends report that the connection has opened. The SYN is what the listening end receives.
+                if !matches!(by, OpenedBy::Listener(_)) {
+                    return None;
+                }
+                ControlSegment {
+                    from: cause.process()?,
+                    to: *process,
+                    conn: connection_number(*conn),
+                    kind: FrameKind::Syn,
+                }
+            }
+            EventKind::ConnectRefused { process, by } => {
+                self.refusers.insert(*by, *process);
+                ControlSegment { from: *by, to: *process, conn: NO_CONNECTION, kind: FrameKind::Syn }
+            }
+            EventKind::Handled { process, input: Input::ConnectFailed { why: CloseReason::Refused, .. }, .. } => {
+                let refuser = self.refusers.remove(process)?;
+                ControlSegment { from: refuser, to: *process, conn: NO_CONNECTION, kind: FrameKind::Rst }
+            }
+            EventKind::Handled { process, input: Input::Closed { conn, why }, .. } => {
+                let peer = *self.ends.get(&peer_of(*conn))?;
+                let kind = if *why == CloseReason::Reset { FrameKind::Rst } else { FrameKind::Fin };
+                ControlSegment { from: peer, to: *process, conn: connection_number(*conn), kind }
+            }
+            _ => return None,
+        })
+    }
 }
 
 impl StoryBuilder {
     pub(super) fn observe_frames(&mut self, event: &Event, events: &dyn Events) {
-        let first_new = std::mem::replace(&mut self.rows.seen, self.frames.count());
-        for index in first_new..self.rows.seen {
+        let first_new = std::mem::replace(&mut self.rows.considered_count, self.frames.count());
+        for index in first_new..self.rows.considered_count {
             let row = self.add_row(index);
             self.rows.in_flight.insert(index, row);
             self.update_background(index, events);
@@ -155,6 +201,7 @@ impl StoryBuilder {
         let to = self.lane(frame.to)?;
         let id = self.story.counts().frames;
         let is_response = frame.header.is_some_and(|header| header.answers.is_some());
+        // A frame that a fault has duplicated carries the records of the original.
         let original = frame
             .copy_of
             .and_then(|write| self.frames.index_of(write))
@@ -208,53 +255,34 @@ impl StoryBuilder {
     /// Decides again whether a frame's row is background. For a response, it also updates the row of its request.
     fn update_background(&mut self, index: usize, events: &dyn Events) {
         let Some(frame) = self.frames.get(index) else { return };
-        let Some(row) = self.story.frame_written(frame.write) else { return };
+        let Some(id) = self.story.frame_written(frame.write) else { return };
+        // Only a response has a request that it answers.
         let request = frame.header.and_then(|header| self.frames.by_write(header.answers?));
-        let background = match request {
+        let is_background_exchange = match request {
             Some(request) => self.is_background(request, Some(frame), events),
             None => self.is_background(frame, None, events),
         };
 
-        let request_row = request.and_then(|request| self.story.frame_written(request.write));
-        for row in std::iter::once(row).chain(request_row) {
-            let has_idle_end = self.story.frame(row).is_some_and(|frame| self.has_idle_end(frame));
-            if let Some(frame) = self.story.frame_mut(row) {
-                frame.background = (background && frame.outcome != LOST) || has_idle_end;
+        let request_id = request.and_then(|request| self.story.frame_written(request.write));
+        for id in std::iter::once(id).chain(request_id) {
+            let has_unused_client = self.story.frame(id).is_some_and(|row| self.has_unused_client(row));
+            if let Some(row) = self.story.frame_mut(id) {
+                // A lost frame is shown even if its exchange is routine.
+                row.background = (is_background_exchange && row.outcome != LOST) || has_unused_client;
             }
         }
     }
 
     /// Whether the frame's sender or receiver is a client that its program had not yet called.
-    fn has_idle_end(&self, frame: &FrameRow) -> bool {
-        self.is_idle(frame.from, frame.event) || self.is_idle(frame.to, frame.event)
+    fn has_unused_client(&self, row: &FrameRow) -> bool {
+        self.is_unused_client(row.from, row.event) || self.is_unused_client(row.to, row.event)
     }
 
     /// Adds the row of a connection attempt, a refusal, a reset or an orderly close. Such a row is added only when the
     /// segment arrives, so the event that caused the arrival is its start.
     fn add_control_row(&mut self, event: &Event, events: &dyn Events) -> Option<()> {
         let cause = events.get(event.cause?.event)?;
-        let (from, to, conn, kind) = match &event.what {
-            EventKind::Handled { process, input: Input::Opened { conn, by, .. }, .. } => {
-                self.rows.ends.insert(*conn, *process);
-                if !matches!(by, OpenedBy::Listener(_)) {
-                    return None;
-                }
-                (cause.process()?, *process, connection_number(*conn), FrameKind::Syn)
-            }
-            EventKind::ConnectRefused { process, by } => {
-                self.rows.refusers.insert(*by, *process);
-                (*by, *process, NO_CONNECTION, FrameKind::Syn)
-            }
-            EventKind::Handled { process, input: Input::ConnectFailed { why: CloseReason::Refused, .. }, .. } => {
-                (self.rows.refusers.remove(process)?, *process, NO_CONNECTION, FrameKind::Rst)
-            }
-            EventKind::Handled { process, input: Input::Closed { conn, why }, .. } => {
-                let peer = *self.rows.ends.get(&peer_of(*conn))?;
-                let kind = if *why == CloseReason::Reset { FrameKind::Rst } else { FrameKind::Fin };
-                (peer, *process, connection_number(*conn), kind)
-            }
-            _ => return None,
-        };
+        let ControlSegment { from, to, conn, kind } = self.rows.arriving_segment(event, cause)?;
 
         // Of all control segments, only the reset of an open connection is shown by default.
         let background = kind != FrameKind::Rst || conn == NO_CONNECTION;
@@ -278,7 +306,7 @@ impl StoryBuilder {
         };
         self.story
             .frames
-            .push(FrameRow { background: background || self.has_idle_end(&row), ..row });
+            .push(FrameRow { background: background || self.has_unused_client(&row), ..row });
         Some(())
     }
 }

@@ -1,4 +1,5 @@
-//! What happened at a mark. The page has a text for each variant.
+//! What happened at a *mark*, which is a notable event on the lane of one process in the sequence diagram. The page has
+//! a text for each variant.
 
 use serde::Serialize;
 

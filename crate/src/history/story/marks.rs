@@ -1,4 +1,8 @@
 //! Marks: the events that are drawn on a lane, such as call results, log changes and faults.
+//!
+//! A *lane* is the column of one process in the sequence diagram. A *terminal* is a lane without a program, such as
+//! that of a console tool. A *background* mark is hidden by default. The marks of groups and transactions come from the
+//! labeler in `coordination`.
 
 use super::coordination::Label;
 use super::{MarkEvent, MarkRow, StoryBuilder};
@@ -30,7 +34,8 @@ impl StoryBuilder {
                 if let Input::Command(call, command) = input
                     && self.client(lane).is_some()
                 {
-                    self.mark_command(lane, *call, command, self.sets(*process, "group.id"));
+                    let in_group = self.has_setting(*process, "group.id");
+                    self.mark_command(lane, *call, command, in_group);
                 }
                 for effect in effects {
                     self.mark_effect(lane, effect, lab);
@@ -63,7 +68,7 @@ impl StoryBuilder {
     }
 
     fn mark_effect(&mut self, lane: usize, effect: &Effect, lab: &Lab) {
-        if let Some(label) = self.labeler.effect(lane, &effect.kind, lab) {
+        if let Some(label) = self.labeler.label_effect(lane, &effect.kind, lab) {
             self.mark(lane, label);
         }
 
@@ -71,7 +76,7 @@ impl StoryBuilder {
             EffectKind::Note(Note::ShareTransition(transition)) => self.mark_transition(lane, transition, lab),
             EffectKind::Note(note) => {
                 self.mark_note(lane, note);
-                self.mark_log(lane, note, self.marker(note, lab));
+                self.mark_log(lane, note, self.transaction_marker(note, lab));
             }
             EffectKind::Reply(call, reply) if self.client(lane).is_some() => self.mark_reply(lane, *call, reply),
             _ => {}
@@ -92,7 +97,7 @@ impl StoryBuilder {
 
         let event = self.story.events.end - 1;
         let at = self.story.end;
-        let background = background || self.is_idle(lane, event);
+        let background = background || self.is_unused_client(lane, event);
         let mark = MarkRow { event, at, lane, what, partition, background };
         self.story.add_released_mark(&mark);
         self.story.mark_rows.push(mark);
@@ -107,7 +112,7 @@ impl StoryBuilder {
     }
 
     fn mark_command(&mut self, lane: usize, call: CallId, command: &Command, in_group: bool) {
-        if let Some(label) = self.labeler.command(lane, call, command, in_group) {
+        if let Some(label) = self.labeler.label_command(lane, call, command, in_group) {
             self.mark(lane, label);
         }
 
@@ -151,6 +156,7 @@ impl StoryBuilder {
         }
     }
 
+    /// Adds the mark for a note that is not about a partition's log.
     fn mark_note(&mut self, lane: usize, note: &Note) {
         let label = match *note {
             Note::WaitingForMetadata { call, .. } => {
@@ -208,8 +214,8 @@ impl StoryBuilder {
             _ => return,
         };
 
-        let Some(partition) = self.partition(partition) else { return };
-        let state = &mut self.partitions[partition];
+        let Some(partition_index) = self.partition(partition) else { return };
+        let state = &mut self.partitions[partition_index];
         let background = match note {
             // Only the leader's append is shown.
             Note::Appended { .. } if state.leader.is_some_and(|leader| leader != lane) => return,
@@ -220,6 +226,6 @@ impl StoryBuilder {
             }
             _ => matches!(what, MarkEvent::HighWatermark { .. }),
         };
-        self.add_mark(lane, what, Some(partition), background);
+        self.add_mark(lane, what, Some(partition_index), background);
     }
 }

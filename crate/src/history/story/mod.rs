@@ -5,7 +5,8 @@
 //! - A *mark* is a notable event on one lane.
 //! - A *record* is one send, with its requests, appends and callback.
 //!
-//! *Background* rows are routine traffic, which is hidden when the view is *folded*.
+//! *Background* rows are routine traffic, which is hidden when the view is *folded*. A *terminal* is a lane without a
+//! program, such as that of a console tool. A *write* is the effect that sent a frame.
 //!
 //! [`StoryBuilder`] adds them one event at a time. Each row has the ordinal of the event that makes it true, so the
 //! rows at a position are found by comparing ordinals.
@@ -129,7 +130,9 @@ pub struct Story {
     pub lines: BTreeMap<usize, Vec<LineChange>>,
     /// The events in which each call of a program began and returned, by the index of its client.
     pub calls: BTreeMap<usize, Vec<(u64, Option<u64>)>>,
+    /// The instant of the first event, or 0 if that is later.
     pub start: i64,
+    /// The instant of the last event.
     pub end: i64,
     /// The stops of Java programs, in the order of their events.
     pub(crate) stops: Vec<Stop>,
@@ -246,15 +249,15 @@ impl Story {
         let key = |id: usize| self.frame(id).map(|frame| (frame.sent, frame.event, frame.end, id));
         // A heap compiles to a fifth of the code of a sort.
         let keys: BinaryHeap<_> = frames.into_iter().filter_map(key).collect();
-        keys.into_sorted_vec().into_iter().map(|(.., index)| index).collect()
+        keys.into_sorted_vec().into_iter().map(|(.., id)| id).collect()
     }
 
-    /// Distinct instants at which something is drawn, ascending.
+    /// The distinct instants at which something is drawn, ascending. With `fold`, background rows are left out.
     pub fn beats(&self, fold: bool) -> Vec<i64> {
         let shown = |background: bool| !(fold && background);
         let mut marks = self.mark_rows.iter().filter(|mark| shown(mark.background)).peekable();
         let mut beats = Vec::new();
-        // Rows are nearly in order, so each instant belongs close to the end.
+        // Inserts an instant in order, unless it is there. Rows are nearly in order, so the search starts at the end.
         let mut add = |at: i64| {
             let index = beats.iter().rposition(|beat| *beat <= at).map_or(0, |last| last + 1);
             if beats[..index].last() != Some(&at) {
@@ -301,18 +304,20 @@ impl Story {
 
     /// The id of the frame that an effect sent.
     pub fn frame_written(&self, write: Cause) -> Option<usize> {
-        let at = self.writes.binary_search_by_key(&write, |(write, _)| *write).ok()?;
-        Some(self.writes[at].1)
+        let index = self.writes.binary_search_by_key(&write, |(write, _)| *write).ok()?;
+        let (_, id) = self.writes[index];
+        Some(id)
     }
 
-    /// The id of the frame that a process wrote.
+    /// Like [`Story::frame_written`], for an effect that is given as a [`WriteId`].
     pub(crate) fn frame_of(&self, write: WriteId) -> Option<usize> {
         let key = |(cause, _): &(Cause, usize)| (cause.event.ordinal, cause.effect);
-        let at = self
+        let index = self
             .writes
             .binary_search_by_key(&(write.ordinal, Some(write.effect)), key)
             .ok()?;
-        Some(self.writes[at].1)
+        let (_, id) = self.writes[index];
+        Some(id)
     }
 
     /// The request of the exchange to which a frame belongs. For a request, that is the frame itself. If a fault has
@@ -324,10 +329,12 @@ impl Story {
         let index = self
             .frame_written(frame.write()?)?
             .checked_sub(self.discarded.frames)?;
-        let nearest = self.frames.get(..=index)?.iter().rfind(is_request)?;
-        let FrameSource::Written { bytes: original, .. } = nearest.source else { return None };
-        let original = self.frame_written(original).and_then(|id| self.frame(id));
-        Some(original.filter(is_request).unwrap_or(nearest))
+        let nearest_request = self.frames.get(..=index)?.iter().rfind(is_request)?;
+
+        // The bytes of a duplicated request were written by the original.
+        let FrameSource::Written { bytes: original_write, .. } = nearest_request.source else { return None };
+        let original = self.frame_written(original_write).and_then(|id| self.frame(id));
+        Some(original.filter(is_request).unwrap_or(nearest_request))
     }
 
     pub(crate) fn partition_of(&self, mark: &MarkRow) -> Option<&ShownPartition> {

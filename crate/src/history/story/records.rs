@@ -1,7 +1,14 @@
 //! Tracks every record that a program sent: its requests, appends and callback.
 //!
-//! "The world's frames" are all frames of the simulation, including those that are not rows of the story. A *terminal*
-//! is a lane without a program, such as that of a console tool.
+//! The events name a record in a different way at each stage, so [`RecordIndex`] follows it along this chain:
+//!
+//! ```text
+//! call of send --> producer's batch --> frame of a Produce request --> append that the frame's arrival caused
+//! ```
+//!
+//! A *lane* is the column of one process in the sequence diagram. A *terminal* is a lane without a program, such as
+//! that of a console tool. The *shown* partitions are those that the page draws. "The world's frames" are all frames of
+//! the simulation, including those that are not rows of the story.
 
 use super::{Story, StoryBuilder};
 use crate::history::state::{MarkerView, marker_at};
@@ -32,6 +39,7 @@ pub struct RecordStory {
     pub call: CallId,
     /// Index into the shown partitions, once its batch has one.
     pub partition: Option<usize>,
+    /// The event in which `send` was called.
     pub sent: u64,
     /// The event of a successful callback, and its offset (−1 with acks=0).
     pub ok: Option<(u64, i64)>,
@@ -96,9 +104,9 @@ impl RecordIndex {
         self.calls.contains_key(&(lane, call))
     }
 
-    /// Drops what later events cannot refer to: the calls that are complete and began before the event `recent`, and
-    /// what the story has discarded.
-    pub(super) fn prune(&mut self, story: &Story, frames: &Frames, recent: u64) {
+    /// Drops what later events cannot refer to: the calls that are complete and began before the event `first_recent`,
+    /// and what the story has discarded.
+    pub(super) fn prune(&mut self, story: &Story, frames: &Frames, first_recent: u64) {
         // A poll may block for longer than the story reaches back, so a lane's last call may return, however old it is.
         let mut last_calls = BTreeMap::new();
         for ((lane, _), call) in &self.calls {
@@ -108,7 +116,7 @@ impl RecordIndex {
 
         self.calls.retain(|(lane, _), call| {
             let may_still_return = call.called >= story.events.start || last_calls.get(lane) == Some(&call.called);
-            call.called >= recent || (!call.is_complete && may_still_return)
+            call.called >= first_recent || (!call.is_complete && may_still_return)
         });
 
         let is_open = |id: &usize| {
@@ -154,7 +162,7 @@ impl StoryBuilder {
                     self.observe_election(ordinal, *process, partition);
                 }
                 (EffectKind::Note(Note::TransactionStateChanged { .. }), _) => self.records.has_transactions = true,
-                (EffectKind::Note(note @ Note::Appended { .. }), _) if self.marker(note, lab).is_none() => {
+                (EffectKind::Note(note @ Note::Appended { .. }), _) if self.transaction_marker(note, lab).is_none() => {
                     self.add_appends(event.id, effect, events);
                 }
                 (EffectKind::Note(note), Some(lane)) => self.observe_batches(event.id, lane, note),
@@ -170,22 +178,28 @@ impl StoryBuilder {
             return;
         }
 
-        let record = matches!(command, Command::Send(_)).then_some(self.story.counts().records);
+        let is_send = matches!(command, Command::Send(_));
+        let record = if is_send { Some(self.add_record(ordinal, lane, call)) } else { None };
         self.records
             .calls
             .insert((lane, call), Call { called: ordinal, is_complete: false, record });
         self.story.calls.entry(client).or_default().push((ordinal, None));
         self.first_calls.entry(client).or_insert(ordinal);
-        if record.is_some() {
-            self.story
-                .records
-                .push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
-        }
     }
 
-    fn add_reply(&mut self, ordinal: u64, lane: usize, call: CallId, reply: &Reply) -> Option<()> {
+    /// Adds the record that a call sends, and returns its id.
+    fn add_record(&mut self, ordinal: u64, lane: usize, call: CallId) -> usize {
+        let id = self.story.counts().records;
+        self.story
+            .records
+            .push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
+        id
+    }
+
+    /// Applies a reply to its call, and to that call's record. The `Option` only lets `?` skip an untracked call.
+    fn add_reply(&mut self, ordinal: u64, lane: usize, call_id: CallId, reply: &Reply) -> Option<()> {
         let client = self.client(lane)?;
-        let call = self.records.calls.get_mut(&(lane, call))?;
+        let call = self.records.calls.get_mut(&(lane, call_id))?;
 
         // Callbacks and printed output are replies too, but do not mean that the call has returned.
         let has_returned = !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. });
@@ -197,9 +211,9 @@ impl StoryBuilder {
         }
 
         let Call { called, record, .. } = *call;
-        let calls = self.story.calls.get_mut(&client)?;
-        if has_returned && let Ok(index) = calls.binary_search_by_key(&called, |(called, _)| *called) {
-            let (_, returned) = &mut calls[index];
+        let client_calls = self.story.calls.get_mut(&client)?;
+        if has_returned && let Ok(index) = client_calls.binary_search_by_key(&called, |(called, _)| *called) {
+            let (_, returned) = &mut client_calls[index];
             returned.get_or_insert(ordinal);
         }
 
@@ -275,19 +289,17 @@ impl StoryBuilder {
     /// process.
     fn add_tool_record(&mut self, ordinal: u64, lane: usize, call: CallId) {
         if !self.records.has_call(lane, call) {
-            let record = Some(self.story.counts().records);
+            let record = Some(self.add_record(ordinal, lane, call));
             self.records
                 .calls
                 .insert((lane, call), Call { called: ordinal, is_complete: false, record });
-            self.story
-                .records
-                .push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
         }
     }
 
     /// Gives the records of a console tool's batch their result, which `note` reports.
-    fn complete_tool_batch(&mut self, ordinal: u64, lane: usize, batch: u64, note: &Note) {
-        let Some(batch) = self.records.batches.remove(&(lane, batch)) else { return };
+    fn complete_tool_batch(&mut self, ordinal: u64, lane: usize, batch_id: u64, note: &Note) {
+        let Some(batch) = self.records.batches.remove(&(lane, batch_id)) else { return };
+        // The batch's base offset, or the id of its exception's text. The remaining note is `BatchExpired`.
         let result = match note {
             Note::BatchCompleted { base_offset, .. } => Ok(*base_offset),
             Note::BatchFailed { error_code, .. } => {
@@ -335,6 +347,7 @@ impl StoryBuilder {
         }
     }
 
+    /// Adds a leader's append to the records of its batch, which is found through the request that caused the append.
     fn add_appends(&mut self, event: EventId, effect: &Effect, events: &dyn Events) {
         let EffectKind::Note(Note::Appended { partition, base_offset, leader_epoch, .. }) = &effect.kind else {
             return;
@@ -353,7 +366,7 @@ impl StoryBuilder {
     }
 
     /// The transaction marker that a note appends to a shown partition, if it appends one.
-    pub(super) fn marker(&self, note: &Note, lab: &Lab) -> Option<MarkerView> {
+    pub(super) fn transaction_marker(&self, note: &Note, lab: &Lab) -> Option<MarkerView> {
         let Note::Appended { partition, base_offset, leader_epoch, size, .. } = note else { return None };
         // The note does not identify a control batch, so the log is read.
         let may_be_marker =
@@ -372,7 +385,7 @@ impl StoryBuilder {
             .collect()
     }
 
-    /// The request that the latest event sent on the connection.
+    /// The request that the latest event sent on the connection, as an index into the world's frames.
     fn frame_sent(&self, event: EventId, conn: ConnId, correlation_id: i32) -> Option<usize> {
         let mut sent = self
             .frames

@@ -1,4 +1,5 @@
-//! Converts a mark to the form of the released API: a kind and two numbers.
+//! Converts a mark, which is a notable event in the sequence diagram, to the form of the released API: a kind and two
+//! numbers, `a` and `b`. A mark with a text has that text's id among the story's strings as one of its numbers.
 //!
 //! The builder stores that form beside each [`MarkRow`], because [`Story::marks`] is a public field. Inside the crate,
 //! only `compat` reads it.
@@ -22,8 +23,10 @@ pub struct Mark {
 }
 
 impl Story {
-    pub(super) fn add_released_mark(&mut self, &MarkRow { event, at, lane, ref what, background, .. }: &MarkRow) {
-        let numbers = what.numbers(what.released_text().map(|text| self.add_string(text)));
+    pub(super) fn add_released_mark(&mut self, mark: &MarkRow) {
+        let MarkRow { event, at, lane, ref what, background, .. } = *mark;
+        let text_id = what.released_text().map(|text| self.add_string(text));
+        let numbers = what.numbers(text_id);
         self.marks
             .push(Mark { event, at, lane, kind: what.kind(), a: numbers.a(), b: numbers.b(), background });
     }
@@ -31,6 +34,8 @@ impl Story {
 
 impl MarkEvent {
     /// The mark's `a` and `b`. `text_id` is the id of [`MarkEvent::released_text`] among the story's strings.
+    ///
+    /// Each number is a pair of an optional name and a value. Only the numbers with a name are serialized.
     pub(crate) fn numbers(&self, text_id: Option<usize>) -> Numbers {
         let text = (None, index(text_id));
         Numbers(match *self {

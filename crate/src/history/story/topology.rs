@@ -1,4 +1,7 @@
 //! The lanes and partitions of a story, which may be added at any time, and the partitions' leader and ISR changes.
+//!
+//! A *lane* is the column of one process in the sequence diagram. A *terminal* is a lane without a program. An
+//! experiment's *focus* lists the nodes and topics to show. A *decision* is a change of a partition's leader or ISR.
 
 use super::{Decision, Lane, ShownPartition, StoryBuilder};
 use crate::experiment::ADMIN;
@@ -16,7 +19,7 @@ pub(super) struct PartitionState {
     partition_epoch: Option<i32>,
 }
 
-/// The lane name of a process without a program: a real client, a host's own client, or a console.
+/// The lane name of a terminal: a real client, a client that the host of an embedded cluster has added, or a console.
 fn terminal_name(lab: &Lab, process: ProcessId) -> Option<String> {
     if let Some(frames) = lab.frame_observer(process) {
         return Some(frames.client_id().to_owned());
@@ -62,13 +65,14 @@ impl StoryBuilder {
             terminal_name(lab, process)
         };
 
-        self.processes
-            .insert(process, name.is_some().then_some(self.story.lanes.len()));
-        if let Some(name) = name {
-            self.story.lanes.push(Lane { name, process, client });
-            self.story.lanes_added.push(at);
-            self.closed.push(false);
-        }
+        let Some(name) = name else {
+            self.processes.insert(process, None);
+            return;
+        };
+        self.processes.insert(process, Some(self.story.lanes.len()));
+        self.story.lanes.push(Lane { name, process, client });
+        self.story.lanes_added.push(at);
+        self.closed.push(false);
     }
 
     pub(super) fn is_terminal(&self, process: ProcessId) -> bool {
@@ -85,7 +89,8 @@ impl StoryBuilder {
         }
     }
 
-    /// Adds a partition if it is new, and returns its index. Returns `None` if its topic is not in focus.
+    /// Adds a partition if it is new, and returns its index. Returns `None` if its topic is not in focus. A partition
+    /// that is added as not replicated becomes replicated once its ISR has several replicas.
     fn add_partition(&mut self, partition: &TopicPartition, is_replicated: bool) -> Option<usize> {
         let focus = &self.experiment.focus.topics;
         let shows_all = focus.is_empty() || self.is_live;
@@ -101,6 +106,7 @@ impl StoryBuilder {
         self.partition(partition)
     }
 
+    /// The partition's index in the story, if it is shown.
     pub(super) fn partition(&self, partition: &TopicPartition) -> Option<usize> {
         self.partition_index.get(partition).copied()
     }

@@ -1,4 +1,11 @@
 //! A record that a consumer repeated or skipped: compares its deliveries with the commits of the consumer's group.
+//!
+//! - A record is *repeated* if two polls returned it. Between them is a seek, a reset of the group's offset, or a
+//!   change of consumer without a commit.
+//! - A record is *skipped* if its offset was committed, and its consumer stopped before it processed the record.
+//!
+//! A [`Finding`] has the fault to blame, the reason, and further [`Link`]s, each of which is one step of the
+//! explanation. A *stop* is a close or a crash of a client. Events are given by their ordinals.
 
 use super::past::Past;
 use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
@@ -18,8 +25,8 @@ struct Delivery<'a> {
     event: &'a Event,
 }
 
-/// A consumer, and the partition and offset of the record.
-struct Consumer<'b, 'a> {
+/// The record in question, and the consumer that has polled it.
+struct PolledRecord<'b, 'a> {
     past: &'b Past<'a>,
     client: usize,
     group: Option<String>,
@@ -29,7 +36,7 @@ struct Consumer<'b, 'a> {
 
 /// Explains a record that a client had twice, or that the client and another member of its group both had.
 pub(super) fn repeated(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
-    let polled_again = Consumer::new(past, client, query).and_then(|consumer| consumer.polled_again());
+    let polled_again = PolledRecord::new(past, client, query).and_then(|record| record.polled_again());
     polled_again.or_else(|| processed_again(past, client, query))
 }
 
@@ -64,34 +71,39 @@ pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding
 
 /// Explains a record that a client has skipped.
 pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
-    let consumer = Consumer::new(past, client, query)?;
-    let position = (consumer.partition, consumer.offset);
+    let record = PolledRecord::new(past, client, query)?;
     let is_queried = |consumed: &Consumed<'_>| match consumed {
-        Consumed::Skipped(record) => (&record.partition, record.offset) == position,
+        Consumed::Skipped(skipped) => skipped.partition == *record.partition && skipped.offset == record.offset,
         Consumed::Processed(_) => false,
     };
     if !past.observer.consumed(client)?.iter().any(is_queried) {
         return None;
     }
 
-    let poll = consumer.polls().into_iter().rfind(|poll| poll.client == client)?;
-    let mut commits = between(past, poll.event.id.ordinal, u64::MAX).filter_map(|event| consumer.commit_link(event));
-    let commit = commits.find(|commit| consumer.is_covered_by(commit))?;
+    // Find the client's last poll of the record, and the first commit beyond the record after that poll.
+    let poll = record.polls().into_iter().rfind(|poll| poll.client == client)?;
+    let polled_in = poll.event.id.ordinal;
+    let mut commits = between(past, polled_in, u64::MAX).filter_map(|event| record.commit_link(event));
+    let commit = commits.find(|commit| record.is_covered_by(commit))?;
 
-    let is_commit_call = |event: &Event| {
-        let owner = event.process().and_then(|process| client_of(past.lab(), process));
-        owner.is_some_and(|owner| past.lab().programs().owner_of(owner) == client)
-            && matches!(
-                command(event),
-                Some(Command::CommitSync { .. } | Command::CommitAsync { .. } | Command::Transaction(_))
-            )
-    };
-    let is_auto_commit_on = consumer.is_auto_commit_on(client);
-    let is_automatic = is_auto_commit_on && !between(past, poll.event.id.ordinal, commit.event).any(is_commit_call);
+    let is_auto_commit_on = record.is_auto_commit_on(client);
+    let is_automatic =
+        is_auto_commit_on && !between(past, polled_in, commit.event).any(|event| is_commit_call(past, event, client));
 
     let links = vec![past.link(poll.event, LinkEvent::Polled), commit];
     let reason = WhyReason::CommittedEarly { is_automatic, is_auto_commit_on };
     Some(Finding::new(first_stop(past, poll, u64::MAX)?, reason, links))
+}
+
+/// Whether, in this event, the program of the client `owner` makes a call that can commit offsets. The call may be to
+/// another client of that program, such as its transactional producer.
+fn is_commit_call(past: &Past<'_>, event: &Event, owner: usize) -> bool {
+    let Some(client) = event.process().and_then(|process| client_of(past.lab(), process)) else { return false };
+    past.lab().programs().owner_of(client) == owner
+        && matches!(
+            command(event),
+            Some(Command::CommitSync { .. } | Command::CommitAsync { .. } | Command::Transaction(_))
+        )
 }
 
 /// The events from one ordinal to another, including both.
@@ -112,6 +124,7 @@ fn first_stop(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<Link> 
     first_stop_of(past, delivery.process, delivery.event.id.ordinal, to)
 }
 
+/// The first close or crash of a process from event `from` to event `to`.
 pub(super) fn first_stop_of(past: &Past<'_>, process: ProcessId, from: u64, to: u64) -> Option<Link> {
     let mut events = between(past, from, to).filter(|event| event.process() == Some(process));
     events.find_map(|event| match (&event.what, command(event)) {
@@ -129,7 +142,7 @@ fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<F
     };
 
     let process = *past.lab().clients().get(client)?;
-    let mut deliveries = past.events().rev().flat_map(|event| {
+    let mut latest_first = past.events().rev().flat_map(|event| {
         let processing = past.run.processing(event.id.ordinal).iter();
         let records = processing
             .filter(|processing| processing.client == client)
@@ -139,18 +152,18 @@ fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<F
             .map(move |_| Delivery { client, process, event })
     });
 
-    let second = deliveries.next()?;
-    let first = deliveries.next()?;
+    let second = latest_first.next()?;
+    let first = latest_first.next()?;
     let first_link = past.link_of(process, first.event, LinkEvent::Processed);
     let second_link = past.link_of(process, second.event, LinkEvent::Processed);
     let fault = first_stop(past, first, second.event.id.ordinal).unwrap_or_else(|| second_link.clone());
     Some(Finding::new(fault, WhyReason::ProcessedTwice, vec![second_link, first_link]))
 }
 
-impl<'b, 'a> Consumer<'b, 'a> {
+impl<'b, 'a> PolledRecord<'b, 'a> {
     fn new(past: &'b Past<'a>, client: usize, query: &'b WhyQuery) -> Option<Self> {
         let group = past.observer.config(client).remove("group.id");
-        Some(Consumer { past, client, group, partition: query.partition.as_ref()?, offset: query.offset? })
+        Some(PolledRecord { past, client, group, partition: query.partition.as_ref()?, offset: query.offset? })
     }
 
     /// A client's current setting, given or by default.
@@ -214,13 +227,18 @@ impl<'b, 'a> Consumer<'b, 'a> {
         self.group.as_deref() == Some(group) && partition == self.partition
     }
 
+    /// Two successive polls that returned the record: the client's last one, and the group's poll before it. If there
+    /// is none before it, the poll after it is taken, because a consumer that lost its partition can process a record
+    /// after its successor has.
+    fn repeated_polls(&self) -> Option<[Delivery<'a>; 2]> {
+        let polls = self.polls();
+        let last_of_client = polls.iter().rposition(|poll| poll.client == self.client)?;
+        polls[last_of_client.saturating_sub(1)..].first_chunk().copied()
+    }
+
     /// Explains why two polls returned the record: a seek, a reset of the group's offset, or a missing commit.
     fn polled_again(&self) -> Option<Finding> {
-        let polls = self.polls();
-        let last = polls.iter().rposition(|poll| poll.client == self.client)?;
-        // Take the client's last poll and the group's poll before it. If there is none before it, take the one after
-        // it, because a consumer that lost its partition can process a record after its successor has.
-        let &[first, second] = polls[last.saturating_sub(1)..].first_chunk()?;
+        let [first, second] = self.repeated_polls()?;
 
         let past = self.past;
         let from = first.event.id.ordinal;
@@ -238,15 +256,18 @@ impl<'b, 'a> Consumer<'b, 'a> {
             (reset, WhyReason::OffsetReset)
         } else {
             links.extend(last_commit.clone());
-            let fault = stop.or_else(|| self.removal(first, to));
-            let fault = fault.unwrap_or_else(|| past.link(second.event, LinkEvent::Rebalanced));
+            // The first consumer has stopped, or was removed from its group, or else a rebalance moved its partition.
+            let fault = stop
+                .or_else(|| self.removal(first, to))
+                .unwrap_or_else(|| past.link(second.event, LinkEvent::Rebalanced));
             let reason = self.reason_for_missing_commit(first, &fault, last_commit.as_ref())?;
             (fault, reason)
         };
         Some(Finding::new(fault, reason, links))
     }
 
-    /// The last seek in the partition from event `from` to a poll, by the process that made that poll.
+    /// The last seek in the partition from event `from` to a poll, by the process that made that poll, since that
+    /// process last started.
     fn last_seek(&self, poll: Delivery<'_>, from: u64) -> Option<Link> {
         let events =
             between(self.past, from, poll.event.id.ordinal).filter(|event| event.process() == Some(poll.process));
@@ -332,9 +353,9 @@ impl<'b, 'a> Consumer<'b, 'a> {
             return Some(WhyReason::NoCommittedOffset);
         }
 
-        let program = past.lab().programs();
+        let programs = past.lab().programs();
         let is_transactional = (0..past.lab().clients().len()).any(|client| {
-            program.owner_of(client) == poll.client && past.observer.config(client).contains_key("transactional.id")
+            programs.owner_of(client) == poll.client && past.observer.config(client).contains_key("transactional.id")
         });
         if is_transactional {
             return Some(WhyReason::TransactionNotCommitted);
@@ -345,20 +366,26 @@ impl<'b, 'a> Consumer<'b, 'a> {
         }
 
         // A consumer leaves its group if it has not polled for `max.poll.interval.ms`.
-        let is_poll = |event: &&Event| {
-            let polled = |effect: &EffectKind| matches!(effect, EffectKind::Reply(_, Reply::Polled { .. }));
-            event.process() == Some(poll.process) && event.effects().iter().any(|effect| polled(&effect.kind))
-        };
-        let idle_us = fault.at - past.at(between(past, from, fault.event).rfind(is_poll)?);
+        let idle_ms = self.us_since_last_poll(poll, fault)? / 1000;
         let interval_ms: i64 = self
             .setting(poll.client, "max.poll.interval.ms")?
             .trim()
             .parse()
             .ok()?;
-        Some(if fault.what == LinkEvent::LeftGroup && idle_us / 1000 >= interval_ms {
+        Some(if fault.what == LinkEvent::LeftGroup && idle_ms >= interval_ms {
             WhyReason::PollIntervalExceeded { interval_ms }
         } else {
             WhyReason::NotCommitted { is_automatic: self.is_auto_commit_on(poll.client) }
         })
+    }
+
+    /// For how long the process of `poll` had not returned from any poll when the fault happened.
+    fn us_since_last_poll(&self, poll: Delivery<'_>, fault: &Link) -> Option<i64> {
+        let is_poll = |event: &&Event| {
+            let polled = |effect: &EffectKind| matches!(effect, EffectKind::Reply(_, Reply::Polled { .. }));
+            event.process() == Some(poll.process) && event.effects().iter().any(|effect| polled(&effect.kind))
+        };
+        let last_poll = between(self.past, poll.event.id.ordinal, fault.event).rfind(is_poll)?;
+        Some(fault.at - self.past.at(last_poll))
     }
 }

@@ -1,10 +1,14 @@
 //! A record that a leader appended and the log no longer has: follows its copies, and finds the election that lost it.
 //!
-//! [`Replicas`] replays the partition's events, and tracks which replicas have the record and who leads. If disk faults
-//! destroyed every copy, the last of them is the cause. Otherwise the cause is the fault that led to the election of a
-//! leader without the record.
+//! [`CopyTracker`] replays the partition's events, and tracks which replicas have the record and who leads. If disk
+//! faults destroyed every copy, the last of them is the cause. Otherwise the cause is the fault that led to the
+//! election of a leader without the record.
 //!
-//! A [`Link`] is one step of the explanation, not a network link.
+//! For example, broker 1 appends the record, and crashes before broker 2 has fetched it. The controller elects broker
+//! 2, which is the *pending* election. When broker 2 becomes the leader without a copy, that election is the [`Loss`],
+//! and broker 1's crash is its cause. Broker 1 truncates its own copy only later.
+//!
+//! A [`Link`] is one step of the explanation, not a network link. ELR is the set of eligible leader replicas (KIP-966).
 
 use super::past::{Past, cuts};
 use super::{Finding, Link, LinkEvent, WhyReason};
@@ -62,21 +66,26 @@ struct Loss<'a> {
     leader_copy: Option<RecordCopy<'a>>,
 }
 
-/// A fold over the events of one partition.
-struct Replicas<'b, 'a> {
+/// Follows the copies of one append through the events of its partition.
+struct CopyTracker<'b, 'a> {
     past: &'b Past<'a>,
     partition: &'b TopicPartition,
     append: Append,
     /// The copy of each node that ever had the record.
     copies: BTreeMap<i32, RecordCopy<'a>>,
+    /// The partition's leader and ISR, as of the last replayed event.
     leadership: Option<Leadership>,
+    /// The last leader. It stays here while the partition has none.
     last_leader: Option<i32>,
+    /// The last shrink of the ISR under the current leader, unless the ISR has grown since.
     isr_shrank: Option<Link>,
+    /// An ElectLeaders request has arrived since the last election.
     is_election_requested: bool,
     /// An election that the new leader has not applied yet.
     pending_election: Option<Election<'a>>,
     /// The election that lost the record. No leader since has had the record.
     loss: Option<Loss<'a>>,
+    /// The links found during the replay: truncations, recoveries and new leaders.
     links: Vec<Link>,
 }
 
@@ -85,10 +94,11 @@ pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let partition = send.partition.as_ref()?;
     let append = *send.appends.last()?;
     let log = past.observer.logs().partitions.get(partition)?;
+    // The replay begins with the leadership at the oldest event that the run still has.
     let oldest = past.run.oldest_history().partitions.get(partition);
     let leadership = oldest.and_then(|known| known.leadership.clone());
 
-    let mut replicas = Replicas {
+    let mut tracker = CopyTracker {
         past,
         partition,
         append,
@@ -102,21 +112,21 @@ pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
         links: Vec::new(),
     };
 
-    past.events().for_each(|event| replicas.observe(event));
-    replicas.apply_unreported_disk_faults(log);
-    replicas.apply_unreported_election(log);
+    past.events().for_each(|event| tracker.observe(event));
+    tracker.apply_unreported_disk_faults(log);
+    tracker.apply_unreported_election(log);
 
-    let cause = replicas.cause(send, log);
-    let mut links = replicas.background_links();
-    links.extend(replicas.upcoming_truncations());
-    links.extend(replicas.links);
+    let cause = tracker.cause(send, log);
+    let mut links = tracker.background_links();
+    links.extend(tracker.upcoming_truncations());
+    links.extend(tracker.links);
     Some(match cause {
         Some((fault, reason)) => Finding::new(fault, reason, links),
         None => Finding { cause: None, links },
     })
 }
 
-impl<'a> Replicas<'_, 'a> {
+impl<'a> CopyTracker<'_, 'a> {
     fn observe(&mut self, event: &'a Event) {
         let Some(node) = event.process().and_then(|process| node_of(self.past.lab(), process)) else { return };
         let is_disk_fault = matches!(event.what, EventKind::Fault(fault) if fault.disk_loss().is_some());
@@ -124,54 +134,60 @@ impl<'a> Replicas<'_, 'a> {
             self.copies.insert(node, RecordCopy::AtRisk { disk_fault: event });
         }
 
-        let name = self.partition;
-        let Append { offset, leader_epoch: epoch, .. } = self.append;
         for note in event.notes() {
-            match note {
-                Note::Appended { partition, base_offset, last_offset, leader_epoch, .. }
-                    if partition == name
-                        && *leader_epoch == epoch
-                        && (*base_offset..=*last_offset).contains(&offset) =>
-                {
+            self.observe_note(event, node, note);
+        }
+    }
+
+    fn observe_note(&mut self, event: &'a Event, node: i32, note: &Note) {
+        let tracked = self.partition;
+        match note {
+            Note::Appended { partition, base_offset, last_offset, leader_epoch, .. } if partition == tracked => {
+                let has_record = *leader_epoch == self.append.leader_epoch
+                    && (*base_offset..=*last_offset).contains(&self.append.offset);
+                if has_record {
                     self.copies.insert(node, RecordCopy::Kept);
                 }
-                Note::LogLoaded { partition, log_end, truncated, .. } if partition == name => {
-                    self.handle_log_loaded(event, node, *log_end, *truncated);
-                }
-                Note::LogCreated { partition } if partition == name => {
-                    // A new log is handled like an empty one that was loaded intact.
-                    self.handle_log_loaded(event, node, 0, 0);
-                }
-                Note::Truncated { partition, log_end, .. }
-                    if partition == name && *log_end <= offset && self.has_copy(node) =>
-                {
-                    self.copies.insert(node, RecordCopy::Truncated);
-                    let link = self
-                        .past
-                        .link(event, LinkEvent::Truncated { log_end_offset: *log_end });
-                    self.links.push(link);
-                }
-                Note::PartitionChanged { partition, .. } if partition == name => {
-                    if let Some(leadership) = Leadership::of(note) {
-                        self.handle_partition_change(event, leadership);
-                    }
-                }
-                Note::BecameLeader { partition, leader_epoch, .. } if partition == name => {
-                    let is_current = self
-                        .leadership
-                        .as_ref()
-                        .is_some_and(|known| known.leader_epoch == *leader_epoch);
-                    if is_current
-                        && let Some(election) = self.pending_election.take_if(|election| election.leader == node)
-                    {
-                        self.handle_new_leader(election, event, *leader_epoch);
-                    }
-                }
-                Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::ELECT_LEADERS => {
-                    self.is_election_requested = true;
-                }
-                _ => {}
             }
+            Note::LogLoaded { partition, log_end, truncated, .. } if partition == tracked => {
+                self.handle_log_loaded(event, node, *log_end, *truncated);
+            }
+            Note::LogCreated { partition } if partition == tracked => {
+                // A new log is handled like an empty one that was loaded intact.
+                self.handle_log_loaded(event, node, 0, 0);
+            }
+            Note::Truncated { partition, log_end, .. } if partition == tracked => {
+                self.handle_truncation(event, node, *log_end);
+            }
+            Note::PartitionChanged { partition, .. } if partition == tracked => {
+                if let Some(leadership) = Leadership::of(note) {
+                    self.handle_partition_change(event, leadership);
+                }
+            }
+            Note::BecameLeader { partition, leader_epoch, .. } if partition == tracked => {
+                let is_current = self
+                    .leadership
+                    .as_ref()
+                    .is_some_and(|known| known.leader_epoch == *leader_epoch);
+                if is_current && let Some(election) = self.pending_election.take_if(|election| election.leader == node)
+                {
+                    self.handle_new_leader(election, event, *leader_epoch);
+                }
+            }
+            Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::ELECT_LEADERS => {
+                self.is_election_requested = true;
+            }
+            _ => {}
+        }
+    }
+
+    fn handle_truncation(&mut self, event: &Event, node: i32, log_end: i64) {
+        if log_end <= self.append.offset && self.has_copy(node) {
+            self.copies.insert(node, RecordCopy::Truncated);
+            self.links.push(
+                self.past
+                    .link(event, LinkEvent::Truncated { log_end_offset: log_end }),
+            );
         }
     }
 
@@ -210,6 +226,7 @@ impl<'a> Replicas<'_, 'a> {
             return;
         }
 
+        // The first known leadership is compared with itself, so it is no change.
         let old = self.leadership.replace(new.clone()).unwrap_or_else(|| new.clone());
         let Some(leader) = new.leader else { return };
         if old.leader != new.leader {
@@ -281,7 +298,7 @@ impl<'a> Replicas<'_, 'a> {
         self.past.lab().servers().get(&node).copied()
     }
 
-    /// The faults from the append to the election.
+    /// The faults of processes and of the network, from the append to the election that lost the record.
     fn outages(&self) -> Vec<(Fault, &'a Event)> {
         let end = self
             .loss
@@ -427,13 +444,14 @@ impl<'a> Replicas<'_, 'a> {
         }
     }
 
-    /// Why the leader before an election was replaced.
+    /// Why the leader before an election was replaced. That is the last fault of its process, or else the last cut
+    /// between it and another node. Without either, the controller has moved the leadership.
     fn failover_fault(&self, election: &Election<'_>) -> Option<Link> {
         let previous = election.previous?;
         let outages = self.outages();
         let process = self.process(previous);
-        let of_process = outages.iter().rfind(|(fault, _)| fault.process() == process);
-        match of_process.or_else(|| outages.iter().rfind(|(fault, _)| self.affects(fault, previous))) {
+        let fault_of_process = outages.iter().rfind(|(fault, _)| fault.process() == process);
+        match fault_of_process.or_else(|| outages.iter().rfind(|(fault, _)| self.affects(fault, previous))) {
             Some((_, event)) => self.past.fault(event),
             None => Some(self.past.link_of(process?, election.event, LinkEvent::LeaderMoved)),
         }

@@ -1,5 +1,16 @@
 //! Explains why a record is in its state, as a chain of events, each of which is a [`Link`]. For an anomaly, such as a
 //! lost or duplicated record, it also finds the fault and the setting that caused it.
+//!
+//! [`explain`] merges two sets of links. `walk` follows the simulator's causes from the record's append or callback
+//! back to its `send`. The other links come from the file for the anomaly:
+//!
+//! | file | explains a record that |
+//! |---|---|
+//! | `requests` | was never appended, or was appended twice or out of order |
+//! | `loss` | was appended, and then lost |
+//! | `deliveries` | a consumer repeated or skipped |
+//! | `missed` | was deleted before a consumer read it |
+//! | `shares` | a share group delivered again or archived |
 
 mod cause;
 mod deliveries;
@@ -42,21 +53,7 @@ impl Finding {
 /// Explains a record at the run's position.
 pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
     let past = Past::new(run);
-
-    // If a share group has delivered the record twice, that explains its duplicate, and the rules of consumer groups
-    // do not apply.
-    let in_share_group = shares::explain(&past, query).unwrap_or_default();
-    let is_share_duplicate =
-        in_share_group.cause.is_some() && query.group.is_some() && query.anomaly == Some(Anomaly::Duplicate);
-    let diagnosis = if is_share_duplicate { Finding::default() } else { diagnose(&past, query).unwrap_or_default() };
-    let mut cause = diagnosis.cause.or(in_share_group.cause);
-    let mut anomaly_links = diagnosis.links;
-    anomaly_links.extend(in_share_group.links);
-
-    if let Some(marker) = abort_marker(&past, query) {
-        anomaly_links.push(marker.clone());
-        cause.get_or_insert((marker, WhyReason::Aborted));
-    }
+    let Finding { cause, links: anomaly_links } = find_cause(&past, query);
 
     let mut links = query
         .record
@@ -83,6 +80,27 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
     Finding { cause, links }
 }
 
+/// The cause of the record's state, and the links that show it. The cause of the query's anomaly takes precedence over
+/// that in a share group, and both take precedence over an aborted transaction.
+fn find_cause(past: &Past<'_>, query: &WhyQuery) -> Finding {
+    // If a share group has delivered the record twice, that explains its duplicate, and the rules of consumer groups
+    // do not apply.
+    let in_share_group = shares::explain(past, query).unwrap_or_default();
+    let is_share_duplicate =
+        in_share_group.cause.is_some() && query.group.is_some() && query.anomaly == Some(Anomaly::Duplicate);
+    let diagnosis = if is_share_duplicate { Finding::default() } else { diagnose(past, query).unwrap_or_default() };
+
+    let mut cause = diagnosis.cause.or(in_share_group.cause);
+    let mut links = diagnosis.links;
+    links.extend(in_share_group.links);
+
+    if let Some(marker) = abort_marker(past, query) {
+        links.push(marker.clone());
+        cause.get_or_insert((marker, WhyReason::Aborted));
+    }
+    Finding { cause, links }
+}
+
 /// The leader's append of the marker that aborted the record's transaction.
 fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
     let queried = query.partition.as_ref()?;
@@ -101,10 +119,9 @@ fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<Link> {
         .filter(|batch| batch.base_offset() > offset);
     let marker = later.find(|batch| batch.is_control_batch() && batch.producer_id() == producer_id)?;
 
-    let position = (queried, marker.base_offset(), marker.partition_leader_epoch());
     let appends_marker = |note: &Note| {
         let Note::Appended { partition, base_offset, leader_epoch, .. } = note else { return false };
-        (partition, *base_offset, *leader_epoch) == position
+        partition == queried && *base_offset == marker.base_offset() && *leader_epoch == marker.partition_leader_epoch()
     };
     let event = past.events().find(|event| event.notes().any(appends_marker))?;
     Some(past.link(event, LinkEvent::AbortMarker { offset: marker.base_offset() }))
@@ -116,23 +133,28 @@ fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
         .record
         .and_then(|record| past.observer.history.sends.get(record));
 
-    let is_named = |client: &usize| {
+    // A query without a client is about any of them.
+    let is_queried = |client: &usize| {
         query
             .client
             .as_ref()
             .is_none_or(|name| past.client_name(*client) == name)
     };
-    let mut consumers = (0..past.lab().clients().len()).filter(is_named);
+    let mut consumers = (0..past.lab().clients().len()).filter(is_queried);
 
     match query.anomaly {
         Some(Anomaly::Duplicate) => {
-            let in_log = || requests::duplicate(past, send?, query.offset?);
-            let mut repeated = || {
+            let appended_twice = || requests::duplicate(past, send?, query.offset?);
+            let mut delivered_twice = || {
                 let polled_again = consumers.find_map(|client| deliveries::repeated(past, client, query));
                 polled_again.or_else(|| deliveries::fetched_again(past, query))
             };
             // A query that names a client is first about that client's copy.
-            if query.client.is_some() { repeated().or_else(in_log) } else { in_log().or_else(repeated) }
+            if query.client.is_some() {
+                delivered_twice().or_else(appended_twice)
+            } else {
+                appended_twice().or_else(delivered_twice)
+            }
         }
         Some(Anomaly::Reordered) => requests::reordered(past, send?, query.offset?),
         Some(Anomaly::Skipped) => consumers.find_map(|client| deliveries::skipped(past, client, query)),
@@ -146,6 +168,7 @@ fn explain_absence(past: &Past<'_>, send: &Send) -> Option<Finding> {
     match past.observer.logs().presence(send.id)? {
         Presence::Lost if send.appends.is_empty() => requests::never_appended(past, send),
         Presence::Lost => loss::explain(past, send),
+        // The record was not acknowledged, or is still in the network. It is not lost, so no fault is blamed.
         Presence::Absent => loss::explain(past, send).map(|finding| Finding { cause: None, ..finding }),
         Presence::Deleted => {
             let (_, deleted) = missed::deletion(past, send.partition.as_ref()?, send.appends.last()?.offset)?;

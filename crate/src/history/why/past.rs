@@ -1,4 +1,5 @@
-//! The events up to a run's position, the faults among them, and their links.
+//! The events up to a run's position, and the faults among them. [`Past`] also makes a [`Link`] from an event, which is
+//! one step of an explanation. A link is drawn in a *lane*, the column of one process in the sequence diagram.
 
 use super::{Link, LinkEvent};
 use crate::history::fault::{Appearance, FaultEvent, lane_process};
@@ -70,7 +71,7 @@ impl<'a> Past<'a> {
         Link { lane: self.lane(process), ..self.link(event, what) }
     }
 
-    /// The link of an event that begins a fault.
+    /// The link of an event that begins a fault. A frame's fault is in the lane of the frame's receiver.
     pub fn fault(&self, event: &Event) -> Option<Link> {
         let EventKind::Fault(fault) = &event.what else { return None };
         let kind = Appearance::of(fault).why?;
@@ -86,13 +87,14 @@ impl<'a> Past<'a> {
         Some(Link { lane, frame, ..link })
     }
 
-    /// The faults of processes and links that were in effect at some time from event `from` to event `to`, oldest
-    /// first.
+    /// The faults of processes and of the network that were in effect at some time from event `from` to event `to`,
+    /// oldest first. Faults of single frames are left out.
     pub fn outages(&self, from: u64, to: u64) -> Vec<(Fault, &'a Event)> {
         let mut outages: Vec<(Fault, &Event)> = Vec::new();
         for event in self.events().take_while(|event| event.id.ordinal <= to) {
             match event.what {
                 EventKind::Fault(Fault::Frame { .. }) => {}
+                // Only the beginning of a fault has a `why`. A repair has none.
                 EventKind::Fault(fault) if Appearance::of(&fault).why.is_some() => outages.push((fault, event)),
                 // A repair before `from` cancels the faults that it ends.
                 EventKind::Fault(end) if event.id.ordinal < from => outages.retain(|(fault, _)| !ends(&end, fault)),
@@ -113,7 +115,7 @@ fn ends(end: &Fault, fault: &Fault) -> bool {
     }
 }
 
-/// Whether a fault cuts the link between two processes, in either direction.
+/// Whether a fault cuts the network between two processes, in either direction.
 pub(super) fn cuts(fault: &Fault, one: ProcessId, other: ProcessId) -> bool {
     matches!(*fault, Fault::CutLink { between, .. } if between == (one, other) || between == (other, one))
 }

@@ -1,4 +1,7 @@
 //! A record that was never appended, or was appended twice or out of order: finds the request that failed.
+//!
+//! Each Produce request with the record is an [`Attempt`]. An explanation picks the attempt that went wrong, and blames
+//! the fault that affected it. A [`Link`] is one step of the explanation. Events are given by their ordinals.
 
 use super::past::{Past, cuts};
 use super::{Finding, Link, LinkEvent, WhyReason};
@@ -33,7 +36,7 @@ fn attempts<'a>(past: &Past<'a>, send: &Send) -> Option<Vec<Attempt<'a>>> {
 
     let mut attempts = Vec::<Attempt>::new();
     let mut record_batch = None;
-    // A restarted producer uses the batch ids again.
+    // Stop at the producer's restart, because a restarted producer uses the batch ids again.
     for event in events.take_while(|event| !matches!(event.what, EventKind::Booted { .. })) {
         for (index, effect) in (0..).zip(event.effects()) {
             let EffectKind::Note(note) = &effect.kind else { continue };
@@ -68,7 +71,7 @@ fn fail_last<'a>(attempts: &mut [Attempt<'a>], event: &'a Event, error_code: Opt
 
 impl Attempt<'_> {
     /// The fault that affected the request, up to event `end`. It is the last fault of a frame on the request's
-    /// connection. Without one, it is the last outage of the producer, the broker or the link between them.
+    /// connection. Without one, it is the last outage of the producer, the broker or the network between them.
     fn fault(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let story = past.story();
         let id = story.frame_of(self.write)?;
@@ -82,6 +85,7 @@ impl Attempt<'_> {
                 return false;
             }
             match action {
+                // A held frame delays the frames behind it, until it arrives.
                 FrameAction::Hold(_) => affected.end >= request.sent,
                 FrameAction::CutBefore(_) | FrameAction::CutAfter(_) => true,
                 FrameAction::SendAgain | FrameAction::Error(_) => write == self.write,
@@ -106,6 +110,7 @@ impl Attempt<'_> {
     /// Why the producer retried the request or gave up. If it did neither, returns the fault before event `end`.
     fn failure(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let Some(Failure { event, error_code }) = self.failed else { return self.fault(past, end) };
+        // An expired batch has no error code, and is reported as a timeout.
         let error = NamedError(error_code.unwrap_or(ErrorCode::REQUEST_TIMED_OUT.0));
         let fault = self.fault(past, event.id.ordinal);
         Some(fault.unwrap_or_else(|| past.link(event, LinkEvent::RequestFailed { error })))
@@ -116,6 +121,7 @@ impl Attempt<'_> {
 pub(super) fn never_appended(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let attempt = attempts(past, send)?.pop()?;
     let request = past.story().frame(past.story().frame_of(attempt.write)?)?;
+    // The event in which the request arrived or was lost.
     let end = past.event(request.ended?)?;
 
     let rejection = end.notes().find_map(|note| match note {
@@ -135,14 +141,17 @@ pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Fin
     let log = past.observer.logs().partitions.get(send.partition.as_ref()?)?;
     let is_in_log = |append: &&Append| log.entry(append.leader_epoch, append.offset).is_some();
     let copy = send.appends.iter().rfind(|append| append.offset == offset)?;
-    let Some(first) = send.appends.iter().find(is_in_log).filter(|first| *first < copy) else {
+    let earlier_copy = send.appends.iter().find(is_in_log).filter(|first| *first < copy);
+    let Some(earlier_copy) = earlier_copy else {
         return sent_twice(past, send).or_else(|| retried_separately(past, send, copy));
     };
 
     let attempts = attempts(past, send)?;
-    // Blame the last attempt before the first append that failed. That need not be the last one sent, because a delayed
-    // request can be appended after its retry.
-    let mut sent_before = attempts.iter().filter(|attempt| attempt.write.ordinal < first.event);
+    // Of the attempts before the earlier copy, blame the last one that failed. That need not be the last one sent,
+    // because a delayed request can be appended after its retry.
+    let mut sent_before = attempts
+        .iter()
+        .filter(|attempt| attempt.write.ordinal < earlier_copy.event);
     let last_failed = sent_before.clone().rfind(|attempt| attempt.failed.is_some());
     let attempt = last_failed.or(sent_before.next_back())?;
 
@@ -177,26 +186,18 @@ fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Fin
 /// Explains a send that equals an earlier one.
 fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let original = original_of(past, send)?;
-    let called = |send: &Send| past.event(past.story().record(send.id)?.sent);
-    let first = called(original)?;
-    let second = called(send)?;
-    let (Sender::Client(first_client), Sender::Client(client)) = (original.sender?, send.sender?) else { return None };
-
-    // The crash of the producer between its two sends, if one producer made both.
-    let crash = if first_client == client {
-        let outages = past.outages(first.id.ordinal, second.id.ordinal);
-        let kill = second.process().map(Fault::Kill);
-        outages
-            .iter()
-            .rfind(|(fault, _)| Some(*fault) == kill)
-            .and_then(|(_, event)| past.fault(event))
-    } else {
-        None
+    let event_of_call = |send: &Send| past.event(past.story().record(send.id)?.sent);
+    let first_call = event_of_call(original)?;
+    let second_call = event_of_call(send)?;
+    let (Sender::Client(first_client), Sender::Client(second_client)) = (original.sender?, send.sender?) else {
+        return None;
     };
+    let crash = if first_client == second_client { crash_between(past, first_call, second_call) } else { None };
 
-    let owner = past.lab().programs().owner_of(client);
+    // The client whose program has made the second send. That is a consumer if the program reads and writes.
+    let owner = past.lab().programs().owner_of(second_client);
     let transactional_id = |client| past.observer.config(client).remove("transactional.id");
-    let reason = match (transactional_id(first_client), transactional_id(client)) {
+    let reason = match (transactional_id(first_client), transactional_id(second_client)) {
         (Some(first_id), Some(second_id)) if first_id != second_id => {
             WhyReason::NotFenced { first: past.client_name(first_client).to_owned() }
         }
@@ -209,9 +210,17 @@ fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let fault = match crash {
         // A producer that belongs to a consumer's program crashes with it.
         Some(crash) => Link { lane: past.lane(*past.lab().clients().get(owner)?), ..crash },
-        None => past.link(second, LinkEvent::SentByApplication),
+        None => past.link(second_call, LinkEvent::SentByApplication),
     };
-    Some(Finding::new(fault, reason, vec![past.link(first, LinkEvent::SendCalled { record_id: None })]))
+    Some(Finding::new(fault, reason, vec![past.link(first_call, LinkEvent::SendCalled { record_id: None })]))
+}
+
+/// The last crash of a producer between two of its calls.
+fn crash_between(past: &Past<'_>, first_call: &Event, second_call: &Event) -> Option<Link> {
+    let kill = Fault::Kill(second_call.process()?);
+    let outages = past.outages(first_call.id.ordinal, second_call.id.ordinal);
+    let (_, event) = outages.iter().rfind(|(fault, _)| *fault == kill)?;
+    past.fault(event)
 }
 
 /// Explains the record at `offset`, which follows one that was sent later.

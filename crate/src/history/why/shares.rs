@@ -1,4 +1,8 @@
 //! A record in a share group: each of its deliveries, and why it was delivered again or archived.
+//!
+//! Each change of the record's state becomes a [`Link`], which is one step of the explanation. A release, an expired
+//! lock and the like make the record available again. That becomes the *cause* of the [`Finding`] only when the record
+//! is delivered again.
 
 use super::deliveries::first_stop_of;
 use super::past::Past;
@@ -43,22 +47,12 @@ fn deliveries(past: &Past<'_>, group: &str, partition: &TopicPartition, offset: 
         for note in event.notes() {
             match note {
                 Note::ShareTransition(transition) if covers(transition, group, partition, offset) => {
-                    chain.add(past, event, transition)
+                    chain.add_transition(past, event, transition)
                 }
                 Note::SharePartitionLoaded { group: id, partition: loaded, leader_epoch, start_offset }
                     if id == group && loaded == partition && *start_offset <= offset =>
                 {
-                    // A negative leader epoch marks a note of the group coordinator, which reports that an
-                    // administrator has reset the start offset. Any other load is by a new partition leader.
-                    if *leader_epoch < 0 && !chain.finding.links.is_empty() {
-                        chain.finding.cause = None;
-                        chain.release(
-                            past.link(event, LinkEvent::StartOffsetReset { offset: *start_offset }),
-                            WhyReason::StartOffsetReset,
-                        );
-                    } else if chain.acquired_in.is_some() {
-                        chain.release(past.link(event, LinkEvent::ShareStateLoaded), WhyReason::LockNotStored);
-                    }
+                    chain.add_load(past, event, *leader_epoch, *start_offset);
                 }
                 _ => {}
             }
@@ -81,31 +75,29 @@ struct Chain {
 }
 
 impl Chain {
+    /// Adds a load of the share partition, with a start offset that is not past the record.
+    ///
+    /// A negative leader epoch marks a note of the group coordinator, which reports that an administrator has reset the
+    /// start offset. Any other load is by a new partition leader, which does not know the record's lock.
+    fn add_load(&mut self, past: &Past<'_>, event: &Event, leader_epoch: i32, start_offset: i64) {
+        let was_delivered = !self.finding.links.is_empty();
+        if leader_epoch < 0 && was_delivered {
+            self.finding.cause = None;
+            let link = past.link(event, LinkEvent::StartOffsetReset { offset: start_offset });
+            self.release(link, WhyReason::StartOffsetReset);
+        } else if self.acquired_in.is_some() {
+            self.release(past.link(event, LinkEvent::ShareStateLoaded), WhyReason::LockNotStored);
+        }
+    }
+
     fn release(&mut self, link: Link, reason: WhyReason) {
         self.finding.links.push(link.clone());
         self.acquired_in = None;
         self.released = Some((link, reason));
     }
 
-    fn add(&mut self, past: &Past<'_>, event: &Event, transition: &ShareTransition) {
-        let delivery_count = transition.delivery_count;
-        let (what, reason) = match transition.cause {
-            TransitionCause::Fetched => (LinkEvent::Acquired { delivery_count }, None),
-            TransitionCause::Acknowledged(AcknowledgeType::Accept) => (LinkEvent::Accepted { delivery_count }, None),
-            TransitionCause::Acknowledged(AcknowledgeType::Release) => {
-                (LinkEvent::Released { delivery_count }, Some(WhyReason::Released))
-            }
-            TransitionCause::Acknowledged(AcknowledgeType::Reject) => {
-                (LinkEvent::Rejected { delivery_count }, Some(WhyReason::Rejected))
-            }
-            TransitionCause::LockExpired => (LinkEvent::LockExpired { delivery_count }, Some(WhyReason::LockExpired)),
-            TransitionCause::SessionClosed => {
-                (LinkEvent::ShareSessionClosed { delivery_count }, Some(WhyReason::ShareSessionClosed))
-            }
-            TransitionCause::Acknowledged(AcknowledgeType::Renew) | TransitionCause::Loaded | TransitionCause::Gap => {
-                return;
-            }
-        };
+    fn add_transition(&mut self, past: &Past<'_>, event: &Event, transition: &ShareTransition) {
+        let Some((what, reason)) = describe(transition) else { return };
 
         let is_acquired = transition.cause == TransitionCause::Fetched;
         let process = past.observer.history.shares.process_of(&transition.member_id);
@@ -117,24 +109,48 @@ impl Chain {
         // A member that did not acknowledge the record may have crashed or closed while it held it.
         let is_unacknowledged =
             matches!(transition.cause, TransitionCause::LockExpired | TransitionCause::SessionClosed);
-        let stop = match (process, previous_acquisition) {
+        let close_or_crash = match (process, previous_acquisition) {
             (Some(process), Some(from)) if is_unacknowledged => first_stop_of(past, process, from, link.event),
             _ => None,
         };
-        self.finding.links.extend(stop.clone());
+        self.finding.links.extend(close_or_crash.clone());
         self.finding.links.push(link.clone());
 
         // A record that is rejected or archived has its cause now. One that is available again gets it only when it is
         // acquired again.
-        let fault = stop.unwrap_or(link);
+        let fault = close_or_crash.unwrap_or(link);
         match reason {
             Some(WhyReason::Rejected) => self.finding.cause = Some((fault, WhyReason::Rejected)),
             Some(_) if transition.state == RecordState::Archived => {
-                self.finding.cause = Some((fault, WhyReason::DeliveryLimit { deliveries: delivery_count }))
+                let reason = WhyReason::DeliveryLimit { deliveries: transition.delivery_count };
+                self.finding.cause = Some((fault, reason));
             }
             Some(reason) => self.released = Some((fault, reason)),
             None if is_acquired => self.finding.cause = self.released.take(),
             None => {}
         }
     }
+}
+
+/// What a transition's link says, and the reason if the transition ends a delivery without accepting the record.
+/// Returns `None` for a transition that gets no link.
+fn describe(transition: &ShareTransition) -> Option<(LinkEvent, Option<WhyReason>)> {
+    let delivery_count = transition.delivery_count;
+    Some(match transition.cause {
+        TransitionCause::Fetched => (LinkEvent::Acquired { delivery_count }, None),
+        TransitionCause::Acknowledged(AcknowledgeType::Accept) => (LinkEvent::Accepted { delivery_count }, None),
+        TransitionCause::Acknowledged(AcknowledgeType::Release) => {
+            (LinkEvent::Released { delivery_count }, Some(WhyReason::Released))
+        }
+        TransitionCause::Acknowledged(AcknowledgeType::Reject) => {
+            (LinkEvent::Rejected { delivery_count }, Some(WhyReason::Rejected))
+        }
+        TransitionCause::LockExpired => (LinkEvent::LockExpired { delivery_count }, Some(WhyReason::LockExpired)),
+        TransitionCause::SessionClosed => {
+            (LinkEvent::ShareSessionClosed { delivery_count }, Some(WhyReason::ShareSessionClosed))
+        }
+        TransitionCause::Acknowledged(AcknowledgeType::Renew) | TransitionCause::Loaded | TransitionCause::Gap => {
+            return None;
+        }
+    })
 }

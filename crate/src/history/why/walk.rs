@@ -1,7 +1,8 @@
 //! Builds the chain of events that led to a record's append, callback or lost request.
 //!
 //! Each event of the simulator knows the events that caused it. A [`Walk`] follows those causes backwards to the
-//! record's `send` call, and makes a link of each event on the way that concerns the record.
+//! record's `send` call, and makes a link of each event on the way that concerns the record. A *link* is one step of
+//! the explanation. It is drawn in a *lane*, which is the column of one process in the sequence diagram.
 
 use super::past::Past;
 use super::{Link, LinkEvent};
@@ -17,16 +18,17 @@ struct Walk<'b, 'a> {
     past: &'b Past<'a>,
     story: &'a Story,
     record: &'a RecordStory,
-    /// The id of the record's send.
-    index: usize,
-    seen: BTreeSet<EventId>,
+    /// The id of the record, which is also that of its send.
+    record_id: usize,
+    visited: BTreeSet<EventId>,
     links: Vec<Link>,
 }
 
 /// The links of a send, and of the other sends in which a real client tried the same record.
-pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
+pub(super) fn of_record(past: &Past<'_>, record_id: usize) -> Vec<Link> {
     let sends = &past.observer.history.sends;
-    let Some(queried) = sends.get(index).filter(|send| send.observed_id.is_some()) else { return of_send(past, index) };
+    let send_of_real_client = sends.get(record_id).filter(|send| send.observed_id.is_some());
+    let Some(queried) = send_of_real_client else { return of_send(past, record_id) };
 
     let mut links = Vec::new();
     let attempts = sends
@@ -37,6 +39,7 @@ pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
     for send in attempts {
         for link in of_send(past, send.id) {
             match link.what {
+                // The failure of one attempt is not the record's result if another attempt represents the record.
                 LinkEvent::Failed { .. } if send.is_extra_attempt => {}
                 LinkEvent::SendCalled { .. } if send.id != send.original => {
                     links.push(Link { what: LinkEvent::SentByApplication, ..link })
@@ -50,9 +53,9 @@ pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<Link> {
 
 /// The links of one send. The walk starts at the loss of its last request, if it was never appended, then at each of
 /// its appends, and then at its callback.
-fn of_send(past: &Past<'_>, index: usize) -> Vec<Link> {
+fn of_send(past: &Past<'_>, record_id: usize) -> Vec<Link> {
     let story = past.story();
-    let Some(record) = story.record(index) else { return Vec::new() };
+    let Some(record) = story.record(record_id) else { return Vec::new() };
 
     let mut start_events = Vec::new();
     if record.landings.is_empty() {
@@ -62,7 +65,7 @@ fn of_send(past: &Past<'_>, index: usize) -> Vec<Link> {
     start_events.extend(record.failed.map(|(event, _)| event));
     start_events.extend(record.ok.map(|(event, _)| event));
 
-    let mut walk = Walk { past, story, record, index, seen: BTreeSet::new(), links: Vec::new() };
+    let mut walk = Walk { past, story, record, record_id, visited: BTreeSet::new(), links: Vec::new() };
     for start in start_events {
         if let Some(event) = past.event(start) {
             walk.visit(event.id, 0);
@@ -75,15 +78,15 @@ impl Walk<'_, '_> {
     /// Adds the links of an event and of its causes. `unrelated` is the number of events without a link that this path
     /// has passed since its last link.
     fn visit(&mut self, id: EventId, unrelated: u32) {
-        if !self.seen.insert(id) {
+        if !self.visited.insert(id) {
             return;
         }
 
         let past = self.past;
         let Some(event) = past.get(id) else { return };
-        let before = self.links.len();
+        let count_before = self.links.len();
         self.add_links(event);
-        let added = self.links.get(before..).unwrap_or_default();
+        let added = self.links.get(count_before..).unwrap_or_default();
         let has_reached_call = added
             .iter()
             .any(|link| matches!(link.what, LinkEvent::SendCalled { .. }));
@@ -131,23 +134,10 @@ impl Walk<'_, '_> {
         Some(LinkEvent::Appended { offset, partition_index: index })
     }
 
+    /// Adds the links of one event, the latest effect first.
     fn add_links(&mut self, event: &Event) {
-        let record_id = self.index;
-        let ordinal = event.id.ordinal;
         let lane = event.process().and_then(|process| self.past.lane(process));
-        let is_sender = lane == Some(self.record.lane);
-
-        if let Some((ok, offset)) = self.record.ok
-            && ok == ordinal
-        {
-            self.link(event, lane, LinkEvent::Ok { record_id, offset: (offset >= 0).then_some(offset) }, None);
-        }
-        if let Some((failed, text_id)) = self.record.failed
-            && failed == ordinal
-        {
-            let exception = self.story.string(text_id as i64).unwrap_or_default().to_owned();
-            self.link(event, lane, LinkEvent::Failed { record_id, exception, text_id }, None);
-        }
+        self.link_callback(event, lane);
 
         match &event.what {
             EventKind::Lost { write, why, .. } => {
@@ -157,42 +147,68 @@ impl Walk<'_, '_> {
             EventKind::Fault(_) => self.links.extend(self.past.fault(event)),
             EventKind::Handled { input, effects, .. } => {
                 for effect in effects {
-                    if let Some(append) = self.appended_link_event(&effect.kind) {
-                        self.link(event, lane, append, None);
-                    }
-                    match &effect.kind {
-                        EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if is_sender => {
-                            self.link(event, lane, LinkEvent::Timeout { records: *records, ms: *age_ms }, None);
-                        }
-                        EffectKind::Note(Note::WaitingForMetadata { call, .. }) if *call == self.record.call => {
-                            self.link(event, lane, LinkEvent::WaitingForMetadata { record_id }, None);
-                        }
-                        _ => {}
-                    }
+                    self.link_effect(event, lane, &effect.kind);
                 }
-
                 self.link_sent_frame(event, lane);
-                if ordinal == self.record.sent {
-                    self.link(event, lane, LinkEvent::SendCalled { record_id: Some(record_id) }, None);
+                if event.id.ordinal == self.record.sent {
+                    self.link(event, lane, LinkEvent::SendCalled { record_id: Some(self.record_id) }, None);
                 }
                 // The input comes last, because it caused the event's effects.
-                let what = match input {
-                    Input::Written { .. } => LinkEvent::Written,
-                    Input::Bytes { .. } => LinkEvent::FrameDelivered,
-                    _ => return,
-                };
-                let frame = event.cause.and_then(|write| self.story.frame_written(write));
-                if let Some(frame) = frame.filter(|frame| self.concerns(*frame)) {
-                    self.link(event, lane, what, Some(frame));
-                }
+                self.link_input(event, lane, input);
             }
             _ => {}
         }
     }
 
+    /// Adds the link of the record's callback, if that runs in this event.
+    fn link_callback(&mut self, event: &Event, lane: Option<usize>) {
+        let record_id = self.record_id;
+        if let Some((acknowledged_in, offset)) = self.record.ok
+            && acknowledged_in == event.id.ordinal
+        {
+            self.link(event, lane, LinkEvent::Ok { record_id, offset: (offset >= 0).then_some(offset) }, None);
+        }
+        if let Some((failed_in, text_id)) = self.record.failed
+            && failed_in == event.id.ordinal
+        {
+            let exception = self.story.string(text_id as i64).unwrap_or_default().to_owned();
+            self.link(event, lane, LinkEvent::Failed { record_id, exception, text_id }, None);
+        }
+    }
+
+    /// Adds the link of an effect that appends the record, or that tells why the producer has not delivered it.
+    fn link_effect(&mut self, event: &Event, lane: Option<usize>, effect: &EffectKind) {
+        let is_sender = lane == Some(self.record.lane);
+        let what = match effect {
+            EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if is_sender => {
+                Some(LinkEvent::Timeout { records: *records, ms: *age_ms })
+            }
+            EffectKind::Note(Note::WaitingForMetadata { call, .. }) if *call == self.record.call => {
+                Some(LinkEvent::WaitingForMetadata { record_id: self.record_id })
+            }
+            _ => self.appended_link_event(effect),
+        };
+        if let Some(what) = what {
+            self.link(event, lane, what, None);
+        }
+    }
+
+    /// Adds the link of an input which reports that a frame with the record, or its response, was written or received.
+    fn link_input(&mut self, event: &Event, lane: Option<usize>, input: &Input) {
+        let what = match input {
+            Input::Written { .. } => LinkEvent::Written,
+            Input::Bytes { .. } => LinkEvent::FrameDelivered,
+            _ => return,
+        };
+        let frame = event.cause.and_then(|write| self.story.frame_written(write));
+        if let Some(frame) = frame.filter(|frame| self.concerns(*frame)) {
+            self.link(event, lane, what, Some(frame));
+        }
+    }
+
     fn carries(&self, frame: &FrameRow) -> bool {
         let (first, last) = frame.records;
-        (first..=last).contains(&(self.index as i64))
+        (first..=last).contains(&(self.record_id as i64))
     }
 
     /// Whether a frame carries the record, or is the response to one that does.

@@ -1,4 +1,7 @@
 //! One replica's log as it is on its disk. In a summarized history (a long live run), only the log's end is read.
+//!
+//! An [`Entry`] describes one offset. Its *mark* says what is special about it, for example that its transaction was
+//! aborted. A transaction's *marker* is something else: the control record that commits or aborts the transaction.
 
 use std::ops::Range;
 
@@ -64,7 +67,10 @@ pub(crate) fn decode(batch: &Batch<Bytes>) -> Vec<Decoded> {
 fn remaining_offsets(batch: &Batch<Bytes>) -> Option<Vec<i64>> {
     // A complete batch has `last_offset_delta + 1` records.
     let is_compacted = batch.record_count() <= batch.last_offset_delta();
-    is_compacted.then(|| decode(batch).into_iter().map(|(offset, ..)| offset).collect())
+    if !is_compacted {
+        return None;
+    }
+    Some(decode(batch).into_iter().map(|(offset, ..)| offset).collect())
 }
 
 /// The mark that a batch's records get from their transaction.
@@ -108,17 +114,19 @@ impl ReplicaLog {
 
         // A crashed server still has its last state. One that has shut down or is starting has no open log, so the
         // offsets that it last reported are used.
-        let open = server
+        let ends_of_open_log = server
             .partition_ends(&name.topic, name.partition)
             .filter(|ends| ends.active_segment.is_some());
-        let (start, high_watermark) = match open {
+        let (reported_start, high_watermark) = match ends_of_open_log {
             Some(ends) => (ends.log_start_offset, ends.high_watermark),
             None => (history.start, history.high_watermark),
         };
 
-        let start = start.clamp(first_segment_base, end);
+        // The reported offsets may be out of date, so they are limited to what the disk has.
+        let start = reported_start.clamp(first_segment_base, end);
         let wanted = offset.clamp(start, end);
         batches.retain(|batch| batch.next_offset() > wanted);
+        // Reading begins with the whole batch that has the wanted offset.
         let read_from = batches
             .first()
             .map_or(wanted, |batch| batch.base_offset().clamp(start, wanted));
@@ -139,6 +147,7 @@ impl ReplicaLog {
         let entries = log.entries(&history);
         let end = log.last_stable_offset();
 
+        // Below the last stable offset, the only mark that a record can have is that of an aborted transaction.
         let is_aborted = |offset: i64| {
             let entry = entries.get((offset - log.read_from) as usize);
             entry.is_some_and(|entry| entry.mark.is_some())
@@ -178,14 +187,18 @@ impl ReplicaLog {
             && start == self.start
             && (self.read_from..=self.end).contains(&end)
             && follower.agrees_with(&self.history, end);
-        is_prefix.then(|| ReplicaLog {
+        if !is_prefix {
+            return None;
+        }
+
+        Some(ReplicaLog {
             node,
             start,
             end,
             high_watermark: ends.high_watermark.clamp(start, end),
             read_from: self.read_from,
             batches: self.batches[..self.batches.partition_point(|batch| batch.next_offset() <= end)].to_vec(),
-            is_prefix,
+            is_prefix: true,
             history: follower.clone(),
         })
     }

@@ -1,0 +1,74 @@
+//! The newest committed metadata of a partition.
+//!
+//! It has two sources: the metadata image of the server that is furthest ahead, and the leadership that brokers have
+//! reported to the [`History`]. The history is needed while every server is down, or still replays the metadata log.
+
+use crate::history::accumulated::{History, Leadership, PartitionHistory};
+use crate::history::state::servers;
+use crate::lab::Lab;
+use crate::metadata::PartitionRegistration;
+use crate::node::TopicPartition;
+use crate::sorting::SharedSort;
+
+/// What the controller has committed about a partition.
+pub(crate) struct Metadata {
+    pub leadership: Leadership,
+    pub replicas: Vec<i32>,
+    /// The replicas that a reassignment is adding, and those that it is removing.
+    pub adding: Vec<i32>,
+    pub removing: Vec<i32>,
+    pub last_known_elr: Vec<i32>,
+    pub min_isr: usize,
+}
+
+impl Metadata {
+    /// Reads the newest metadata of a partition. Returns `None` if the partition does not exist.
+    pub fn read(lab: &Lab, history: &History, name: &TopicPartition) -> Option<Metadata> {
+        let images = servers(lab).filter_map(|(_, server)| Some((server.metadata()?, server.config())));
+        let newest = images.max_by_key(|(image, _)| image.end_offset);
+        let registration = newest.and_then(|(image, _)| image.topic(&name.topic)?.partitions.get(&name.partition));
+
+        // The newest image may lack the partition only because every node is down or still replaying the metadata log.
+        // The partition is deleted only if that image is newer than the metadata in which the history has seen it.
+        let known = history.partitions.get(name);
+        let is_image_newer =
+            |known: &PartitionHistory| newest.is_some_and(|(image, _)| image.end_offset > known.listed_at);
+        if registration.is_none() && known.is_some_and(is_image_newer) {
+            return None;
+        }
+
+        let reported = known.and_then(|known| known.leadership.clone());
+        let candidates = reported.into_iter().chain(registration.map(leadership_of));
+        let mut leadership = candidates.max_by_key(|leadership| leadership.partition_epoch)?;
+        leadership.isr.shared_sort();
+        leadership.elr.shared_sort();
+
+        let replicas = match registration {
+            Some(registration) => registration.replicas.clone(),
+            None => known?.replicas.keys().copied().collect(),
+        };
+        let min_isr =
+            newest.map_or(1, |(image, config)| image.topic_configs(&name.topic, config).min_insync_replicas());
+        let adding = registration.map(|partition| partition.adding_replicas.clone());
+        let removing = registration.map(|partition| partition.removing_replicas.clone());
+        let last_known_elr = registration.map(|partition| partition.last_known_elr.clone());
+        Some(Metadata {
+            leadership,
+            replicas,
+            adding: adding.unwrap_or_default(),
+            removing: removing.unwrap_or_default(),
+            last_known_elr: last_known_elr.unwrap_or_default(),
+            min_isr: min_isr.try_into().unwrap_or(1),
+        })
+    }
+}
+
+fn leadership_of(registration: &PartitionRegistration) -> Leadership {
+    Leadership {
+        leader: (registration.leader >= 0).then_some(registration.leader),
+        leader_epoch: registration.leader_epoch,
+        partition_epoch: registration.partition_epoch,
+        isr: registration.isr.clone(),
+        elr: registration.elr.clone(),
+    }
+}
