@@ -1,5 +1,9 @@
 //! Implements `steplog grade`, which checks students' Java answers to an exercise and prints the verdicts. The native
 //! and the npm command both use it.
+//!
+//! The checker runs an answer on each of the exercise's *data sets*, and supplies names such as `handle` and `db`. A
+//! student may have worked on a copy that was exported for a JVM. That copy declares those names itself, with
+//! *stand-ins*. The unchanged stand-ins are removed before the check, so that the checker's own declarations apply.
 
 use serde_json::{Value, json};
 
@@ -18,10 +22,8 @@ fn output(stdout: String, has_passed: bool) -> Output {
     Output { stdout, stderr: String::new(), status: if has_passed { ExitStatus::Success } else { ExitStatus::Failed } }
 }
 
-/// A note for an answer that declares `handle` or `db` itself.
-///
-/// The checker supplies those two names. A program that was exported for a JVM declares stand-ins for them, which have
-/// already been removed from `text` if they were unchanged. So a remaining declaration is the student's own.
+/// A note for an answer that declares `handle` or `db` itself. `text` is the answer without its unchanged stand-ins, so
+/// a remaining declaration is the student's own.
 fn edited_stand_in(text: &str) -> Option<Message> {
     let edited = Outline::of_text(text).items.into_iter().find(|item| {
         matches!(
@@ -45,6 +47,27 @@ pub(crate) struct Grade<'a> {
     pub language: Language,
 }
 
+/// The result for one answer among several.
+struct Graded<'a> {
+    path: &'a str,
+    /// The paths of the other files whose classes the answer uses.
+    used_paths: Vec<String>,
+    /// The error says why there is no verdict.
+    verdict: Result<Verdict, Message>,
+}
+
+impl Graded<'_> {
+    fn has_passed(&self) -> bool {
+        self.verdict.as_ref().is_ok_and(|verdict| verdict.failure.is_none())
+    }
+}
+
+/// A file that is not graded.
+struct Skipped<'a> {
+    path: &'a str,
+    why: Message,
+}
+
 impl Grade<'_> {
     /// Checks one answer, whose first file is the program. The error says why there is no verdict.
     fn verdict(self, files: &[Source]) -> Result<Verdict, Message> {
@@ -62,6 +85,7 @@ impl Grade<'_> {
             experiment.add_answer_files(&exercise.client, &text, &others);
         }
 
+        // `source` is the index of the file that has the error.
         let locate = |CompileError { source, line, column, message, .. }| {
             let Source { name, text, .. } = files.get(source).unwrap_or(&files[0]);
             with_pasted_hint(ReadError { file: name.clone(), line, column, message }, text).to_message()
@@ -126,25 +150,41 @@ impl Grade<'_> {
     }
 
     fn check_each(self, submissions: &[Submission]) -> Output {
+        let graded: Vec<Graded<'_>> = answers(submissions)
+            .into_iter()
+            .map(|answer| self.grade(answer))
+            .collect();
+        let skipped: Vec<Skipped<'_>> = submissions
+            .iter()
+            .filter_map(|submission| Some(Skipped { path: &submission.path, why: submission.why_skipped()? }))
+            .collect();
+
+        let stdout = if self.json { self.json_report(&graded, &skipped) } else { self.table_report(&graded, &skipped) };
+        output(stdout, graded.iter().all(Graded::has_passed))
+    }
+
+    fn grade(self, Answer { path, files }: Answer<'_>) -> Graded<'_> {
+        let verdict = match &files {
+            Ok(sources) => self.verdict(sources),
+            Err(why) => Err(Message::verbatim(why)),
+        };
+
+        // The first source is the answer itself.
+        let used_sources = files.into_iter().flatten().skip(1);
+        Graded { path, used_paths: used_sources.map(|source| source.name).collect(), verdict }
+    }
+
+    /// A table with a row for each file, and a line with the totals.
+    fn table_report(self, graded: &[Graded<'_>], skipped: &[Skipped<'_>]) -> String {
         let cell = |message: &Message| escape_controls(message.text(self.language).lines().next().unwrap_or_default());
         let headings = [message!("grade-file"), message!("grade-result"), message!("grade-reason")]
             .each_ref()
             .map(cell);
         let mut rows = table::new(&headings.each_ref().map(String::as_str));
 
-        // Each answer is added both to the table and to the JSON report. Only one of them is printed.
-        let mut json_files = Vec::new();
-        let mut passed = 0;
-        for Answer { path, files: sources } in answers(submissions) {
-            let verdict = match &sources {
-                Ok(sources) => self.verdict(sources),
-                Err(why) => Err(Message::verbatim(why)),
-            };
+        for Graded { path, used_paths, verdict } in graded {
             let (result, reason) = match verdict.as_ref().map(|verdict| &verdict.failure) {
-                Ok(None) => {
-                    passed += 1;
-                    (message!("grade-passed"), String::new())
-                }
+                Ok(None) => (message!("grade-passed"), String::new()),
                 Ok(Some(Failure { problem, causes, .. })) => {
                     let reason: Vec<_> = std::iter::once(problem).chain(causes.first()).map(cell).collect();
                     (message!("grade-failed"), reason.join(" "))
@@ -153,42 +193,43 @@ impl Grade<'_> {
             };
 
             rows.add_row([path_cell(path), cell(&result), reason]);
-
-            // The first source is the answer itself. Each further one is a file that it uses, and gets a row too.
-            let used = Vec::from_iter(sources.iter().flatten().skip(1).map(|source| &source.name));
-            for other in &used {
-                rows.add_row([path_cell(other), String::new(), cell(&message!("grade-part", path))]);
+            for used_path in used_paths {
+                rows.add_row([path_cell(used_path), String::new(), cell(&message!("grade-part", path))]);
             }
-
-            let mut file = verdict.map_or_else(|why| self.error_json(&why), |verdict| self.json_of(&verdict));
-            file["file"] = json!(path);
-            file["uses"] = json!(used);
-            json_files.push(file);
+        }
+        for Skipped { path, why } in skipped {
+            rows.add_row([path_cell(path), cell(&message!("grade-skipped")), cell(why)]);
         }
 
-        let mut skipped = Vec::new();
-        for submission in submissions {
-            let Some(why) = submission.why_skipped() else { continue };
-            let path = &submission.path;
-            rows.add_row([path_cell(path), cell(&message!("grade-skipped")), cell(&why)]);
-            skipped.push(json!({ "file": path, "reason": why.text(self.language) }));
-        }
-
-        let name = &self.variant.experiment.name;
-        let count = json_files.len();
-        let have_all_passed = passed == count;
+        let count = graded.len();
+        let passed = graded.iter().filter(|answer| answer.has_passed()).count();
         let total = match skipped.len() {
             0 => message!("grade-total", passed, count),
             skipped => message!("grade-total-skipped", passed, count, skipped),
         };
-        let stdout = if self.json {
-            let report =
-                json!({ "exercise": name, "passed": have_all_passed, "files": json_files, "skipped": skipped });
-            format!("{report:#}\n")
-        } else {
-            format!("{}\n{}\n", table::text(&rows), cell(&total))
-        };
-        output(stdout, have_all_passed)
+        format!("{}\n{}\n", table::text(&rows), cell(&total))
+    }
+
+    fn json_report(self, graded: &[Graded<'_>], skipped: &[Skipped<'_>]) -> String {
+        let mut files = Vec::new();
+        for Graded { path, used_paths, verdict } in graded {
+            let mut file = match verdict {
+                Ok(verdict) => self.json_of(verdict),
+                Err(why) => self.error_json(why),
+            };
+            file["file"] = json!(path);
+            file["uses"] = json!(used_paths);
+            files.push(file);
+        }
+
+        let skipped: Vec<Value> = skipped
+            .iter()
+            .map(|Skipped { path, why }| json!({ "file": path, "reason": why.text(self.language) }))
+            .collect();
+        let name = &self.variant.experiment.name;
+        let have_all_passed = graded.iter().all(Graded::has_passed);
+        let report = json!({ "exercise": name, "passed": have_all_passed, "files": files, "skipped": skipped });
+        format!("{report:#}\n")
     }
 
     /// Prints the starter below its task, or the solution below its explanation. The prose becomes a Java comment.

@@ -20,7 +20,7 @@ use crate::message::{Language, Message, message};
 use crate::node::{Duration, Instant, NewTopic};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::runner::{Activity, Ending, HOOKS_MAX, JavaSetup, Programs};
-use crate::script::program::JavaProgram;
+use crate::script::program::{JavaProgram, Program};
 use crate::sim::{EPOCH_MS, LinkSpec, NoTrace};
 
 /// The event limit of a run with the default time limit, which is about two million sends. Without it, a loop that
@@ -41,14 +41,14 @@ pub(crate) struct CompiledFile {
     /// The notes to print about the file, such as the names that steplog supplied to it.
     notes: Vec<Message>,
     /// The first supplied name whose sample declaration contains a made-up topic name.
-    invented_topic: Option<String>,
+    name_with_invented_topic: Option<String>,
 }
 
 /// Fails if a supplied declaration contains a made-up topic name. On an existing cluster, a topic of that name may be
 /// somebody else's.
 pub(crate) fn refuse_invented_topics(files: &[CompiledFile]) -> Result<(), Message> {
     for file in files {
-        if let Some(name) = &file.invented_topic {
+        if let Some(name) = &file.name_with_invented_topic {
             return Err(message!("run-java-invented-topic", path = file.path, name));
         }
     }
@@ -72,7 +72,8 @@ pub(crate) fn compile_files(
         let mut ordered = all.clone();
         ordered[..=index].reverse();
         ordered[0].arguments = arguments.to_vec();
-        let check = JavaCheck::in_text(ordered, Some(index));
+        let earlier_count = index;
+        let check = JavaCheck::in_text(ordered, Some(earlier_count));
         let notes = notes(&check, path);
 
         let sources = check.sources;
@@ -95,16 +96,16 @@ pub(crate) fn compile_files(
 
         if let Some(compilation) = check.compilation {
             let sample = check.supplied.into_iter().find(|supplied| supplied.invents_topic);
-            let invented_topic = sample.map(|supplied| supplied.name);
-            compiled.push(CompiledFile { path: path.clone(), sources, compilation, notes, invented_topic });
+            let name_with_invented_topic = sample.map(|supplied| supplied.name);
+            compiled.push(CompiledFile { path: path.clone(), sources, compilation, notes, name_with_invented_topic });
         }
     }
 
     if errors.is_empty() { Ok(compiled) } else { Err(errors) }
 }
 
-/// Makes each runnable file the program of the client with the file's name, so `orders.java` replaces the program of
-/// `orders`. Also returns the files' notes.
+/// Prepares Java files that are run together with an experiment file. Each runnable file becomes the program of the
+/// client with the file's name, so `orders.java` replaces the program of `orders`. Also returns the files' notes.
 pub(crate) fn client_listings(files: Vec<CompiledFile>) -> Result<(Vec<ClientListing>, Vec<Message>), Message> {
     let mut listings = Vec::<ClientListing>::new();
     let mut notes = Vec::new();
@@ -142,10 +143,10 @@ pub(crate) fn is_java_file(path: &str, is_directory: bool) -> bool {
     path.ends_with(".java") && !is_directory
 }
 
-/// Checks a command line that has at least one Java file. `others` are the given options that apply only to
+/// Checks a command line that has at least one Java file. `experiment_options` are the given options that apply only to
 /// experiment files, and so are errors here.
-pub(crate) fn check_arguments(paths: &[String], others: &[&str]) -> Result<(), Message> {
-    match others.first() {
+pub(crate) fn check_arguments(paths: &[String], experiment_options: &[&str]) -> Result<(), Message> {
+    match experiment_options.first() {
         Some(&"--time-limit") => return Err(message!("run-java-time-limit")),
         Some(option) => return Err(message!("run-java-option-for-experiments", option)),
         None => {}
@@ -213,7 +214,7 @@ impl JavaOptions {
         Ok(())
     }
 
-    /// Every broker is also a controller, as with `steplog cluster`.
+    /// The cluster to start. Every broker is also a controller, as with `steplog cluster`.
     fn cluster(&self) -> Cluster {
         let delay_ms = KAFKA_INITIAL_REBALANCE_DELAY.as_ms();
         let node = |id| ServerNode {
@@ -223,6 +224,34 @@ impl JavaOptions {
         };
         let nodes = (1..).take(self.brokers.unwrap_or(1)).map(node).collect();
         Cluster { nodes, features: BTreeMap::new(), rules_off: Vec::new() }
+    }
+
+    /// An experiment with these programs on that cluster. It has no faults, facts or texts.
+    fn experiment(&self, mut clients: Vec<Client>, programs: Vec<Program>) -> Experiment {
+        // The admin client creates the topics.
+        if !self.topics.is_empty() {
+            clients.push(Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() });
+        }
+
+        let no_text = || Text { en: String::new(), zh: String::new() };
+        let LinkSpec { delay, jitter, bytes_per_second, .. } = LinkSpec::default();
+        Experiment {
+            name: "java".to_owned(),
+            title: no_text(),
+            about: no_text(),
+            seed: self.seed,
+            focus: Focus::default(),
+            opening: Opening { at: Duration::ZERO, question: no_text(), asks: Vec::new() },
+            cluster: self.cluster(),
+            topics: self.topics.iter().cloned().map(Topic::created_as).collect(),
+            links: Links { delay, jitter, bytes_per_second },
+            clients,
+            programs,
+            faults: Vec::new(),
+            facts: Vec::new(),
+            places: RunMode::ALL.into(),
+            left_out: Vec::new(),
+        }
     }
 }
 
@@ -249,7 +278,7 @@ pub(crate) struct JavaRun {
     options: JavaOptions,
     /// The text for standard error before the programs start: whole lines, or nothing.
     pub notes: String,
-    /// The programs that run tests.
+    /// The names of the programs that run tests.
     tests: Vec<String>,
 }
 
@@ -279,30 +308,7 @@ impl JavaRun {
             return Err(message!("run-java-no-main", paths));
         }
 
-        let admin = Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() };
-        if !options.topics.is_empty() {
-            clients.push(admin);
-        }
-
-        let no_text = || Text { en: String::new(), zh: String::new() };
-        let LinkSpec { delay, jitter, bytes_per_second, .. } = LinkSpec::default();
-        let experiment = Arc::new(Experiment {
-            name: "java".to_owned(),
-            title: no_text(),
-            about: no_text(),
-            seed: options.seed,
-            focus: Focus::default(),
-            opening: Opening { at: Duration::ZERO, question: no_text(), asks: Vec::new() },
-            cluster: options.cluster(),
-            topics: options.topics.iter().cloned().map(Topic::created_as).collect(),
-            links: Links { delay, jitter, bytes_per_second },
-            clients,
-            programs,
-            faults: Vec::new(),
-            facts: Vec::new(),
-            places: RunMode::ALL.into(),
-            left_out: Vec::new(),
-        });
+        let experiment = Arc::new(options.experiment(clients, programs));
 
         // Without `brokers`, the programs run on an existing cluster, whose other topics they must not touch.
         if options.brokers.is_none() {
@@ -326,6 +332,7 @@ impl JavaRun {
         Programs::with_java_setup(Arc::clone(&self.experiment), setup)
     }
 
+    /// Runs the programs in the simulator until they have ended, and passes on what they print.
     pub fn simulate(&self, print: Print<'_>) -> Result<Conclusion, RunError> {
         let mut lab = Lab::for_programs(self.load(EPOCH_MS), self.options.seed).map_err(RunError::Config)?;
         while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
@@ -335,11 +342,13 @@ impl JavaRun {
                 print(*stream, text);
             }
 
-            if lab.world().next_ordinal().is_multiple_of(PROGRESS_EVENTS) {
+            let event_count = lab.world().next_ordinal();
+            if event_count.is_multiple_of(PROGRESS_EVENTS) {
                 self.report_progress(&lab, print);
             }
 
-            if !lab.step_within_limits(Instant(u64::MAX), &mut NoTrace) {
+            let has_stepped = lab.step_within_limits(Instant(u64::MAX), &mut NoTrace);
+            if !has_stepped {
                 return Ok(self.conclude(lab.programs(), RunMode::Run));
             }
 
@@ -414,7 +423,8 @@ impl JavaRun {
         exits
     }
 
-    /// The exit code is 1 after a limit or something unsupported. Otherwise it is the programs' first non-zero code.
+    /// The exit code is 1 if the runner has recorded a failure, such as an exceeded limit or an unsupported feature.
+    /// Otherwise it is the programs' first non-zero code.
     fn exit_code(&self, programs: &Programs, exits: &[Exit<'_>]) -> i32 {
         if !programs.failure_messages().is_empty() {
             return 1;

@@ -1,4 +1,5 @@
-//! The output of `steplog list`.
+//! The output of `steplog list`. It has two layouts: a table with one line for each experiment, and paragraphs that fit
+//! into the width of a terminal.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -20,7 +21,7 @@ const MATCHES_MAX: usize = 12;
 /// The most other matches that the note below a single experiment names.
 const RELATED_MAX: usize = 3;
 
-/// A lesson with one of its variants.
+/// A lesson, and the experiment that it gives for one choice of knobs.
 pub(crate) type Entry<'a> = (&'a Lesson, &'a Experiment);
 
 /// Whether `query` is a path rather than words to search for. `exists` says whether there is an experiment at that
@@ -155,10 +156,10 @@ impl Listing<'_> {
         // title, or less if the detail is too long for that.
         for detail in narrated.into_iter().chain(lesson.knobs.iter().map(knob_text)) {
             let detail = format!("  {detail}");
-            if let [_heading, .., last] = lines.as_mut_slice()
-                && last.width() + detail.width() <= LINE_WIDTH
+            if let [_heading, .., last_line] = lines.as_mut_slice()
+                && last_line.width() + detail.width() <= LINE_WIDTH
             {
-                last.push_str(&detail);
+                last_line.push_str(&detail);
             } else {
                 let indent = NAME_WIDTH.min(LINE_WIDTH.saturating_sub(detail.width()));
                 lines.push(" ".repeat(indent) + &detail);

@@ -23,6 +23,7 @@ fn is_kafka_script(name: &str) -> bool {
 /// The command of which this name is a misspelling.
 pub(super) fn meant_command(name: &str) -> Option<String> {
     let names = command_names();
+    // One edit is allowed for every five characters, and three at most.
     let distance_max = (name.len() / 5).min(3);
     let nearest = nearest_within(name, names.iter().map(String::as_str), distance_max);
 
@@ -32,7 +33,8 @@ pub(super) fn meant_command(name: &str) -> Option<String> {
     (meant != name).then(|| meant.to_owned())
 }
 
-/// Offers the command in a line such as `# kafka-topics --list`, which is a comment or follows root's prompt.
+/// Offers the command in a line such as `# kafka-topics --list`. The shell reads that line as a comment, but in a
+/// tutorial the `#` may be root's prompt.
 pub(super) fn commented_command(line: &str) -> Outcome {
     let command = sh::without_prompt(line).trim_start_matches('#').trim();
     let calls_kafka = |operation: &Operation| match operation {
@@ -42,7 +44,7 @@ pub(super) fn commented_command(line: &str) -> Outcome {
 
     match sh::parse(command) {
         Ok(line) if line.script.iter().any(calls_kafka) => {
-            Outcome::remark(message!("console-comment")).instead(command)
+            Outcome::remark(message!("console-comment")).offer_statement(command)
         }
         _ => Outcome::default(),
     }
@@ -60,8 +62,8 @@ fn is_kafka_call(command: &sh::Command) -> bool {
             .any(|arg| arg.starts_with('-') || arg.ends_with(".properties"))
 }
 
-/// Refuses a command that reads a server's log, or waits for a file to grow.
-pub(super) fn followed_file(call: &Call<'_>) -> Option<Outcome> {
+/// Refuses a command that reads a server's log, or waits for a file to grow (`tail -f`). Returns `None` for any other.
+pub(super) fn refuse_log_reader(call: &Call<'_>) -> Option<Outcome> {
     let is_server_log = |arg: &String| SERVER_LOGS.iter().any(|log| arg.ends_with(log));
     if call.is_one_of(FILE_READERS) && call.args.iter().any(is_server_log) {
         return Some(Outcome::refusal(message!("console-no-server-log")).offer("docker ps"));
@@ -75,7 +77,7 @@ pub(super) fn followed_file(call: &Call<'_>) -> Option<Outcome> {
         return None;
     }
     arguments.0.retain(|field| field.value != "-f");
-    Some(Outcome::refusal(message!("console-tail-follow")).correct(arguments.after(&program)))
+    Some(Outcome::refusal(message!("console-tail-follow")).offer_correction(arguments.command_line(&program)))
 }
 
 /// The tool that replaces an absent one, such as `kafka-topics` for `kafka-create-topic`. This also changes `arguments`
@@ -84,7 +86,7 @@ fn successor(call: &Call<'_>, tool: &AbsentTool, arguments: &mut Arguments) -> O
     let shows_metadata =
         call.is_one_of(ZOOKEEPER_SHELLS) || matches!(tool.name, "kafka-broker-api-versions" | "kafka-metadata-shell");
 
-    let (kind, flags): (_, &[&str]) = match tool.name {
+    let (kind, added_words): (_, &[&str]) = match tool.name {
         "kafka-preferred-replica-election" if arguments.has("path-to-json-file") => {
             (ToolKind::LeaderElection, &["--election-type", "preferred"])
         }
@@ -120,7 +122,7 @@ fn successor(call: &Call<'_>, tool: &AbsentTool, arguments: &mut Arguments) -> O
         _ => return None,
     };
 
-    arguments.push(flags);
+    arguments.push(added_words);
     Some(kind)
 }
 
@@ -138,6 +140,7 @@ impl Corrector<'_> {
         };
 
         let corrected = self.correct_arguments(&format!("{}.sh", kind.script()), kind, arguments, None);
+        // The command has failed, whatever the correction's own status is.
         Outcome { hints: [outcome.hints, corrected.hints].concat(), status: 1, ..corrected }
     }
 
@@ -147,19 +150,20 @@ impl Corrector<'_> {
         let (_, arguments) = call.split_program();
 
         // A tool may follow a wrapper such as `watch` or `timeout`, or a prompt that is not recognized.
-        if let Some(start) = call.args.iter().position(|arg| is_kafka_script(sh::base_name(arg))) {
-            let rest: Vec<&str> = call.program[1 + start..]
+        if let Some(tool_index) = call.args.iter().position(|arg| is_kafka_script(sh::base_name(arg))) {
+            // `call.program` has the program's name before the arguments.
+            let rest: Vec<&str> = call.program[1 + tool_index..]
                 .iter()
                 .map(|field| field.source.as_str())
                 .collect();
-            return Outcome::refusal(message!("console-no-command", name)).correct(rest.join(" "));
+            return Outcome::refusal(message!("console-no-command", name)).offer_correction(rest.join(" "));
         }
 
         // The name is a file of the console, such as `./setup.sh`. Offer its contents as a command line.
         if let Some(path) = call.program.first()
             && let Some(script) = self.files.text_of(self.cluster, &path.value, &mut Outcome::default())
         {
-            return Outcome::refusal(message!("console-no-script-files")).instead(script.trim_end());
+            return Outcome::refusal(message!("console-no-script-files")).offer_statement(script.trim_end());
         }
 
         let missing = Outcome { status: NOT_FOUND, ..Outcome::error(format!("{name}: command not found")) };
@@ -169,13 +173,14 @@ impl Corrector<'_> {
                     let corrected = self.correct_arguments(&meant, kind, arguments, None);
                     Outcome { stderr: missing.stderr, status: NOT_FOUND, ..corrected }
                 }
-                _ => missing.correct(arguments.after(&meant)),
+                _ => missing.offer_correction(arguments.command_line(&meant)),
             };
         }
 
         // `NAME = value` is meant as an assignment.
         if call.args.first().is_some_and(|first| first.starts_with('=')) {
-            return missing.correct(format!("{name}={}", arguments.after("").trim_start_matches([' ', '='])));
+            return missing
+                .offer_correction(format!("{name}={}", arguments.command_line("").trim_start_matches([' ', '='])));
         }
 
         // Usually an unknown name is a program that the console lacks, which is reported as a limitation. A fragment
@@ -185,6 +190,6 @@ impl Corrector<'_> {
         missing
             .hint(message!("console-see-help"))
             .offer("help")
-            .limited(limit)
+            .caused_by_limit(limit)
     }
 }

@@ -114,7 +114,7 @@ impl Arguments {
     }
 
     /// The command line of `program` with these arguments.
-    pub(super) fn after(&self, program: &str) -> String {
+    pub(super) fn command_line(&self, program: &str) -> String {
         self.0
             .iter()
             .fold(program.to_owned(), |line, field| line + " " + &field.source)

@@ -79,7 +79,7 @@ impl dyn ClusterAccess + '_ {
     /// - `kafka2`, and Compose's `app-kafka2-1`, are node 2.
     /// - A name without a number, such as `kafka` or `broker`, is the first broker.
     /// - Another service, such as `kafka-ui`, is not a node.
-    pub(super) fn container(&self, name: &str) -> Option<i32> {
+    pub(super) fn node_of_container(&self, name: &str) -> Option<i32> {
         let last_word = name
             .rsplit(|c: char| !c.is_ascii_alphabetic())
             .find(|word| !word.is_empty());
@@ -122,13 +122,13 @@ impl dyn ClusterAccess + '_ {
         let groups = self
             .groups()
             .into_iter()
-            .filter(|group| tool.is_none_or(|tool| is_for(tool, group)));
+            .filter(|group| tool.is_none_or(|tool| works_on_group(tool, group)));
         groups.map(|group| group.group_id).collect()
     }
 }
 
 /// Whether the tool works on a group of this type.
-pub(super) fn is_for(tool: ToolKind, group: &GroupSnapshot) -> bool {
+pub(super) fn works_on_group(tool: ToolKind, group: &GroupSnapshot) -> bool {
     match tool {
         ToolKind::ShareGroups | ToolKind::ConsoleShareConsumer => group.group_type == "share",
         ToolKind::ConsumerGroups | ToolKind::ConsoleConsumer | ToolKind::ConsumerPerfTest | ToolKind::Kcat => {

@@ -1,8 +1,10 @@
 //! The table of commands: Kafka's tools, the shell's own commands, and those that the console only explains.
+//!
+//! Filters, such as `cat` and `grep`, are not in the table, because `pipeline` runs them.
 
 use super::job::Shell;
 use super::nodes::NodeCommands;
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Outcome};
 use super::variables::UnsetVariable;
 use super::{Arguments, Check, EditedFile};
 use crate::message::message;
@@ -13,13 +15,14 @@ use crate::tools::{AbsentTool, ToolKind};
 
 const SLEEP_SECONDS_MAX: u64 = 3_600;
 
+// Each of these lists has the names of commands, separated by spaces.
 const INSTALLERS: &str = "wget tar unzip apt apt-get yum dnf brew git ln chown chmod source . su \
                           useradd scp xsync ssh helm";
 const INTERPRETERS: &str = "python python3 node go dotnet java scala php ruby mvn gradle gradlew npm pip pip3";
 const PROCESS_VIEWERS: &str = "pgrep top netstat ss lsof nc telnet ping pkill killall taskkill systemctl service";
 /// The commands other than Kafka's tools that need a cluster or its clock. A dry run lists them instead of running
 /// them.
-const ON_CLUSTER: &str = "sleep cd ls ll dir docker kill kafka-dump-log kafka-server-start kafka-server-stop";
+const CLUSTER_COMMANDS: &str = "sleep cd ls ll dir docker kill kafka-dump-log kafka-server-start kafka-server-stop";
 
 /// One command of a pipeline.
 pub(super) struct Call<'a> {
@@ -68,22 +71,25 @@ impl Call<'_> {
 }
 
 impl Shell<'_> {
-    pub fn run_command(&mut self, call: &Call<'_>) -> Done {
+    /// Runs a command. A Kafka tool is only started here, and ends later. Every other command returns its whole
+    /// outcome.
+    pub fn run_command(&mut self, call: &Call<'_>) -> CommandResult {
         let Call { name, args, terminal, .. } = *call;
-        if self.console.dry_line.is_some() && call.is_one_of(ON_CLUSTER) {
+        if self.console.dry_line.is_some() && call.is_one_of(CLUSTER_COMMANDS) {
             return Ok(self.list_call(call));
         }
 
         let files = &mut self.console.files;
         let tool = ToolKind::from_name(name);
-        let has_suffix = |suffix: &str| args.iter().any(|arg| arg.ends_with(suffix));
-        // The result of a command that installs or prepares Kafka, which is not needed here.
-        let installed = || Outcome::ignored().hint(message!("console-installed"));
 
         Ok(match name {
             // The simulator has formatted the nodes' disks.
-            _ if tool == Some(ToolKind::Storage) && args.iter().any(|arg| arg == "format") => installed(),
+            _ if tool == Some(ToolKind::Storage) && args.iter().any(|arg| arg == "format") => {
+                Outcome::already_installed()
+            }
             _ if let Some(kind) = tool => self.start_tool(call, kind)?,
+
+            // The shell's own commands, with their equivalents on Windows.
             "" | "true" | ":" => Outcome::default(),
             "rem" | "REM" | "::" | "@echo" => Outcome::ignored(),
             "false" => Outcome { status: 1, ..Outcome::default() },
@@ -109,6 +115,8 @@ impl Shell<'_> {
                 Outcome::default()
             }
             "sleep" => Outcome { pause: Some(sleep_duration(args)?), ..Outcome::default() },
+
+            // Commands on files.
             "pwd" => Outcome::text(format!("{}\n", files.directory())),
             "cd" => files.change_directory(self.cluster, call),
             // `D:` changes the drive on Windows.
@@ -123,6 +131,8 @@ impl Shell<'_> {
             "rm" | "del" => files.remove(self.cluster, call)?,
             "mkdir" | "touch" => files.create(self.cluster, call)?,
             DUMP_LOG => files.on_nodes(self.cluster).dump_log(call)?,
+
+            // Commands on nodes and their containers.
             "docker" => self.nodes().docker(call)?,
             "ps" => Outcome::text(self.nodes().ps()),
             "jps" => Outcome::text(self.nodes().jps()),
@@ -134,19 +144,33 @@ impl Shell<'_> {
             "sh" | "bash" | "zsh" | "exit" => self.enter_container(call),
             "kafka-server-start" => self.nodes().start_server(call)?,
             "kafka-server-stop" => self.nodes().stop_server(call)?,
+
             "kafka-run-class" => unknown_class(args)?,
+            _ => self.explain_missing_command(call),
+        })
+    }
+
+    /// Responds to a command that the console does not have. A step of an installation is skipped, and anything else
+    /// fails with an explanation.
+    fn explain_missing_command(&self, call: &Call<'_>) -> Outcome {
+        let Call { name, args, .. } = *call;
+        let has_argument_ending = |suffix: &str| args.iter().any(|arg| arg.ends_with(suffix));
+
+        match name {
             "zookeeper-server-start" | "zookeeper-server-stop" | "zkServer" => {
                 Outcome::ignored().hint(message!("console-no-zookeeper"))
             }
             _ if let Some(tool) = AbsentTool::from_name(name) => self.corrector().absent_tool(call, &tool),
-            _ if call.is_one_of(INSTALLERS) || has_suffix("-version") => installed(),
-            "curl" if has_suffix(".tgz") => installed(),
+            // A check such as `java -version` is a step of an installation too.
+            _ if call.is_one_of(INSTALLERS) || has_argument_ending("-version") => Outcome::already_installed(),
+            "curl" if has_argument_ending(".tgz") => Outcome::already_installed(),
             "sed"
                 if let [flag, .., file] = args
                     && flag.starts_with("-i") =>
             {
                 Outcome::refusal(message!("console-no-command", name)).offer(format!("vi {}", quote(file)))
             }
+            // These commands belong to the standard input of `steplog cluster` and `steplog broker`.
             "inject" | "cancel" | "faults" if self.cluster.is_hosted() => {
                 Outcome::refusal(message!("console-request-faults"))
             }
@@ -155,14 +179,15 @@ impl Shell<'_> {
                 Outcome::refusal(message!("console-no-process-viewer", name)).offer("docker ps")
             }
             _ => self.corrector().unknown_command(call),
-        })
+        }
     }
 
     fn nodes(&mut self) -> NodeCommands<'_> {
         self.console.node_commands(self.cluster)
     }
 
-    /// Opens a file in the page's editor. The page saves the text with a command, which is how it gets into the journal.
+    /// Opens a file in the page's editor. The page saves the text with a command, which is how it gets into the
+    /// journal.
     pub fn edit_file(&mut self, path: &str) -> Outcome {
         let mut outcome = Outcome::default();
         let text = self
@@ -175,9 +200,10 @@ impl Shell<'_> {
         outcome
     }
 
-    /// `docker exec -it NAME bash`, and `exit`.
+    /// Runs `docker exec -it NAME bash`, after which the terminal's commands run on that node. Both `exit` and a shell
+    /// without a container leave the node again.
     fn enter_container(&mut self, call: &Call<'_>) -> Outcome {
-        let node = call.container.and_then(|name| self.cluster.container(name));
+        let node = call.container.and_then(|name| self.cluster.node_of_container(name));
         self.console.terminals[call.terminal].container = node;
         match node {
             Some(node) => Outcome::remark(message!("console-in-container", node)),
@@ -188,7 +214,7 @@ impl Shell<'_> {
 }
 
 /// Fails `kafka-run-class` with a class that is none of the tools.
-fn unknown_class(args: &[String]) -> Done {
+fn unknown_class(args: &[String]) -> CommandResult {
     let class = args
         .first()
         .ok_or_else(|| message!("sh-usage", usage = "kafka-run-class CLASS [ARGUMENT]..."))?;
@@ -197,7 +223,10 @@ fn unknown_class(args: &[String]) -> Done {
     // A class in the package `kafka` is missing from a real Kafka 4 too, which has moved or removed those tools. Any
     // other class is reported as a limitation of the console.
     let limit = (!class.starts_with("kafka.")).then(|| message!("console-no-command", name = class));
-    Ok(error.hint(message!("console-see-help")).offer("help").limited(limit))
+    Ok(error
+        .hint(message!("console-see-help"))
+        .offer("help")
+        .caused_by_limit(limit))
 }
 
 /// Parses the argument of `sleep`: seconds, with up to three decimals.

@@ -14,22 +14,25 @@ pub(super) struct Completer<'a> {
 }
 
 impl Completer<'_> {
+    /// The sorted words that begin with the line's last word, and can stand in its place.
     pub fn complete(&self, line: &str) -> Vec<String> {
-        let (before, word) = line.rsplit_once(char::is_whitespace).unwrap_or(("", line));
+        let (before, partial_word) = line.rsplit_once(char::is_whitespace).unwrap_or(("", line));
+        // Only the last command of the line matters.
         let command = without_prompt(before)
             .rsplit(['|', ';', '&', '('])
             .next()
             .unwrap_or_default();
         let words: Vec<&str> = command.split_whitespace().filter(|word| *word != "\\").collect();
 
-        let candidates: BTreeSet<String> = self.candidates(None, &words, word).into_iter().collect();
+        let candidates: BTreeSet<String> = self.candidates(None, &words, partial_word).into_iter().collect();
         candidates
             .into_iter()
-            .filter(|candidate| candidate.starts_with(word))
+            .filter(|candidate| candidate.starts_with(partial_word))
             .collect()
     }
 
-    /// What may follow the words `before` on `node`. The candidates are not yet matched against `word`.
+    /// What may follow the words `before`. `node` is the container that `docker exec` has named, if any. `word` is the
+    /// word to complete, and the candidates are not yet matched against it.
     fn candidates(&self, node: Option<i32>, before: &[&str], word: &str) -> Vec<String> {
         let topics = || self.cluster.topic_names();
         let ids = || self.cluster.node_ids().iter().map(ToString::to_string).collect();
@@ -52,7 +55,7 @@ impl Completer<'_> {
             ["docker"] => DOCKER_COMMANDS.map(str::to_owned).to_vec(),
             ["docker", "exec", rest @ ..] => match rest.iter().position(|word| !word.starts_with('-')) {
                 Some(name_index) => {
-                    self.candidates(self.cluster.container(rest[name_index]), &rest[name_index + 1..], word)
+                    self.candidates(self.cluster.node_of_container(rest[name_index]), &rest[name_index + 1..], word)
                 }
                 None => self.cluster.hosts(),
             },
@@ -94,10 +97,11 @@ impl Completer<'_> {
             .collect();
 
         let node_files = self.files.on_nodes(self.cluster);
-        if let Ok(container) = node_files.files_of(node, &[&format!("{word}*")]) {
+        if let Ok(container) = node_files.container_for(node, &[&format!("{word}*")]) {
             for name in container.list(directory) {
                 let path = format!("{directory}{name}");
-                paths.push(if container.list(&path).is_empty() { path } else { path + "/" });
+                let is_directory = !container.list(&path).is_empty();
+                paths.push(if is_directory { path + "/" } else { path });
             }
         }
         paths

@@ -13,7 +13,7 @@ use super::corrections::SECURITY_KEYS;
 use super::job::Shell;
 use super::limits::as_limit;
 use super::no_cluster::NoCluster;
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Outcome};
 use super::placeholders::{is_placeholder, is_placeholder_of};
 use super::spelling::update_flags;
 use super::variables::{UnsetVariable, Variables};
@@ -108,34 +108,33 @@ impl DryRun {
 
     /// Enters a line in the first terminal, and reports what it would do.
     pub fn enter(&mut self, line: &str) -> DryLine {
-        let text = self.console.terminals[0].continued.clone() + line;
+        // The line may continue an incomplete command.
+        let command = self.console.terminals[0].continued.clone() + line;
         self.console.dry_line = Some(Box::default());
         self.console
             .enter_line(&mut self.cluster, 0, line.to_owned(), EventId::default());
 
         let terminal = &self.console.terminals[0];
         let failures = &terminal.outcome.failures;
-        let editor = terminal
+        let editor_limit = terminal
             .editing
             .as_ref()
             .map(|file| message!("console-needs-editor", path = file.path));
 
-        // An incomplete line has not failed yet, but its parser may already know that it will (`later_limit`).
-        let (is_invalid, later_limit) = match sh::parse(&text) {
+        // An incomplete command has not failed yet, but the parser may already know that it is not supported.
+        let (is_invalid, syntax_limit) = match sh::parse(&command) {
             Err(SyntaxError::Invalid(_)) => (true, None),
             Err(SyntaxError::IncompleteUnsupported(limit)) => (true, Some(limit)),
             _ => (false, None),
         };
+        let failure_limit = failures.iter().find_map(|failure| failure.limit.clone());
 
+        // While the line ran, the shell has filled in `calls` and `unset_variable` of `dry_line`.
         DryLine {
             is_incomplete: !terminal.continued.is_empty(),
             is_invalid,
             has_mistake: failures.iter().any(|failure| failure.limit.is_none()),
-            limit: failures
-                .iter()
-                .find_map(|failure| failure.limit.clone())
-                .or(editor)
-                .or(later_limit),
+            limit: failure_limit.or(editor_limit).or(syntax_limit),
             ..*self.console.dry_line.take().unwrap_or_default()
         }
     }
@@ -173,19 +172,20 @@ fn placeholders(arguments: &Arguments) -> Vec<String> {
 fn is_left_to_reader(flag: &str, Field { value, source, .. }: &Field) -> bool {
     // A quoted format or pattern, such as `'%s'` or `"[a-z]*"`, is meant literally. A quoted name can be a placeholder.
     let is_literal = source.contains(['"', '\'']) && !["topic", "group", "entity-name"].contains(&flag);
+    // An unset variable is reported separately, as `unset_variable`.
     if is_literal || value.starts_with('$') {
         return false;
     }
 
     // `--partitions three` is a mistake, whereas `--partitions N` and `--partitions 分区数` are placeholders.
     let is_plain_word = value.is_ascii() && value.contains(char::is_lowercase);
-    let is_named = is_placeholder_of(flag, value) && !is_plain_word;
+    let describes_value = is_placeholder_of(flag, value) && !is_plain_word;
 
     // The notation of a synopsis, as in `[--partition N]` or `FILE...`.
     let opens_bracket = value.starts_with('[') && !value.contains(']');
     let is_synopsis = opens_bracket || value.starts_with("[-") || value.ends_with("...") || value == "…";
 
-    is_placeholder(value) || is_named || is_synopsis
+    is_placeholder(value) || describes_value || is_synopsis
 }
 
 /// The broker's address as it is written, if that is a placeholder such as `<broker>` or `host:port`.
@@ -208,6 +208,7 @@ fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variab
         let has_named_port = address
             .rsplit_once(':')
             .is_some_and(|(_, port)| port.starts_with(char::is_alphabetic));
+        // The rule for topics also recognizes a description in Chinese, such as `服务器地址`.
         has_named_port || is_placeholder_of("topic", address) || address.contains('{')
     };
     is_placeholder.then(|| arguments.0[flag.index + 1].source.clone())
@@ -220,7 +221,7 @@ impl Shell<'_> {
     }
 
     /// Lists a Kafka tool's command, with its files, its placeholders and the reason why it cannot run, if any.
-    pub fn list_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> Done {
+    pub fn list_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> CommandResult {
         let (_, given) = call.split_program();
         let mut updated = given.clone();
         update_flags(kind, &mut updated);
@@ -230,8 +231,8 @@ impl Shell<'_> {
         let refusal = Tool::new(kind, call.args, environment).refusal();
         let words = if refusal.is_some() { &updated.words() } else { call.args };
 
-        let (environment, file_remarks) = self.environment(kind, words, call.input)?;
-        let missing_file_limit = file_remarks.limit;
+        let (environment, file_outcome) = self.environment(kind, words, call.input)?;
+        let missing_file_limit = file_outcome.limit;
         let properties = Vec::from_iter(environment.property_files.into_values().flatten());
         let mut settings = properties.iter().map(|(key, _)| key).chain(call.args);
         let has_security_setting = settings.any(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));

@@ -1,5 +1,10 @@
 //! Executes a parsed command line. A [`Job`] is its state: the position in the script, and the open loops and command
 //! substitutions. A [`Shell`] runs the job until it has to wait for a process.
+//!
+//! The parser has flattened the line into a list of [`Operation`]s, in which loops, `&&` and `||` are jumps.
+//!
+//! A failure is reported in two steps. When a command fails, the job only notes that. The failure is added to the
+//! line's outcome when the next pipeline begins or the line ends, because a `||` in between discards it.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -17,6 +22,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sh::{Field, Operation, Scope, Script, Statement, Word, unsupported};
 use crate::tools::INTERRUPTED;
 
+/// How many commands one line may run, with every iteration of its loops.
 const COMMANDS_MAX: usize = 5_000;
 /// How many bytes one line may have in its arguments, and in what the shell's own commands print.
 const BYTES_MAX: usize = 8 << 20;
@@ -28,17 +34,18 @@ pub(super) struct Job {
     next: usize,
     /// The exit code of the last command.
     pub status: i32,
+    /// The statement that is running, for the text of failures and corrections.
     pub statement: Statement,
-    /// The output of the open substitutions, innermost last.
+    /// The output so far of each open command substitution, `$(…)`, innermost last.
     pub captures: Vec<String>,
-    /// The output of each finished substitution, by its number.
+    /// The output of each finished command substitution, by the number that the parser has given it.
     outputs: BTreeMap<usize, String>,
     /// The remaining values of each open loop, innermost last.
     loops: Vec<VecDeque<String>>,
     pub pipeline: Pipeline,
     /// The first failure in the current pipeline. It counts unless `||` follows.
     pub failure: Option<CommandFailure>,
-    /// The first unsupported feature that the current pipeline has used (see `limits`).
+    /// The first limit of the console that the current pipeline has met, such as an unsupported option (see `limits`).
     limit: Option<Message>,
     /// The variables that count as unset while the current command is expanded. [`Unset`] has the possible reasons.
     pub hidden_variables: BTreeMap<String, Unset>,
@@ -48,8 +55,8 @@ pub(super) struct Job {
     pub reads_terminal: bool,
     /// The hints and offers that have been printed. A loop prints each only once.
     printed: BTreeSet<String>,
-    /// The lines that have been tried as corrections.
-    pub tried: BTreeSet<String>,
+    /// The corrected lines that have had a trial run (see `trial`).
+    pub tried_corrections: BTreeSet<String>,
     /// How many commands and bytes the line has used of `COMMANDS_MAX` and `BYTES_MAX`.
     commands: usize,
     bytes: usize,
@@ -70,13 +77,13 @@ impl Job {
         self.next < self.script.len()
     }
 
-    /// Counts commands against the limit of one line.
+    /// Adds to the line's count of commands, and fails if that is now too high.
     pub fn count_commands(&mut self, commands: usize) -> Check {
         self.commands += commands;
         self.check_line_limits()
     }
 
-    /// Counts bytes against the limit of one line.
+    /// Adds to the line's count of bytes, and fails if that is now too high.
     pub fn count_bytes(&mut self, bytes: usize) -> Check {
         self.bytes += bytes;
         self.check_line_limits()
@@ -106,20 +113,12 @@ impl Shell<'_> {
     /// `result` is that of handling the current event. An error in it, or in the job, abandons the rest of the line.
     pub fn proceed(mut self, result: Check) {
         if let Err(message) = result.and_then(|()| self.run()) {
-            self.fail_trial(&Outcome::refusal(message.clone()));
-            self.hint(&message);
-            self.job.abandon();
-            self.job.pipeline = Pipeline::default();
-            self.job.status = 1;
-            self.note_status(None);
-            if self.job.has_process {
-                self.stop_process();
-            }
+            self.abort(&message);
         }
 
         // When the line has ended, report its failure. An empty line only inherits the previous status, and has none.
         if !self.job.has_process && !self.job.script.is_empty() {
-            self.note_status(None);
+            self.note_failure(None);
             self.report_failure();
         }
 
@@ -128,13 +127,27 @@ impl Shell<'_> {
         terminal.job = self.job.has_process.then_some(self.job);
     }
 
+    /// Fails the whole line: prints why, skips the rest of the line, and interrupts the running process.
+    fn abort(&mut self, why: &Message) {
+        self.fail_trial(&Outcome::refusal(why.clone()));
+        self.hint(why);
+
+        self.job.abandon();
+        self.job.pipeline = Pipeline::default();
+        self.job.status = 1;
+        self.note_failure(None);
+        if self.job.has_process {
+            self.stop_process();
+        }
+    }
+
     pub fn line_outcome(&mut self) -> &mut LineOutcome {
         &mut self.console.terminals[self.terminal].outcome
     }
 
-    /// Records a failure of `command` if the exit status is an error, and the pipeline has not failed before. Without
-    /// a command's text, the failure names the whole statement.
-    pub fn note_status(&mut self, command: Option<&str>) {
+    /// Notes a failure of `command` if the exit status is an error, and the pipeline has not failed before. Without a
+    /// command's text, the failure names the whole statement.
+    pub fn note_failure(&mut self, command: Option<&str>) {
         let job = &mut self.job;
         if !matches!(job.status, 0 | INTERRUPTED) && job.failure.is_none() {
             let command = command.filter(|text| !text.is_empty()).unwrap_or(&job.statement.text);
@@ -142,6 +155,7 @@ impl Shell<'_> {
         }
     }
 
+    /// Moves the noted failure, if there is one, to the line's outcome, together with the limit that may explain it.
     fn report_failure(&mut self) {
         let limit = self.job.limit.take();
         if let Some(failure) = self.job.failure.take() {
@@ -180,6 +194,8 @@ impl Shell<'_> {
         Corrector { files: &self.console.files, cluster: self.cluster }
     }
 
+    /// Starts the remaining stages of the current pipeline, and then executes the next operations, until a process
+    /// runs.
     fn run(&mut self) -> Check {
         let script = self.job.script.clone();
         while !self.job.has_process {
@@ -202,6 +218,7 @@ impl Shell<'_> {
                 self.report_failure();
                 self.begin_pipeline(commands)?;
             }
+            // This is `&&`, which skips the next pipeline after a failure, or `||`, which skips it after a success.
             Operation::SkipIf { has_failed: skips_after_failure, to } => {
                 let has_failed = job.status != 0;
                 if has_failed == *skips_after_failure {
@@ -238,17 +255,19 @@ impl Shell<'_> {
         Ok(())
     }
 
+    /// Replaces the variables and command substitutions in the words, and splits the results into fields, as bash does.
     pub fn expand(&mut self, words: &[Word]) -> Check<Vec<Field>> {
         let mut fields = Vec::new();
         for word in words {
+            // `IFS` would change where bash splits the word, which the console does not implement.
             if word.is_split() && self.variable("IFS").is_some() {
                 return Err(unsupported("IFS", message!("sh-use-words")));
             }
 
-            let more = word.fields(self)?;
+            let word_fields = word.fields(self)?;
             self.job
-                .count_bytes(more.iter().map(|field| field.value.len() + 1).sum())?;
-            fields.extend(more);
+                .count_bytes(word_fields.iter().map(|field| field.value.len() + 1).sum())?;
+            fields.extend(word_fields);
         }
         Ok(fields)
     }
@@ -278,6 +297,7 @@ impl Scope for Shell<'_> {
         self.job.outputs.get(&capture).map_or("", String::as_str)
     }
 
+    /// Remembers why the variable has no value, and prints a hint. Its `spelling`, such as `${ID}`, stays in the text.
     fn note_unset(&mut self, name: &str, spelling: &str) {
         let reason = match self.job.hidden_variables.get(name) {
             Some(reason) => *reason,

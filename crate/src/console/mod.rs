@@ -4,14 +4,18 @@
 //! [`ClusterAccess`], which is all that the console knows of the simulation.
 //!
 //! A line is parsed by `crate::sh`, and runs as a `job`. Each of its `pipeline`s consists of `stage`s, and each stage
-//! is one of the `commands`. When a command fails, the console prints *hints*, which explain why, and *offers*, which
-//! are command lines that the reader can run with a click. A parameter `id` is the index of a terminal.
+//! is one of the `commands`. A parameter `id` is the index of a terminal.
+//!
+//! When a command fails, the console prints *hints*, which explain why, and *offers*, which are command lines that the
+//! reader can run with a click. An offer that corrects the command is first run in a copy of the console and the
+//! cluster, which is its *trial*. A *limit* is a message which says that the console does not support something.
 
 mod absent;
 mod arguments;
 mod cluster;
 mod commands;
 mod completion;
+mod container;
 mod corrections;
 #[cfg_attr(not(target_arch = "wasm32"), expect(dead_code))]
 mod dry_run;
@@ -27,6 +31,7 @@ mod nodes;
 mod outcome;
 mod pipeline;
 mod placeholders;
+mod preparations;
 mod process;
 mod reassignment;
 mod servers;
@@ -139,6 +144,8 @@ impl Console {
         Ok(&terminal.continued)
     }
 
+    /// Gives a typed line to the tool that is reading the terminal. If there is none, the line is a command, which runs
+    /// as soon as the terminal's earlier commands have ended.
     pub fn enter_line(&mut self, cluster: &mut dyn ClusterAccess, id: usize, line: String, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
         let line = with_line_feeds(line.strip_suffix('\r').unwrap_or(&line));
@@ -183,27 +190,28 @@ impl Console {
             Err(SyntaxError::Invalid(message)) => report_syntax_error(terminal, &text, &message),
             Ok(Line { script, repairs, repaired }) => {
                 terminal.outcome = LineOutcome { repairs, repaired, ..LineOutcome::default() };
-                let remarks = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };
+                // An empty script may be a comment that contains a command, which is then offered.
+                let advice = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };
                 terminal.job = Some(Job::new(script, terminal.status));
                 self.with_job(cluster, id, event, |shell| {
-                    shell.print_remarks(remarks);
+                    shell.print_hints_and_offers(advice);
                     Ok(())
                 });
             }
         }
     }
 
-    /// Gives the terminal's job an input, and runs it until it waits for a process or ends.
+    /// Calls `handle_event` on the terminal's job, and then runs the job until it waits for a process or ends.
     fn with_job(
         &mut self,
         cluster: &mut dyn ClusterAccess,
         id: usize,
         event: EventId,
-        input: impl FnOnce(&mut Shell<'_>) -> Check,
+        handle_event: impl FnOnce(&mut Shell<'_>) -> Check,
     ) {
         let Some(job) = self.terminals[id].job.take() else { return };
         let mut shell = Shell { console: self, cluster, job, terminal: id, event };
-        let result = input(&mut shell);
+        let result = handle_event(&mut shell);
         shell.proceed(result);
     }
 
@@ -240,6 +248,7 @@ impl Console {
                 _ => None,
             });
             for (index, output) in outputs.enumerate() {
+                // The tool keeps the translations of its own hints and errors, by the index of the output.
                 let remark = cluster.tool(process).and_then(|tool| tool.remark(index)).cloned();
                 self.with_job(cluster, id, event, |shell| shell.take_output(output, remark));
                 if matches!(output, ConsoleOutput::Exit(_)) {

@@ -3,7 +3,7 @@
 use super::commands::Call;
 use super::files::Files;
 use super::history::History;
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Outcome};
 use super::{Check, ClusterAccess, ConsoleEventKind};
 use crate::experiment::{NodeCommand, Role, ServerNode};
 use crate::message::{Message, message};
@@ -13,12 +13,12 @@ use crate::sim::{ProcessId, ProcessState};
 use crate::tools::command_line::DockerVerb;
 
 /// How long the next command waits after a node was given a command, so that this has taken effect.
-pub(super) const SETTLING: Duration = Duration::from_ms(1);
+pub(super) const NODE_COMMAND_PAUSE: Duration = Duration::from_ms(1);
 
 /// How long a killed container's kernel still accepts data. The value is that of the experiment `acks-0`.
 const CONTAINER_EXIT: Duration = Duration::from_ms(100);
-/// How long a container takes to start, as in `acks-0`. It needs a JVM, and waits until the broker's previous session
-/// has expired.
+/// How long a container takes to start, as in `acks-0`. That includes the start of a JVM, and the wait until the
+/// broker's previous session has expired.
 const CONTAINER_BOOT: Duration = Duration::from_ms(14_300);
 
 /// The exit code of a killed container: 128 + SIGKILL.
@@ -35,6 +35,7 @@ pub(super) struct NodeStarts {
     pub by_file: BTreeMap<String, i32>,
     /// Nodes that start again as soon as they have shut down, each with its boot time.
     pending: BTreeMap<i32, Duration>,
+    /// Whether containers exit and start without [`CONTAINER_EXIT`] and [`CONTAINER_BOOT`].
     pub are_containers_instant: bool,
 }
 
@@ -83,7 +84,7 @@ impl NodeCommands<'_> {
         }
     }
 
-    pub fn docker(&mut self, call: &Call<'_>) -> Done {
+    pub fn docker(&mut self, call: &Call<'_>) -> CommandResult {
         let verb = call.args.first().map_or("", String::as_str);
         let operands = call.operands();
         let names = operands.get(1..).unwrap_or_default(); // The first operand is the verb.
@@ -95,12 +96,14 @@ impl NodeCommands<'_> {
                 .any(|node| self.cluster.is_stopped(*node))
         };
         if SETUP_VERBS.contains(&verb) || (verb == "up" && !has_stopped_node()) {
-            return Ok(Outcome::ignored().hint(message!("console-installed")));
+            return Ok(Outcome::already_installed());
         }
 
-        // The plain verbs are supported only without options. Only Compose may omit the names, which means all nodes.
+        // `kill`, `stop`, `start`, `pause` and `unpause` are supported only without options. Only Compose may omit the
+        // names, which means all nodes.
         let is_compose = call.program.iter().any(|field| field.value.ends_with("compose"));
-        let has_options = names.len() + 1 != call.args.len();
+        let verb_and_names = 1 + names.len();
+        let has_options = call.args.len() != verb_and_names;
         let is_supported = !has_options && (is_compose || !names.is_empty());
         let command = match verb {
             "ps" | "ls" | "get" => return Ok(Outcome::text(self.docker_ps())),
@@ -110,8 +113,18 @@ impl NodeCommands<'_> {
             _ if is_supported && let Some(verb) = DockerVerb::named(verb) => verb.into(),
             _ => return Ok(Outcome::refusal(message!("console-docker-usage")).offer("docker ps")),
         };
+        self.command_containers(call, verb, command, names)
+    }
 
-        let mut outcome = Outcome { pause: (!call.is_last).then_some(SETTLING), ..Outcome::default() };
+    /// Gives the command to each named container, and prints its name as Docker does.
+    fn command_containers(
+        &mut self,
+        call: &Call<'_>,
+        verb: &str,
+        command: NodeCommand,
+        names: &[&str],
+    ) -> CommandResult {
+        let mut outcome = Outcome { pause: (!call.is_last).then_some(NODE_COMMAND_PAUSE), ..Outcome::default() };
         let delay = self.container_delay(verb, &mut outcome);
         for name in self.container_names(names, command) {
             if name.contains("zookeeper") || name.starts_with("zk") {
@@ -121,15 +134,19 @@ impl NodeCommands<'_> {
 
             let failed =
                 |why: Message| Outcome::translated_error(message!("console-docker-error", why)).offer("docker ps");
-            let Some(node) = self.cluster.container(&name) else {
+            let Some(node) = self.cluster.node_of_container(&name) else {
                 let missing = failed(Message::verbatim(format!("No such container: {name}")));
-                return Err(missing.limited(message!("console-no-container", name)).into());
+                return Err(missing.caused_by_limit(message!("console-no-container", name)).into());
             };
 
             // `restart` starts a stopped node at once. A running node is shut down, and starts when it has exited.
-            let command = if verb == "restart" && self.cluster.is_stopped(node) { NodeCommand::Start } else { command };
-            self.command(call, node, command, delay).map_err(failed)?;
-            if verb == "restart" && command == NodeCommand::ShutDown {
+            if verb != "restart" {
+                self.command(call, node, command, delay).map_err(failed)?;
+            } else if self.cluster.is_stopped(node) {
+                self.command(call, node, NodeCommand::Start, delay).map_err(failed)?;
+            } else {
+                self.command(call, node, NodeCommand::ShutDown, delay)
+                    .map_err(failed)?;
                 self.starts.pending.insert(node, Duration::ZERO);
             }
             outcome.stdout += &format!("{name}\n");
@@ -155,7 +172,7 @@ impl NodeCommands<'_> {
                 outcome
                     .hints
                     .push(message!("console-container-exit", ms = CONTAINER_EXIT.as_ms()));
-                outcome.pause = Some(Duration(CONTAINER_EXIT.0 + SETTLING.0));
+                outcome.pause = Some(Duration(CONTAINER_EXIT.0 + NODE_COMMAND_PAUSE.0));
                 CONTAINER_EXIT
             }
             "start" => {
@@ -168,7 +185,8 @@ impl NodeCommands<'_> {
         }
     }
 
-    /// The named containers, or else all that the command applies to: the stopped ones for a start, or the running ones.
+    /// The named containers. Without names, a start applies to all stopped nodes, and another command to all running
+    /// ones.
     fn container_names(&self, named: &[&str], command: NodeCommand) -> Vec<String> {
         if !named.is_empty() {
             return named.iter().map(|name| (*name).to_owned()).collect();

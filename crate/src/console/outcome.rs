@@ -1,13 +1,13 @@
 //! The result of a command that the shell runs by itself.
 
-use crate::message::Message;
+use crate::message::{Message, message};
 use crate::node::Duration;
 
 /// Bash's exit code for a command that does not exist.
 pub(super) const NOT_FOUND: i32 = 127;
 
 /// The result of a command. Its error is an outcome too, so that `?` can end the command.
-pub(super) type Done = Result<Outcome, Box<Outcome>>;
+pub(super) type CommandResult = Result<Outcome, Box<Outcome>>;
 
 #[derive(Debug, Default)]
 pub(super) struct Outcome {
@@ -36,9 +36,9 @@ pub(super) enum Offer {
     Command(String),
     /// A line to run in place of the whole statement.
     Statement(String),
-    /// The same statement with `program`, which includes its arguments, in place of the failed command. If `first` is
-    /// not empty, it is a command to run before that.
-    Corrected { first: String, program: String },
+    /// The same statement with `program`, which includes its arguments, in place of the failed command. If
+    /// `preparation` is not empty, it is a command to run before that.
+    Corrected { preparation: String, program: String },
 }
 
 impl Outcome {
@@ -53,6 +53,11 @@ impl Outcome {
 
     pub fn ignored() -> Outcome {
         Outcome { is_ignored: true, ..Outcome::default() }
+    }
+
+    /// The result of a command that installs or prepares Kafka, which is not needed here.
+    pub fn already_installed() -> Outcome {
+        Outcome::ignored().hint(message!("console-installed"))
     }
 
     /// A failure because the console cannot do what the command asks.
@@ -76,7 +81,7 @@ impl Outcome {
     }
 
     /// Marks the failure as caused by a limitation of the console, if `limit` has a message.
-    pub fn limited(self, limit: impl Into<Option<Message>>) -> Outcome {
+    pub fn caused_by_limit(self, limit: impl Into<Option<Message>>) -> Outcome {
         Outcome { limit: limit.into(), ..self }
     }
 
@@ -86,13 +91,14 @@ impl Outcome {
     }
 
     /// Offers the statement again, with this program and its arguments.
-    pub fn correct(mut self, program: String) -> Outcome {
-        self.offers.push(Offer::Corrected { first: String::new(), program });
+    pub fn offer_correction(mut self, program: String) -> Outcome {
+        self.offers
+            .push(Offer::Corrected { preparation: String::new(), program });
         self
     }
 
     /// Offers another statement in place of this one.
-    pub fn instead(mut self, statement: impl Into<String>) -> Outcome {
+    pub fn offer_statement(mut self, statement: impl Into<String>) -> Outcome {
         self.offers.push(Offer::Statement(statement.into()));
         self
     }

@@ -3,15 +3,23 @@
 //! A terminal has only one process, so the stages cannot run concurrently. They run one after another, and a stage's
 //! output is buffered as the next one's input. The exception is a *filter*, such as `grep` or `head`: it processes the
 //! output of the stage before it as that arrives.
+//!
+//! So `kafka-console-consumer … | grep x | kafka-console-producer …` runs in two rounds:
+//!
+//! 1. The consumer is the current stage, and `grep` is its filter. What `grep` prints collects in `Pipeline::piped`.
+//! 2. When the consumer has exited, the producer becomes the current stage, with that text as its input.
+//!
+//! A round begins in `start_stage`, and ends in `end_stage`. If the stage is a process, `take_output` handles its
+//! output in between. A [`Sink`] is where an output stream goes.
 
 use std::collections::VecDeque;
 
-use super::absent::{followed_file, meant_command};
+use super::absent::{meant_command, refuse_log_reader};
 use super::commands::Call;
 use super::job::Shell;
 use super::limits::as_limit;
 use super::line_outcome::CommandFailure;
-use super::outcome::{Done, NOT_FOUND, Offer, Outcome};
+use super::outcome::{CommandResult, NOT_FOUND, Offer, Outcome};
 use super::stage::{PipeFilter, Sink, Stage};
 use super::{Check, ConsoleEventKind, Process, TerminalLineKind, pasted_characters};
 use crate::message::{Message, message};
@@ -35,12 +43,25 @@ pub(super) struct Pipeline {
     pub is_closed: bool,
 }
 
+/// What a stage does when it starts.
+enum StageKind {
+    /// The console refuses the command, with this outcome.
+    Refused(Box<Outcome>),
+    /// The stage is a filter itself, such as `grep x FILE`. Without files, it reads its standard input.
+    Filter { files: Vec<String> },
+    /// The stage only assigns the output of a command substitution, as in `ID=$(…)`.
+    Assignment,
+    /// The stage is in the table of commands.
+    Command,
+}
+
 /// Whether the command can follow a pipe.
 pub(super) fn reads_pipe(name: &str) -> bool {
     name == "tee" || FILTERS.iter().any(|(filter, ..)| *filter == name) || ToolKind::from_name(name).is_some()
 }
 
 impl Shell<'_> {
+    /// Expands the commands into the stages of a new pipeline. The job then starts them one at a time.
     pub fn begin_pipeline(&mut self, commands: &[Command]) -> Check {
         self.job.count_commands(commands.len())?;
 
@@ -87,54 +108,49 @@ impl Shell<'_> {
             && let Some(last) = &stages[stages.len() - 1].range
             && let Some((before, after)) = self.job.statement.split_around(first.start..last.end)
         {
-            return outcome.instead(before.trim_end_matches([' ', '\\', '\n', '|']).to_owned() + after);
+            return outcome.offer_statement(before.trim_end_matches([' ', '\\', '\n', '|']).to_owned() + after);
         }
         outcome
     }
 
     /// Starts a stage together with the filters that follow it. The stage ends at once, unless it starts a process.
     pub fn start_stage(&mut self, mut stage: Stage) -> Check {
-        let piped = self.job.pipeline.piped.take();
-        stage.input = stage.input.or(piped);
-        // The stage before this one is asked too, because a filter between them may have changed the variable's
-        // spelling, as in `echo $id | tr a-z A-Z | …`.
-        let piped_variable = self.job.pipeline.current.unset_variable.take();
-        stage.unset_variable = self.unset_variable_in(&stage).or(piped_variable);
-
+        self.connect_to_previous_stage(&mut stage);
         let launch = Launch::of(&stage.words);
         let call = self.call(&stage, &launch);
-        let refusal = followed_file(&call);
 
-        // The stage may be a filter itself, such as `grep x FILE`.
+        // `filters` gets the stage's own filter, if it is one, and then the filters that follow it.
         let mut filters = Vec::new();
-        let mut filtered_files = None;
-        if refusal.is_none()
-            && let Some((filter, files)) = self.filter(&stage)?
-        {
+        let kind = if let Some(refusal) = refuse_log_reader(&call) {
+            StageKind::Refused(Box::new(refusal))
+        } else if let Some((filter, files)) = self.filter(&stage)? {
             filters.push(filter);
-            filtered_files = Some(files);
-        }
-        let is_filter = filtered_files.is_some();
+            StageKind::Filter { files }
+        } else if launch.name.is_empty() && stage.source.contains("$(") {
+            StageKind::Assignment
+        } else {
+            StageKind::Command
+        };
+        let is_filter = matches!(kind, StageKind::Filter { .. });
         let stdout = self.take_following_filters(stage.stdout.clone(), &mut filters)?;
 
-        let done = if let Some(refusal) = refusal {
-            Ok(refusal)
-        } else if let Some(files) = filtered_files {
-            self.filter_input(&call, &stage, &files)
-        } else if launch.name.is_empty() && stage.source.contains("$(") {
-            // Assignments keep the exit code of their command substitution.
-            Ok(Outcome { status: self.job.status, ..Outcome::default() })
-        } else {
-            self.run_command(&call)
-                .map(|outcome| self.with_foreground_hint(outcome, &stage, &stdout))
+        let result = match kind {
+            StageKind::Refused(refusal) => Err(refusal),
+            StageKind::Filter { files } => self.filter_input(&call, &stage, &files),
+            // An assignment keeps the exit code of its command substitution.
+            StageKind::Assignment => Ok(Outcome { status: self.job.status, ..Outcome::default() }),
+            StageKind::Command => self
+                .run_command(&call)
+                .map(|outcome| self.with_foreground_hint(outcome, &stage, &stdout)),
         };
-        let outcome = done.unwrap_or_else(|outcome| *outcome);
+        let outcome = result.unwrap_or_else(|outcome| *outcome);
         self.line_outcome().has_run |= !outcome.is_ignored;
 
         if outcome.status != 0 && outcome.stdout.is_empty() {
             // The stage has failed without output, so the later stages are not started.
             self.job.pipeline.stages.clear();
 
+            // A refusal by the console has only hints, whereas an ordinary error is printed to stderr.
             let is_refusal = outcome.stderr.is_empty();
             if is_refusal {
                 // The following filters do not run, because they would replace the refusal's exit code.
@@ -144,6 +160,8 @@ impl Shell<'_> {
                 filters.remove(0);
             }
         }
+
+        // The output reaches its sink through the filters, even if the only one is the stage's own.
         if !filters.is_empty() {
             stage.stdout = Sink::Pipe;
         }
@@ -158,8 +176,20 @@ impl Shell<'_> {
         if !self.job.has_process {
             return self.end_stage(outcome);
         }
-        self.print_remarks(outcome);
+        self.print_hints_and_offers(outcome);
         Ok(())
+    }
+
+    /// Gives the stage the previous stage's output, unless it has redirected its input. Also finds the unset variable
+    /// that has reached the stage, if there is one.
+    fn connect_to_previous_stage(&mut self, stage: &mut Stage) {
+        let piped = self.job.pipeline.piped.take();
+        stage.input = stage.input.take().or(piped);
+
+        // An unset variable is recognized by its spelling, but a filter may have changed that, as in
+        // `echo $id | tr a-z A-Z | …`. So the stage also inherits the previous stage's variable.
+        let piped_variable = self.job.pipeline.current.unset_variable.take();
+        stage.unset_variable = self.unset_variable_in(stage).or(piped_variable);
     }
 
     /// Moves the next stages to `filters`, as long as they are filters that read the pipe. Returns the last one's sink.
@@ -178,7 +208,7 @@ impl Shell<'_> {
     }
 
     /// The text that a stage which is a filter reads: its files, or else its standard input.
-    fn filter_input(&mut self, call: &Call<'_>, stage: &Stage, files: &[String]) -> Done {
+    fn filter_input(&mut self, call: &Call<'_>, stage: &Stage, files: &[String]) -> CommandResult {
         if !files.is_empty() {
             return self.console.files.read(self.cluster, call.node, call.name, files);
         }
@@ -220,6 +250,7 @@ impl Shell<'_> {
             None => self.write(&sink, &text)?,
         }
 
+        // A filter such as `head` may need no more input.
         if self.job.pipeline.filters.iter().any(|piped| piped.filter.has_ended()) {
             self.stop_process();
         }
@@ -240,6 +271,7 @@ impl Shell<'_> {
             let activity = tool.map(|tool| tool.activity().clone()).unwrap_or_default();
             self.line_outcome().add_tool(&stage.source, &activity);
 
+            // A tool can print an error and still exit with 0, as Kafka's own tools do.
             let has_failed = status == 1 || activity.error.is_some();
             if status != INTERRUPTED {
                 outcome = self
@@ -262,7 +294,8 @@ impl Shell<'_> {
         self.write_error(&stderr, &outcome.stderr, outcome.stderr_message.as_ref())?;
 
         self.job.status = outcome.status;
-        self.note_status(Some(&source));
+        self.note_failure(Some(&source));
+        // An error in the outcome is a failure even if the exit code is 0.
         if outcome.error.is_some() && self.job.failure.is_none() {
             self.job.failure = Some(CommandFailure { error: outcome.error.take(), ..CommandFailure::exit(&source, 0) });
         }
@@ -272,12 +305,16 @@ impl Shell<'_> {
 
         self.finish_filters()?;
 
+        // Typographic characters from a web page may be the cause of the failure.
         let is_explained_failure = outcome.status != 0 && !outcome.hints.is_empty();
         if outcome.status == NOT_FOUND || is_explained_failure {
             outcome.hints.extend(pasted_characters(&source));
         }
-        let printed = self.print_remarks(outcome);
-        if let Some(pause) = printed.pause {
+
+        // A pause, such as `sleep`, runs as a process without output, for which the job waits as it does for a tool.
+        let pause = outcome.pause;
+        self.print_hints_and_offers(outcome);
+        if let Some(pause) = pause {
             self.job.pipeline.current = Stage::default();
             self.start_process(Process::pause(pause));
         }
@@ -299,7 +336,7 @@ impl Shell<'_> {
     }
 
     /// Prints the outcome's hints and offers, and returns the rest of it.
-    pub fn print_remarks(&mut self, mut outcome: Outcome) -> Outcome {
+    pub fn print_hints_and_offers(&mut self, mut outcome: Outcome) -> Outcome {
         self.note_limit(outcome.limit.take());
         for hint in outcome.hints.drain(..) {
             self.hint(&hint);

@@ -1,19 +1,23 @@
 //! Nodes as processes: `kafka-server-start`, `kafka-server-stop`, `ps` and `kill`.
+//!
+//! A tutorial starts each broker from a properties file of its own. The console does not read that file, but associates
+//! its name with a node (`NodeStarts::by_file`). So the same name later starts or stops the same node.
 
 use super::Arguments;
 use super::ConsoleEventKind;
 use super::cluster::last_number;
 use super::commands::Call;
-use super::nodes::{NodeCommands, SETTLING};
-use super::outcome::{Done, Outcome};
+use super::nodes::{NODE_COMMAND_PAUSE, NodeCommands};
+use super::outcome::{CommandResult, Outcome};
 use crate::experiment::{NodeCommand, Role, ServerNode};
 use crate::message::{Message, message};
 use crate::node::Duration;
 use crate::sh::file_name;
 
 /// How long the next command waits, so that a node that starts has registered.
-const STARTING: Duration = Duration::from_ms(2_000);
+const NODE_START_PAUSE: Duration = Duration::from_ms(2_000);
 
+/// The made-up process ID that `ps` prints for a node, and that `kill` takes.
 fn process_id(node: i32) -> i64 {
     1_000 + i64::from(node)
 }
@@ -50,7 +54,7 @@ impl NodeCommands<'_> {
         self.running_nodes().into_iter().map(line).collect()
     }
 
-    pub fn kill(&mut self, call: &Call<'_>) -> Done {
+    pub fn kill(&mut self, call: &Call<'_>) -> CommandResult {
         let (signal, processes) = match call.args {
             [flag, signal, processes @ ..] if flag == "-s" => (signal.as_str(), processes),
             [signal, processes @ ..] if signal.starts_with('-') => (&signal[1..], processes),
@@ -76,7 +80,7 @@ impl NodeCommands<'_> {
         if nodes.is_empty() || nodes.len() < processes.len() {
             let mut refusal = Outcome::refusal(message!("console-process-ids"));
             for node in running {
-                refusal = refusal.correct(format!("kill -{signal} {}", process_id(node)));
+                refusal = refusal.offer_correction(format!("kill -{signal} {}", process_id(node)));
             }
             return Ok(refusal);
         }
@@ -84,7 +88,7 @@ impl NodeCommands<'_> {
         for node in nodes {
             self.command(call, node, command, Duration::ZERO)?;
         }
-        Ok(Outcome { pause: Some(SETTLING), ..Outcome::default() })
+        Ok(Outcome { pause: Some(NODE_COMMAND_PAUSE), ..Outcome::default() })
     }
 
     /// The node that `file` starts if the command names none. `None` means that a broker must be added.
@@ -106,25 +110,14 @@ impl NodeCommands<'_> {
     }
 
     /// Runs `kafka-server-start`. Each properties file stands for one node, and adds a broker if there is none left.
-    pub fn start_server(&mut self, call: &Call<'_>) -> Done {
+    pub fn start_server(&mut self, call: &Call<'_>) -> CommandResult {
         let Some(path) = call.operands().into_iter().find(|operand| !operand.contains('=')) else {
             return Err(message!("sh-usage", usage = "kafka-server-start server-N.properties").into());
         };
         let file = file_name(path);
         let ids = self.cluster.node_ids();
 
-        // A reader who has written a numbered file, such as `server-1.properties`, for a cluster of one running node
-        // wants a second node. Assign the running node to `server.properties`, so that the new file adds a broker.
-        let is_second_file = self.files.has_name(file) && last_number(file).is_some();
-        if is_second_file
-            && let [only] = ids[..]
-            && !self.cluster.is_stopped(only)
-        {
-            self.starts
-                .by_file
-                .entry("server.properties".to_owned())
-                .or_insert(only);
-        }
+        self.reserve_only_node(file);
 
         let overrides = Arguments::new(call.args).pairs(&["override"]);
         let overridden_id = overrides
@@ -133,7 +126,7 @@ impl NodeCommands<'_> {
             .and_then(|id| id.parse().ok());
         let requested = overridden_id.or(call.node).filter(|node| ids.contains(node));
 
-        let starting = |hint: Message| Outcome { pause: Some(STARTING), ..Outcome::remark(hint) };
+        let starting = |hint: Message| Outcome { pause: Some(NODE_START_PAUSE), ..Outcome::remark(hint) };
         let (node, mut outcome) = match requested.or_else(|| self.node_for_file(file)) {
             Some(node) if !self.cluster.is_stopped(node) => {
                 (node, Outcome::remark(message!("node-is-running", node = message!("file-node", id = node))))
@@ -148,6 +141,7 @@ impl NodeCommands<'_> {
                 (node, starting(message!("console-broker-added", node)))
             }
         };
+        // A node that the command has named explicitly is not associated with the file.
         if requested.is_none() {
             self.starts.by_file.insert(file.to_owned(), node);
         }
@@ -156,12 +150,28 @@ impl NodeCommands<'_> {
         if overrides.keys().any(|key| !key.ends_with(".id")) {
             outcome.hints.push(message!("console-override"));
         }
+        // Offer to start each other node that is stopped.
         for other in ids {
             if other != node && self.cluster.is_stopped(other) {
                 outcome = outcome.offer(format!("kafka-server-start.sh server.properties --override node.id={other}"));
             }
         }
         Ok(outcome)
+    }
+
+    /// A reader who has written a numbered file, such as `server-1.properties`, for a cluster of one running node wants
+    /// a second node. So this associates the running node with `server.properties`, and `file` then adds a broker.
+    fn reserve_only_node(&mut self, file: &str) {
+        let is_own_numbered_file = self.files.has_name(file) && last_number(file).is_some();
+        if is_own_numbered_file
+            && let [only] = self.cluster.node_ids()[..]
+            && !self.cluster.is_stopped(only)
+        {
+            self.starts
+                .by_file
+                .entry("server.properties".to_owned())
+                .or_insert(only);
+        }
     }
 
     /// The node that `kafka-server-stop` names: by its id, by its properties file, or by the container that it runs in.
@@ -180,7 +190,8 @@ impl NodeCommands<'_> {
         by_file.or(call.node)
     }
 
-    pub fn stop_server(&mut self, call: &Call<'_>) -> Done {
+    /// Runs `kafka-server-stop`. If the command selects several nodes, it is refused, with an offer for each of them.
+    pub fn stop_server(&mut self, call: &Call<'_>) -> CommandResult {
         let arguments = Arguments::new(call.args);
         let named = self.named_node(call, &arguments);
         let is_selected = |node: &ServerNode| match named {
@@ -202,12 +213,12 @@ impl NodeCommands<'_> {
             [node] => {
                 self.command(call, node, NodeCommand::ShutDown, Duration::ZERO)?;
                 let hint = message!("node-is-shutting-down", node = message!("file-node", id = node));
-                Ok(Outcome { pause: Some(SETTLING), ..Outcome::remark(hint) })
+                Ok(Outcome { pause: Some(NODE_COMMAND_PAUSE), ..Outcome::remark(hint) })
             }
             _ => {
                 let mut refusal = Outcome::refusal(message!("console-several-nodes"));
                 for node in nodes {
-                    refusal = refusal.correct(format!("kafka-server-stop.sh --node-id={node}"));
+                    refusal = refusal.offer_correction(format!("kafka-server-stop.sh --node-id={node}"));
                 }
                 Ok(refusal)
             }

@@ -12,6 +12,7 @@ use crate::tools::{READER_PROPERTIES, ToolKind};
 
 pub(super) const BOOTSTRAP: [&str; 2] = ["--bootstrap-server", "localhost:9092"];
 
+/// The flags with which other versions or other tools take the cluster's address. Each becomes `--bootstrap-server`.
 const ADDRESS_FLAGS: [&str; 5] = ["zookeeper", "zkconnect", "broker-list", "bootstrap-servers", "bootstrap-controller"];
 
 const FORMATTER_PACKAGE: &str = "org.apache.kafka.tools.consumer.";
@@ -39,13 +40,14 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<Str
         return Vec::new();
     }
 
+    // `known` has the tool's flags with their dashes, and its subcommands.
     let known = kind.flags();
     repair_words(arguments, &known);
     rejoin_values(arguments, &known);
 
     let mut left_out = Vec::new();
     replace_unknown_flags(kind, arguments, &known, &mut left_out);
-    remove_remark(kind, arguments);
+    remove_trailing_prose(kind, arguments);
     arguments.push(missing_flag(kind, arguments));
     if kind == ToolKind::ConsoleProducer {
         correct_reader_properties(arguments);
@@ -101,6 +103,7 @@ fn replace_unknown_flags(kind: ToolKind, arguments: &mut Arguments, known: &[Str
         .map(|flag| flag.name)
         .filter(|flag| !is_known(flag, known))
     {
+        // A flag such as `--broker-list` is not an address in a tool that still has it.
         let is_old_address = nearest_within(flag, ADDRESS_FLAGS, 1).is_some_and(|meant| !is_known(meant, known));
         if is_old_address {
             let words: &[&str] = if arguments.has("bootstrap-server") { &[] } else { &BOOTSTRAP };
@@ -116,7 +119,7 @@ fn replace_unknown_flags(kind: ToolKind, arguments: &mut Arguments, known: &[Str
         match REMOVED.iter().find(|(removed, _)| *removed == flag) {
             Some((_, "")) => leave_out(arguments, flag, left_out),
             Some((_, successor)) => arguments.rename(flag, successor),
-            // A subcommand was written with dashes, so `--describe` becomes `describe`.
+            // A subcommand was written with dashes. `flag` has none, so `--describe` becomes `describe`.
             None if is_subcommand => arguments.rename(flag, flag),
             // The tool's parser accepts an unambiguous prefix.
             None if is_abbreviation => {}
@@ -127,6 +130,7 @@ fn replace_unknown_flags(kind: ToolKind, arguments: &mut Arguments, known: &[Str
                 arguments.replace(flag, &[]);
                 arguments.replace("topic", &["--topic", &format!("{topic}:{partition}")]);
             }
+            // The flag is misspelled. One edit is allowed for every four characters, and two in any case.
             None => {
                 let distance_max = (flag.len() / 4).max(2);
                 if let Some(nearest) =
@@ -195,12 +199,12 @@ fn repair_words(arguments: &mut Arguments, flags: &[String]) {
         if let Some(flag) = next.and_then(|next| split_flag(&word, &next.value, flags)) {
             // A space has split a flag: `--bootstrap -server`.
             arguments.0.splice(index..=index + 1, [Field::new(flag)]);
-        } else if let Some(at @ 1..) = word.rfind("--")
-            && flags.iter().any(|flag| *flag == word[at..])
+        } else if let Some(flag_start @ 1..) = word.rfind("--")
+            && flags.iter().any(|flag| *flag == word[flag_start..])
         {
             // The space before a flag is missing: `orders--describe`.
-            arguments.0[index] = Field::new(&word[..at]);
-            arguments.0.insert(index + 1, Field::new(&word[at..]));
+            arguments.0[index] = Field::new(&word[..flag_start]);
+            arguments.0.insert(index + 1, Field::new(&word[flag_start..]));
         } else if word != arguments.0[index].value && word.is_ascii() {
             // The word has typographic characters, such as a dash for a hyphen.
             arguments.0[index] = Field::new(&word);
@@ -210,25 +214,26 @@ fn repair_words(arguments: &mut Arguments, flags: &[String]) {
 
 /// The flag that a space has split into these two words, as in `--bootstrap -server`.
 fn split_flag<'a>(word: &str, next: &str, flags: &'a [String]) -> Option<&'a str> {
-    if flags.iter().any(|flag| flag == word) {
+    let is_whole_flag = flags.iter().any(|flag| flag == word);
+    if is_whole_flag {
         return None;
     }
 
-    let is_next = |rest: &str| rest.trim_start_matches('-') == next.trim_start_matches('-');
+    let equals_next_word = |rest: &str| rest.trim_start_matches('-') == next.trim_start_matches('-');
     flags
         .iter()
         .map(String::as_str)
-        .find(|flag| flag.strip_prefix(word).is_some_and(is_next))
+        .find(|flag| flag.strip_prefix(word).is_some_and(equals_next_word))
 }
 
 /// Removes an explanation that follows the command without a comment sign: in parentheses, or not in English.
-fn remove_remark(kind: ToolKind, arguments: &mut Arguments) {
+fn remove_trailing_prose(kind: ToolKind, arguments: &mut Arguments) {
     let Some(last) = arguments.flags().last() else { return };
     // The command ends after the last flag and its value, if it takes one.
     let end = last.index + if kind.is_switch(last.name) { 1 } else { 2 };
 
-    let is_remark = |word: &Field| word.value.starts_with('(') || !word.value.is_ascii();
-    if arguments.0.get(end).is_some_and(is_remark) {
+    let is_prose = |word: &Field| word.value.starts_with('(') || !word.value.is_ascii();
+    if arguments.0.get(end).is_some_and(is_prose) {
         arguments.0.truncate(end);
     }
 }

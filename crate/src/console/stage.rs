@@ -14,6 +14,7 @@ use crate::ordered::BTreeMap;
 use crate::sh::{Command, Field, Filter, Redirection, Stream, Word};
 use crate::tools::command_line::{ContainerInput, Launch};
 
+/// A command such as `grep` or `tee`, which processes the previous stage's output as that arrives.
 #[derive(Debug, Clone)]
 pub(super) struct PipeFilter {
     pub filter: Filter,
@@ -21,6 +22,7 @@ pub(super) struct PipeFilter {
     pub copies: Vec<String>,
 }
 
+/// Where a command's standard output or standard error goes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) enum Sink {
     /// The terminal, or the innermost command substitution.
@@ -44,7 +46,7 @@ pub(super) struct Stage {
     pub words: Vec<String>,
     /// All of standard input, unless that is the terminal.
     pub input: Option<String>,
-    /// See [`Command::has_input_in_script`].
+    /// Whether the command is in `bash -c SCRIPT`, and gets its standard input from that script.
     pub has_input_in_script: bool,
     /// A variable without a value that has reached the words or the input. It is known once the stage has started.
     pub unset_variable: Option<UnsetVariable>,
@@ -65,20 +67,9 @@ impl Shell<'_> {
     }
 
     fn expand_command(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
-        // Only the program's name matters, so variables in its directory, as in `$KAFKA_DIR/bin/…`, need no value.
-        let (program, args) = command.words.split_at(command.words.len().min(1));
-        let mut fields = match program.iter().find_map(|word| word.path_of_program()) {
-            Some(path) => vec![path],
-            None => self.expand(program)?,
-        };
-        fields.extend(self.expand(args)?);
-
+        let fields = self.expand_words(&command.words)?;
         if command.words.is_empty() {
-            for (name, word) in &command.assignments {
-                let value = word.value(self)?;
-                self.job.count_bytes(value.len())?;
-                self.console.variables.set(name, &value)?;
-            }
+            self.assign_variables(command)?;
         }
 
         let words: Vec<String> = fields.iter().map(|field| field.value.clone()).collect();
@@ -112,10 +103,11 @@ impl Shell<'_> {
                         .files
                         .read(self.cluster, self.node_of(None), "bash", &[path])
                     {
-                        Ok(read) => stage.input = Some(self.print_remarks(read).stdout),
+                        Ok(read) => stage.input = Some(self.print_hints_and_offers(read).stdout),
                         Err(outcome) => return Ok(Err(outcome)),
                     }
                 }
+                // A here-document or a here-string.
                 Redirection::Text(word) => {
                     let text = word.value(self)?;
                     stage.input = Some(if text.is_empty() || text.ends_with('\n') { text } else { text + "\n" });
@@ -131,6 +123,27 @@ impl Shell<'_> {
         Ok(Ok(stage))
     }
 
+    /// Expands a program and its arguments. Only the program's name matters, so variables in its directory, as in
+    /// `$KAFKA_DIR/bin/…`, need no value.
+    fn expand_words(&mut self, words: &[Word]) -> Check<Vec<Field>> {
+        let (program, args) = words.split_at(words.len().min(1));
+        let mut fields = match program.iter().find_map(|word| word.path_of_program()) {
+            Some(path) => vec![path],
+            None => self.expand(program)?,
+        };
+        fields.extend(self.expand(args)?);
+        Ok(fields)
+    }
+
+    fn assign_variables(&mut self, command: &Command) -> Check {
+        for (name, word) in &command.assignments {
+            let value = word.value(self)?;
+            self.job.count_bytes(value.len())?;
+            self.console.variables.set(name, &value)?;
+        }
+        Ok(())
+    }
+
     fn redirect_output(&mut self, stage: &mut Stage, stream: &Stream, path: &Word, mode: OpenMode) -> Check {
         let sink = match self.path(path)?.as_str() {
             "/dev/null" | "nul" | "NUL" => Sink::Null,
@@ -139,6 +152,7 @@ impl Shell<'_> {
             path => Sink::File(self.open_file(path, mode)?),
         };
 
+        // `&>` redirects both streams.
         if *stream != Stream::Stderr {
             stage.stdout = sink.clone();
         }
@@ -174,7 +188,7 @@ impl Shell<'_> {
     pub fn unset_variable_in(&self, stage: &Stage) -> Option<UnsetVariable> {
         // Only the end of the program's path matters, so `$KAFKA_DIR/bin/kafka-topics.sh` needs no value.
         let launch = Launch::of(&stage.words);
-        let wrapper = &stage.words[..launch.first];
+        let wrapper = &stage.words[..launch.program_index];
 
         let mut texts = wrapper.iter().chain(launch.args).chain(&stage.input);
         texts
@@ -194,7 +208,7 @@ impl Shell<'_> {
 
     fn open_file(&mut self, path: &str, mode: OpenMode) -> Check<String> {
         let (path, outcome) = self.console.files.open(self.cluster, path, mode)?;
-        self.print_remarks(outcome);
+        self.print_hints_and_offers(outcome);
         Ok(path)
     }
 
@@ -223,11 +237,12 @@ impl Shell<'_> {
     /// The node that a command runs on, if it or its terminal names one.
     fn node_of(&self, container: Option<&str>) -> Option<i32> {
         match container {
-            Some(name) => self.cluster.container(name),
+            Some(name) => self.cluster.node_of_container(name),
             None => self.console.terminals[self.terminal].container,
         }
     }
 
+    /// The stage as the table of commands takes it. `launch` is what `Launch::of` has found in the stage's words.
     pub fn call<'s>(&self, stage: &'s Stage, launch: &'s Launch<'s>) -> Call<'s> {
         Call {
             terminal: self.terminal,
@@ -236,7 +251,7 @@ impl Shell<'_> {
             node: self.node_of(launch.container),
             source: &stage.source,
             name: &launch.name,
-            program: &stage.fields[launch.first..],
+            program: &stage.fields[launch.program_index..],
             args: launch.args,
             input: stage.input.as_deref(),
             container_input: if stage.has_input_in_script { ContainerInput::Passed } else { launch.container_input },
@@ -252,7 +267,7 @@ impl Shell<'_> {
 
         // What precedes the program in the stage, such as `docker exec NAME`, is kept. The program's start is found by
         // searching the source backwards for each of its words, from the last to the first.
-        let mut program_fields = fields[Launch::of(words).first..].iter().rev();
+        let mut program_fields = fields[Launch::of(words).program_index..].iter().rev();
         let start = program_fields.try_fold(source.len(), |end, field| source[..end].rfind(&field.source));
 
         match range.clone().and_then(|range| self.job.statement.split_around(range)) {

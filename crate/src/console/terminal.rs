@@ -106,7 +106,7 @@ pub(super) struct Terminal {
     pub editing: Option<EditedFile>,
     /// The node of `docker exec -it NAME bash`.
     pub container: Option<i32>,
-    /// The state of a trial. Only the copy of a console in which a correction is tried has one.
+    /// The state of a trial run of a correction (see `trial`). Only the copy of the console that runs it has one.
     pub trial: Option<Trial>,
     /// The visible lines, which keyframes share.
     lines: Arc<VecDeque<Arc<TerminalLine>>>,

@@ -2,7 +2,7 @@
 
 use super::commands::Call;
 use super::job::Shell;
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Outcome};
 use super::{Arguments, Check, ConsoleEventKind, Process};
 use crate::message::message;
 use crate::node::ConsoleInput;
@@ -12,7 +12,7 @@ use crate::tools::command_line::ContainerInput;
 use crate::tools::{Environment, STDIN, ToolKind, is_inline_json};
 
 impl Shell<'_> {
-    pub fn start_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> Done {
+    pub fn start_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> CommandResult {
         let arguments = Arguments::new(call.args);
         self.check_tool_limits(kind, &arguments)?;
         self.note_repairs(call, kind, &arguments);
@@ -21,6 +21,7 @@ impl Shell<'_> {
         }
 
         let (environment, mut outcome) = self.environment(kind, call.args, call.input)?;
+        // Without arguments, the tool only prints its usage.
         if call.args.is_empty() {
             outcome.limit = Some(message!("console-only-usage", name = call.name));
         }
@@ -62,9 +63,11 @@ impl Shell<'_> {
         }
     }
 
-    /// A tool's environment, with the files that its arguments name. The outcome has the remarks about those files.
+    /// A tool's environment, with the files that its arguments name. The outcome has the hints about those files, and a
+    /// limit if one of them is missing.
     pub fn environment(&self, kind: ToolKind, args: &[String], input: Option<&str>) -> Check<(Environment, Outcome)> {
-        let mut environment = Environment::new(0);
+        let seed = 0;
+        let mut environment = Environment::new(seed);
         let mut outcome = Outcome::default();
         environment.bootstrap = Some(self.cluster.experiment().simulated_bootstrap());
         environment.is_simulated = true;
@@ -76,7 +79,7 @@ impl Shell<'_> {
             match text {
                 Some(text) => environment.add_file(file_kind, path, &text)?,
                 None if path.starts_with("/dev/") || is_inline_json(&path) => {}
-                None => outcome.limit = files.never_written(&path),
+                None => outcome.limit = files.missing_file_limit(&path),
             }
         }
         Ok((environment, outcome))

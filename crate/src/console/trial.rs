@@ -42,8 +42,8 @@ impl Shell<'_> {
         }
         let Some(mut line) = self.corrected_line(offer) else { return };
 
-        while self.job.tried.len() < TRIALS_MAX && !self.job.tried.contains(&line) {
-            self.job.tried.insert(line.clone());
+        while self.job.tried_corrections.len() < TRIALS_MAX && !self.job.tried_corrections.contains(&line) {
+            self.job.tried_corrections.insert(line.clone());
             let Some(Trial::Failed { statement, hints, correction }) = self.try_line(&line) else {
                 // The line has passed its trial.
                 self.line_outcome().correction.get_or_insert_with(|| line.clone());
@@ -78,16 +78,18 @@ impl Shell<'_> {
         self.console.terminals[self.terminal].trial = Some(Trial::Failed { statement, hints, correction });
     }
 
+    /// The line that an offer puts in place of the current statement, or `None` if the offer is not a correction.
     fn corrected_line(&self, offer: &Offer) -> Option<String> {
         Some(match offer {
             Offer::Command(_) => return None,
             Offer::Statement(line) => line.clone(),
-            Offer::Corrected { first, program } if first.is_empty() => self.statement_with(program),
-            Offer::Corrected { first, program } => format!("{first} && {}", self.statement_with(program)),
+            Offer::Corrected { preparation, program } if preparation.is_empty() => self.statement_with(program),
+            Offer::Corrected { preparation, program } => format!("{preparation} && {}", self.statement_with(program)),
         })
     }
 
     /// Runs a line in a copy of the console and the cluster. The other terminals give the copy no further input.
+    /// The trial is still [`Trial::Running`] at the end unless the line has failed.
     fn try_line(&self, line: &str) -> Option<Trial> {
         let mut copy = self.console.clone();
         let mut cluster = self.cluster.fork();

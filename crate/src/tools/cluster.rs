@@ -2,7 +2,7 @@
 
 use super::admin::Admin;
 use super::console::{Invocation, Step};
-use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Usage};
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Subcommand, Usage};
 use super::table::{Width, row, spaced};
 use crate::wire::messages::describe_cluster::DescribeClusterBroker;
 
@@ -10,8 +10,8 @@ pub const USAGE: Usage = Usage {
     name: "cluster",
     about: "Print the cluster's id or its brokers.",
     subcommands: &[
-        ("cluster-id", &[], "Print the cluster's id."),
-        ("list-endpoints", &["include-fenced-brokers"], "List the brokers."),
+        Subcommand { name: "cluster-id", flags: &[], help: "Print the cluster's id." },
+        Subcommand { name: "list-endpoints", flags: &["include-fenced-brokers"], help: "List the brokers." },
     ],
     flags: &[BOOTSTRAP_SERVER, Flag("include-fenced-brokers", "", "Also list fenced brokers."), COMMAND_CONFIG],
     unsupported: &["bootstrap-controller", "config", "unregister"],

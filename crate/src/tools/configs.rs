@@ -2,7 +2,7 @@
 
 use super::admin::{Admin, check};
 use super::console::{Invocation, Properties, Step, Stop, rethrow};
-use super::java::{self, hash_order};
+use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
 use super::table::join;
 use crate::config::ConfigSource;
@@ -103,10 +103,10 @@ impl EntityType {
 
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
-    if options.among(&["alter", "describe"]).len() != 1 {
+    if options.given_among(&["alter", "describe"]).len() != 1 {
         return Err("Command must include exactly one action: --describe, --alter".into());
     }
-    options.exclude("describe", &["add-config", "add-config-file", "delete-config"])?;
+    options.forbid_together("describe", &["add-config", "add-config-file", "delete-config"])?;
     let (entity_type, name) = entity(options)?;
 
     let result = if options.has("describe") {
@@ -120,7 +120,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     };
     rethrow(result, |exception| {
         let args = invocation.args.join(" ");
-        let trace = java::stack_trace(&java::execution(exception));
+        let trace = java::stack_trace(&java::execution_exception(exception));
         Stop::error(format!("Error while executing config command with args '{args}'\n{trace}"))
     })
 }
@@ -147,7 +147,7 @@ fn given_entities(options: &Options) -> Step<Vec<GivenEntity<'_>>> {
     }
 
     let has_generic_flag = !options
-        .among(&["entity-type", "entity-name", "entity-default"])
+        .given_among(&["entity-type", "entity-name", "entity-default"])
         .is_empty();
     if !entities.is_empty() && has_generic_flag {
         return Err("--entity-{type,name,default} should not be used in conjunction with specific entity flags".into());
@@ -186,7 +186,7 @@ fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
         return Err(message!("tool-unsupported-entity-type", type_name, supported).into());
     };
 
-    options.exclude("entity-name", &["entity-default"])?;
+    options.forbid_together("entity-name", &["entity-default"])?;
     if options.values("entity-name").len() > 1 && options.has("alter") {
         return Err("An entity name must be specified for every entity type".into());
     }
@@ -244,7 +244,7 @@ fn parse_additions(text: &str) -> Result<Properties, String> {
 fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     if options
-        .among(&["add-config", "add-config-file", "delete-config"])
+        .given_among(&["add-config", "add-config-file", "delete-config"])
         .is_empty()
     {
         return Err(
@@ -278,13 +278,13 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
 }
 
 /// The names of all entities of a type. For brokers, [`DEFAULT_ENTITY`] is among them.
-fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
+fn existing_names(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
     let mut names: BTreeSet<String> = match resource_type {
         BROKER => {
             let ids = admin.brokers()?.into_keys().map(|id| id.to_string());
             return Ok(ids.chain([DEFAULT_ENTITY.to_owned()]).collect());
         }
-        TOPIC => return Ok(hash_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name)),
+        TOPIC => return Ok(java_hash_map_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name)),
         GROUP => admin.list_groups()?.into_iter().map(|group| group.group_id).collect(),
         _ => BTreeSet::new(),
     };
@@ -304,12 +304,14 @@ fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
     Ok(names.into_iter().collect())
 }
 
+/// Prints the configuration of the named entity, or else of all entities of the type. Only the values that are set on
+/// the entity itself are printed, unless `all` (`--all`) is set.
 fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut Admin<'_>) -> Step<()> {
     let resource_type = entity_type.resource_type;
     let singular = entity_type.singular();
     if let Some(name) = name
         && !all
-        && !existing(resource_type, admin)?
+        && !existing_names(resource_type, admin)?
             .iter()
             .any(|existing| existing == name)
     {
@@ -318,9 +320,10 @@ fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut
             .println(format!("The {singular} '{name}' doesn't exist and doesn't have dynamic config."));
         return Ok(());
     }
+
     let names = match name {
         Some(name) => vec![name.to_owned()],
-        None => existing(resource_type, admin)?,
+        None => existing_names(resource_type, admin)?,
     };
 
     // Each broker describes only itself.

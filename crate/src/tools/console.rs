@@ -27,7 +27,8 @@ pub enum Remark {
     Error(Message),
 }
 
-/// Why a tool does not continue.
+/// Why a tool does not continue. A plain text or a [`Message`] converts to [`Stop::Usage`], and an exception to
+/// [`Stop::Throw`].
 #[derive(Debug)]
 pub enum Stop {
     /// The tool has not failed: a script waits for a call, or the tool has printed its help and exited.
@@ -194,7 +195,7 @@ pub struct Console {
     pub output: Vec<ConsoleOutput>,
     /// The remarks, each with the index of its text in `output`.
     pub remarks: Vec<(usize, Remark)>,
-    /// Drops output, while a script repeats steps that have already printed theirs.
+    /// Whether output is dropped. An admin script sets this while it repeats steps that have already printed theirs.
     pub muted: bool,
     /// A line of the first error that does not change the exit code.
     pub error: Option<String>,

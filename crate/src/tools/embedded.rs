@@ -14,7 +14,7 @@ use crate::node::{
 const NOTED_RECORDS_MAX: usize = 64;
 
 #[derive(Debug, Clone)]
-pub struct Embedded {
+pub struct EmbeddedClient {
     pub(super) client: Client,
     /// The note about the client's creation. It is emitted with the first input.
     creation: Option<ToolNote>,
@@ -27,16 +27,16 @@ pub struct Embedded {
     replies: VecDeque<(CallId, Reply)>,
 }
 
-impl Embedded {
-    pub fn producer(name: &str, settings: ProducerSettings, seed: u64) -> Embedded {
-        Embedded::new(Client::producer_from(name, settings, ProducerPlugins::default(), seed))
+impl EmbeddedClient {
+    pub fn producer(name: &str, settings: ProducerSettings, seed: u64) -> EmbeddedClient {
+        EmbeddedClient::new(Client::producer_from(name, settings, ProducerPlugins::default(), seed))
     }
 
-    pub fn consumer(name: &str, settings: ConsumerSettings, seed: u64) -> Embedded {
-        Embedded::new(Client::consumer_from(name, settings, ConsumerPlugins::default(), seed))
+    pub fn consumer(name: &str, settings: ConsumerSettings, seed: u64) -> EmbeddedClient {
+        EmbeddedClient::new(Client::consumer_from(name, settings, ConsumerPlugins::default(), seed))
     }
 
-    pub fn new(client: Client) -> Embedded {
+    pub fn new(client: Client) -> EmbeddedClient {
         let consumer = client.consumer_state().or_else(|| client.share_consumer_state());
         let creation = match consumer {
             Some(ConsumerState { group, is_read_committed, .. }) => Some(ToolNote::ConsumerCreated {
@@ -48,7 +48,7 @@ impl Embedded {
                 .producer_config()
                 .map(|config| ToolNote::ProducerCreated { acks: config.acks }),
         };
-        Embedded {
+        EmbeddedClient {
             client,
             creation,
             sent: 0,
@@ -59,28 +59,32 @@ impl Embedded {
         }
     }
 
-    /// Queues a command for [`Embedded::next_reply`].
+    /// Queues a command for [`EmbeddedClient::next_reply`].
     pub fn call(&mut self, command: Command) -> CallId {
         self.next_call += 1;
         self.commands.push_back((CallId(self.next_call), command));
         CallId(self.next_call)
     }
 
+    /// Passes an input to the client. Its replies are queued for [`EmbeddedClient::next_reply`], and its other effects
+    /// stay in `out`.
     pub fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
-        let emit_note = |note, out: &mut Vec<Effect>| Outbox::new(at, out).note(Note::Tool(Box::new(note)));
-
         if let Some(creation) = self.creation.take() {
-            emit_note(creation, out);
+            emit_note(creation, at, out);
         }
         if let Input::Command(call, Command::Send(record)) = &input {
             let ProducerRecord { topic, key, value, partition, .. } = ProducerRecord::clone(record);
-            emit_note(ToolNote::Sent { call: *call, topic, key, value, partition }, out);
+            emit_note(ToolNote::Sent { call: *call, topic, key, value, partition }, at, out);
         }
 
         let first_new_effect = out.len();
         self.client.handle(at, input, out);
+        self.take_replies(first_new_effect, at, out);
+    }
 
-        // Move the client's replies from `out` to the tool's queue.
+    /// Moves the replies among `out[first_new_effect..]` to the tool's queue. It counts their records, and emits the
+    /// notes about them.
+    fn take_replies(&mut self, first_new_effect: usize, at: At, out: &mut Vec<Effect>) {
         let mut polled = 0;
         let mut notes = Vec::new();
         for effect in out.extract_if(first_new_effect.., |effect| matches!(effect.kind, EffectKind::Reply(..))) {
@@ -105,7 +109,7 @@ impl Embedded {
             Outbox::new(at, out).emit(EffectKind::Note(Note::RecordsPolled { records: polled }));
         }
         for note in notes {
-            emit_note(note, out);
+            emit_note(note, at, out);
         }
     }
 
@@ -121,4 +125,8 @@ impl Embedded {
     pub fn next_timeout(&self) -> Option<Instant> {
         self.client.next_timeout()
     }
+}
+
+fn emit_note(note: ToolNote, at: At, out: &mut Vec<Effect>) {
+    Outbox::new(at, out).note(Note::Tool(Box::new(note)));
 }

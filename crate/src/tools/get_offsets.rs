@@ -26,7 +26,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &[],
 };
 
-/// The names of the timestamps −1, −2 and so on.
+/// The names of the special timestamps of ListOffsets: −1 is `latest`, −2 is `earliest`, and so on.
 const TIMES: [&str; 6] =
     ["latest", "earliest", "max-timestamp", "earliest-local", "latest-tiered", "earliest-pending-upload"];
 

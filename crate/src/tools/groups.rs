@@ -2,7 +2,7 @@
 
 use super::admin::Admin;
 use super::console::{Invocation, Step, Stop, rethrow};
-use super::java::{self, hash_order};
+use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Usage};
 use super::table::{Width, row, spaced};
 use crate::wire::messages::list_groups::ListedGroup;
@@ -39,10 +39,10 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     }
 
     for flag in ["consumer", "share", "streams"] {
-        options.exclude(flag, &["group-type", "protocol", "consumer", "share", "streams"])?;
+        options.forbid_together(flag, &["group-type", "protocol", "consumer", "share", "streams"])?;
     }
     // `--share` and `--streams` are short for `--group-type`.
-    group_type = group_type.or(options.among(&["share", "streams"]).pop().and_then(type_name));
+    group_type = group_type.or(options.given_among(&["share", "streams"]).pop().and_then(type_name));
 
     let groups = admin.list_groups();
     let groups = rethrow(groups, |exception| {
@@ -58,7 +58,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             && options.value("protocol").is_none_or(|wanted| protocol == wanted)
             && (!options.has("consumer") || matches!(protocol, "consumer" | ""))
     };
-    let rows: Vec<_> = hash_order(groups, |group| &group.group_id)
+    let rows: Vec<_> = java_hash_map_order(groups, |group| &group.group_id)
         .into_iter()
         .filter(is_selected)
         .map(|group| row![group.group_id, type_name(&group.group_type).unwrap_or_default(), group.protocol_type])

@@ -40,7 +40,7 @@ pub fn wrap(class: &'static str, cause: Exception) -> Exception {
 }
 
 /// What `Future.get` throws.
-pub fn execution(cause: Exception) -> Exception {
+pub fn execution_exception(cause: Exception) -> Exception {
     wrap("ExecutionException", cause)
 }
 
@@ -67,12 +67,15 @@ impl HashCode for TopicPartition {
 }
 
 /// Sorts items into the iteration order of `new HashMap<>()`, which has at least 16 buckets.
-pub fn hash_order<T, K: HashCode>(items: impl IntoIterator<Item = T>, key: impl Fn(&T) -> &K) -> Vec<T> {
+pub fn java_hash_map_order<T, K: HashCode>(items: impl IntoIterator<Item = T>, key: impl Fn(&T) -> &K) -> Vec<T> {
     ordered(items.into_iter().collect(), 15, &|item| key(item).hash_code())
 }
 
 /// Sorts items into the iteration order of `new HashMap<>(size)`.
-pub fn presized_hash_order<T, K: HashCode>(items: impl IntoIterator<Item = T>, key: impl Fn(&T) -> &K) -> Vec<T> {
+pub fn presized_java_hash_map_order<T, K: HashCode>(
+    items: impl IntoIterator<Item = T>,
+    key: impl Fn(&T) -> &K,
+) -> Vec<T> {
     ordered(items.into_iter().collect(), 0, &|item| key(item).hash_code())
 }
 

@@ -2,7 +2,7 @@
 
 use super::admin::{Admin, REQUEST_TIMEOUT_MS, check, requests, result};
 use super::console::{Invocation, Step, Stop};
-use super::java::{self, hash_order};
+use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, PROPERTIES, Usage};
 use super::partitions_json;
 use super::table::join;
@@ -75,7 +75,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 fn report(results: &[(TopicPartition, PartitionResult)], type_name: &str, admin: &mut Admin<'_>) -> Step<()> {
     let results_with = |test: &dyn Fn(ErrorCode) -> bool| {
         let matching = results.iter().filter(|(_, entry)| test(ErrorCode(entry.error_code)));
-        hash_order(matching, |(partition, _)| partition)
+        java_hash_map_order(matching, |(partition, _)| partition)
     };
 
     let elected = format!("Successfully completed leader election ({type_name})");
@@ -109,7 +109,7 @@ fn report(results: &[(TopicPartition, PartitionResult)], type_name: &str, admin:
 /// The partitions to elect leaders for. `None` stands for all partitions.
 fn scope(invocation: &Invocation) -> Step<Option<Vec<TopicPartition>>> {
     let options = &invocation.options;
-    match (&options.among(&SCOPES)[..], options.number("partition")?) {
+    match (&options.given_among(&SCOPES)[..], options.number("partition")?) {
         (["topic"], Some(partition)) => {
             Ok(Some(vec![TopicPartition { topic: options.required("topic")?.to_owned(), partition }]))
         }

@@ -2,7 +2,7 @@
 
 use super::admin::{self, Admin};
 use super::console::{Invocation, Step, Stop};
-use super::java::{self, hash_order};
+use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Usage};
 use super::partitions_json::quoted;
 use super::table::join;
@@ -59,7 +59,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         .println("Querying brokers for log directories information");
     let mut entries = Vec::new();
     for id in &brokers {
-        let directories = hash_order(admin.describe_log_dirs(*id)?, |directory| &directory.log_dir);
+        let directories = java_hash_map_order(admin.describe_log_dirs(*id)?, |directory| &directory.log_dir);
         let directories = join(directories.iter().map(|directory| directory_json(directory, &topics)), ",");
         entries.push(format!(r#"{{"broker":{id},"logDirs":[{directories}]}}"#));
     }
@@ -83,7 +83,7 @@ fn directory_json(directory: &DescribeLogDirsResult, topics: &[&str]) -> String 
         }
     }
 
-    let replicas = hash_order(replicas, |(partition, _)| partition)
+    let replicas = java_hash_map_order(replicas, |(partition, _)| partition)
         .into_iter()
         .map(|(partition, log)| {
             format!(

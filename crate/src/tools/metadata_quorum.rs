@@ -2,14 +2,18 @@
 
 use super::admin::{Admin, check, requests};
 use super::console::{Invocation, Step, Stop};
-use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Usage};
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Subcommand, Usage};
 use super::table::{join, row, tabbed};
 use crate::wire::messages::describe_quorum::{DescribeQuorumResponse, Node, PartitionData, ReplicaState};
 
 pub const USAGE: Usage = Usage {
     name: "metadata-quorum",
     about: "Describe the KRaft metadata quorum.",
-    subcommands: &[("describe", &["status", "replication", "human-readable"], "Describe the quorum.")],
+    subcommands: &[Subcommand {
+        name: "describe",
+        flags: &["status", "replication", "human-readable"],
+        help: "Describe the quorum.",
+    }],
     flags: &[
         BOOTSTRAP_SERVER,
         Flag("status", "", "Show the leader, voters and observers."),
@@ -36,10 +40,9 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     }
 
     let (cluster_id, response) = admin.call("describeMetadataQuorum", |attempt| {
-        let cluster_id = attempt
-            .metadata(Some(Default::default()))?
-            .cluster_id
-            .unwrap_or_default();
+        // The cluster id is in the Metadata response, for which no topics are requested.
+        let no_topics = Some(Default::default());
+        let cluster_id = attempt.metadata(no_topics)?.cluster_id.unwrap_or_default();
         let response: DescribeQuorumResponse = attempt.send(None, requests::describe_quorum())?;
         check(response.error_code, response.error_message.as_deref())?;
         for partition in response.topics.iter().flat_map(|topic| &topic.partitions) {
@@ -93,7 +96,7 @@ fn status(cluster_id: &str, quorum: &PartitionData, leader: &ReplicaState, nodes
     join(lines.map(|(label, value)| format!("{label:24}{value}")), "\n")
 }
 
-/// How long before the leader the voter was last caught up.
+/// How much longer ago the voter was last caught up than the leader was.
 fn lag_ms(leader: &ReplicaState, voter: &ReplicaState) -> i64 {
     const UNKNOWN: i64 = -1;
 

@@ -1,5 +1,8 @@
-//! Parses arguments as jopt-simple, the parser of Kafka's tools, does: `--flag value`, `--flag=value` and unique prefixes.
+//! Parses arguments as jopt-simple, the parser of Kafka's tools, does: `--flag value`, `--flag=value` and unique
+//! prefixes.
 
+use std::iter::Peekable;
+use std::slice::Iter;
 use std::str::FromStr;
 
 use super::FileKind;
@@ -42,6 +45,25 @@ impl Flag {
     fn is_repeatable(&self) -> bool {
         self.placeholder().ends_with("...")
     }
+
+    /// The flag's value in one use. That is `attached`, which followed a `=`, or else the next of the `args`.
+    fn take_value(
+        &self,
+        attached: Option<&str>,
+        args: &mut Peekable<Iter<'_, String>>,
+    ) -> Result<Option<String>, Message> {
+        let error = |problem: &str| Message::verbatim(format!("Option {} {problem}", self.name()));
+        match attached {
+            Some(_) if self.is_switch() => Err(error("does not take an argument")),
+            Some(value) => Ok(Some(value.to_owned())),
+            None if self.is_switch() => Ok(None),
+            None if self.has_optional_value() => Ok(args.next_if(|next| !next.starts_with('-')).cloned()),
+            None => match args.next() {
+                Some(value) => Ok(Some(value.clone())),
+                None => Err(error("requires an argument")),
+            },
+        }
+    }
 }
 
 pub const BOOTSTRAP_SERVER: Flag = Flag("bootstrap-server", "HOST:PORT", "The brokers to connect to. Required.");
@@ -70,12 +92,21 @@ fn unsupported_subcommand(name: &str) -> Message {
     }
 }
 
+/// A word that selects what a tool does, such as `describe` in `kafka-features describe`.
+#[derive(Debug)]
+pub struct Subcommand {
+    pub name: &'static str,
+    /// The flags that it takes. A flag that no subcommand lists is allowed with all of them.
+    pub flags: &'static [&'static str],
+    pub help: &'static str,
+}
+
+/// The command line that a tool accepts, and its help.
 #[derive(Debug)]
 pub struct Usage {
     pub name: &'static str,
     pub about: &'static str,
-    /// Each subcommand's name, the flags that it takes, and its help.
-    pub subcommands: &'static [(&'static str, &'static [&'static str], &'static str)],
+    pub subcommands: &'static [Subcommand],
     pub flags: &'static [Flag],
     /// Flags and subcommands that Kafka's tool has and this one lacks.
     pub unsupported: &'static [&'static str],
@@ -86,8 +117,9 @@ impl Usage {
         self.flags.iter().chain(&COMMON)
     }
 
+    /// The subcommands, and the flags with their dashes.
     pub fn words(&self) -> Vec<String> {
-        let subcommands = self.subcommands.iter().map(|(name, ..)| (*name).to_owned());
+        let subcommands = self.subcommands.iter().map(|subcommand| subcommand.name.to_owned());
         subcommands
             .chain(self.all_flags().map(|Flag(name, ..)| format!("--{name}")))
             .collect()
@@ -97,7 +129,7 @@ impl Usage {
         let subcommands = self
             .subcommands
             .iter()
-            .map(|(name, _, help)| ((*name).to_owned(), *help));
+            .map(|subcommand| (subcommand.name.to_owned(), subcommand.help));
         let flags = self
             .all_flags()
             .map(|Flag(name, value, help)| (format!("--{name} {value}"), *help));
@@ -163,6 +195,7 @@ impl Usage {
 #[derive(Debug, Clone)]
 pub struct Options {
     pub subcommand: Option<&'static str>,
+    /// Each use of a flag, with its value, in the order of the command line.
     given: Vec<(&'static Flag, Option<String>)>,
 }
 
@@ -184,21 +217,7 @@ impl Options {
             };
             let flag = usage.find(name)?;
             let name = flag.name();
-            let value = if flag.is_switch() {
-                if attached.is_some() {
-                    return Err(Message::verbatim(format!("Option {name} does not take an argument")));
-                }
-                None
-            } else if let Some(attached) = attached {
-                Some(attached.to_owned())
-            } else if flag.has_optional_value() {
-                args.next_if(|next| !next.starts_with('-')).cloned()
-            } else {
-                let next = args
-                    .next()
-                    .ok_or_else(|| Message::verbatim(format!("Option {name} requires an argument")))?;
-                Some(next.clone())
-            };
+            let value = flag.take_value(attached, &mut args)?;
 
             if value.is_some() && options.has(name) && !flag.is_repeatable() {
                 return Err(Message::verbatim(format!(
@@ -219,9 +238,9 @@ impl Options {
     }
 
     fn set_subcommand(&mut self, usage: &Usage, word: &str) -> Result<(), Message> {
-        match usage.subcommands.iter().find(|(name, ..)| *name == word) {
-            Some((name, ..)) if self.subcommand.is_none() => {
-                self.subcommand = Some(name);
+        match usage.subcommands.iter().find(|subcommand| subcommand.name == word) {
+            Some(subcommand) if self.subcommand.is_none() => {
+                self.subcommand = Some(subcommand.name);
                 Ok(())
             }
             _ if usage.unsupported.contains(&word) => Err(unsupported_subcommand(word)),
@@ -229,15 +248,16 @@ impl Options {
         }
     }
 
+    /// Fails if a flag belongs only to other subcommands than the given one.
     fn check_subcommand_flags(&self, usage: &Usage) -> Result<(), Message> {
         let subcommand = usage
             .subcommands
             .iter()
-            .find(|(name, ..)| Some(*name) == self.subcommand);
-        let Some((name, allowed, _)) = subcommand else { return Ok(()) };
+            .find(|subcommand| Some(subcommand.name) == self.subcommand);
+        let Some(Subcommand { name, flags: allowed, .. }) = subcommand else { return Ok(()) };
 
-        let mut of_subcommands = usage.subcommands.iter().flat_map(|(_, flags, _)| *flags);
-        match of_subcommands.find(|flag| self.has(flag) && !allowed.contains(flag)) {
+        let mut subcommand_flags = usage.subcommands.iter().flat_map(|subcommand| subcommand.flags);
+        match subcommand_flags.find(|flag| self.has(flag) && !allowed.contains(flag)) {
             Some(flag) => Err(message!("tool-option-of-other-subcommand", flag, name)),
             None => Ok(()),
         }
@@ -261,7 +281,7 @@ impl Options {
     }
 
     /// The flags among `names` that are given, in the order of `names`.
-    pub fn among<'n>(&self, names: &[&'n str]) -> Vec<&'n str> {
+    pub fn given_among<'n>(&self, names: &[&'n str]) -> Vec<&'n str> {
         names.iter().copied().filter(|name| self.has(name)).collect()
     }
 
@@ -300,7 +320,7 @@ impl Options {
     }
 
     /// Fails if `name` is given together with one of `others`.
-    pub fn exclude(&self, name: &str, others: &[&str]) -> Result<(), String> {
+    pub fn forbid_together(&self, name: &str, others: &[&str]) -> Result<(), String> {
         if !self.has(name) {
             return Ok(());
         }

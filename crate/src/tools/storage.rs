@@ -2,14 +2,14 @@
 
 use super::admin::Admin;
 use super::console::{Invocation, Step};
-use super::options::Usage;
+use super::options::{Subcommand, Usage};
 use crate::broker::log_manager::random_uuid;
 use crate::node::Rng;
 
 pub const USAGE: Usage = Usage {
     name: "storage",
     about: "Generate a cluster id.",
-    subcommands: &[("random-uuid", &[], "Print a random id.")],
+    subcommands: &[Subcommand { name: "random-uuid", flags: &[], help: "Print a random id." }],
     flags: &[],
     unsupported: &["format", "info", "version-mapping", "feature-dependencies"],
 };

@@ -55,6 +55,41 @@ pub fn spaced(columns: &[(&str, Width)], rows: &[Vec<String>]) -> String {
     join([&header].into_iter().chain(rows).map(line), "\n")
 }
 
+/// A column that a table may leave out.
+pub struct Column {
+    header: &'static str,
+    width: Width,
+    is_shown: bool,
+}
+
+impl Column {
+    pub fn new(header: &'static str, width: Width) -> Column {
+        Column { header, width, is_shown: true }
+    }
+
+    pub fn shown_if(self, is_shown: bool) -> Column {
+        Column { is_shown, ..self }
+    }
+}
+
+/// An empty line, and then the [`spaced`] layout of the columns that are shown. Each row has a cell for every column.
+pub fn table_of_shown_columns(columns: &[Column], mut rows: Vec<Vec<String>>) -> String {
+    for row in &mut rows {
+        let cells = std::mem::take(row).into_iter().zip(columns);
+        *row = cells
+            .filter(|(_, column)| column.is_shown)
+            .map(|(cell, _)| cell)
+            .collect();
+    }
+
+    let shown: Vec<_> = columns
+        .iter()
+        .filter(|column| column.is_shown)
+        .map(|column| (column.header, column.width))
+        .collect();
+    format!("\n{}", spaced(&shown, &rows))
+}
+
 /// Padded cells that each end in a tab (ToolsUtils.prettyPrintTable). The last line has no terminator.
 pub fn tabbed(headers: &[&str], mut rows: Vec<Vec<String>>) -> String {
     rows.insert(0, headers.iter().map(|header| (*header).to_owned()).collect());

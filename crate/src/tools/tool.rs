@@ -1,11 +1,14 @@
 //! [`Tool`], the state machine that runs any of the tools. It starts the tool at its first input, and passes on later
 //! inputs. It also does what all tools share: warnings about unreachable brokers, Ctrl-C, and exiting.
+//!
+//! While it handles an input, a tool prints to a [`Console`]. Afterwards `Tool` turns that output into effects. A
+//! [`Remark`] is an output in steplog's own words, which keeps its translations for the terminal.
 
 use super::admin::{Main, Script};
 use super::console::{Console, INTERRUPTED, Invocation, Remark, Step, Stop};
 use super::console_consumer::{ConsoleConsumer, share};
 use super::console_producer::ConsoleProducer;
-use super::embedded::Embedded;
+use super::embedded::EmbeddedClient;
 use super::options::Options;
 use super::perf_test::consumer::ConsumerPerfTest;
 use super::perf_test::producer::ProducerPerfTest;
@@ -41,13 +44,17 @@ pub(super) enum State {
 pub struct Tool {
     kind: ToolKind,
     state: State,
-    interrupted: bool,
+    has_been_interrupted: bool,
+    /// What the tool has sent, received and reported so far.
     activity: Box<ToolActivity>,
-    /// A note on pasted characters in the arguments or files. It is printed if the tool fails.
+    /// A note on typographic characters, pasted from a web page, in the arguments or files. It is printed if the tool
+    /// fails.
     pasted_note: Option<Message>,
     /// The remarks of the latest input, each with the index of its output.
     remarks: Vec<(usize, Remark)>,
+    /// The address of each connection attempt in progress, for the warning if it fails.
     connecting: BTreeMap<ConnectToken, Address>,
+    /// The open connections, which are closed when the tool exits.
     connections: BTreeSet<ConnId>,
 }
 
@@ -59,7 +66,7 @@ impl Tool {
         Tool {
             kind,
             state,
-            interrupted: false,
+            has_been_interrupted: false,
             activity: Box::default(),
             pasted_note,
             remarks: Vec::new(),
@@ -110,7 +117,7 @@ impl Tool {
         Some(&self.embedded()?.client)
     }
 
-    fn embedded(&self) -> Option<&Embedded> {
+    fn embedded(&self) -> Option<&EmbeddedClient> {
         match &self.state {
             State::New { .. } | State::Script(_) | State::Exited => None,
             State::Producer(producer) => Some(&producer.client),
@@ -138,10 +145,11 @@ impl Tool {
     pub(crate) fn remark(&self, index: usize) -> Option<&Remark> {
         self.remarks
             .iter()
-            .find(|(at, _)| *at == index)
+            .find(|(output_index, _)| *output_index == index)
             .map(|(_, remark)| remark)
     }
 
+    /// Parses the arguments, and creates the tool's first state. An admin script is only a `main` function.
     fn start(
         kind: ToolKind,
         args: &[String],
@@ -215,6 +223,44 @@ impl Tool {
         Ok(invocation)
     }
 
+    /// Passes an input to the running tool. Ctrl-C ends most tools at once. The console producer, the console consumers
+    /// and kcat get the first Ctrl-C as an input, so that they can close their client.
+    fn dispatch(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+        let is_interrupt = matches!(input, Input::Command(_, Command::Console(ConsoleInput::Interrupt)));
+        match &mut self.state {
+            State::New { .. } | State::Exited => {}
+            State::Script(_) | State::ProducerPerfTest(_) | State::ConsumerPerfTest(_) if is_interrupt => {
+                console.exit(INTERRUPTED)
+            }
+            // A second Ctrl-C does not wait for the client to close.
+            _ if is_interrupt && self.has_been_interrupted => console.exit(INTERRUPTED),
+            State::Script(script) => script.handle(at, input, console, out),
+            State::Producer(producer) => producer.handle(at, input, console, out),
+            State::Consumer(consumer) => consumer.handle(at, input, console, out),
+            State::ProducerPerfTest(test) => test.handle(at, input, console, out),
+            State::ConsumerPerfTest(test) => test.handle(at, input, console, out),
+            State::KcatProducer(producer) => producer.handle(at, input, console, out),
+            State::KcatConsumer(consumer) => {
+                if let Err(stop) = consumer.handle(at, input, &self.connections, console, out) {
+                    console.stop(stop);
+                }
+            }
+        }
+        self.has_been_interrupted |= is_interrupt;
+    }
+
+    /// Ends the tool if its output has an exit. After a failure, the note on pasted characters goes before that exit.
+    fn apply_exit(&mut self, console: &mut Console) {
+        let Some(code) = console.take_exit() else { return };
+        if code == 1
+            && let Some(note) = self.pasted_note.take()
+        {
+            console.remark(Remark::Error(note));
+        }
+        console.exit(code);
+        self.state = State::Exited;
+    }
+
     /// Keeps track of the connections. Returns the address if the input is a failed connection attempt.
     fn track_input(&mut self, input: &Input) -> Option<Address> {
         match input {
@@ -231,7 +277,8 @@ impl Tool {
         None
     }
 
-    /// Keeps track of the connections, and warns of a failed one. `unreachable` is the result of `track_input`.
+    /// Keeps track of the connections, and warns of a failed one. `unreachable` is the address of the connection
+    /// attempt whose failure is the current input, if it is such a failure.
     fn track_effect(&mut self, effect: &EffectKind, unreachable: Option<&Address>, console: &mut Console) {
         match effect {
             EffectKind::Connect { token, address } => {
@@ -298,44 +345,14 @@ impl Node for Tool {
                 });
         }
 
-        let interrupt = matches!(input, Input::Command(_, Command::Console(ConsoleInput::Interrupt)));
         let first_effect = out.len();
-        match &mut self.state {
-            State::New { .. } | State::Exited => {}
-            State::Script(_) | State::ProducerPerfTest(_) | State::ConsumerPerfTest(_) if interrupt => {
-                console.exit(INTERRUPTED)
-            }
-            // A second Ctrl-C does not wait for the client to close.
-            _ if interrupt && self.interrupted => console.exit(INTERRUPTED),
-            State::Script(script) => script.handle(at, input, &mut console, out),
-            State::Producer(producer) => producer.handle(at, input, &mut console, out),
-            State::Consumer(consumer) => consumer.handle(at, input, &mut console, out),
-            State::ProducerPerfTest(test) => test.handle(at, input, &mut console, out),
-            State::ConsumerPerfTest(test) => test.handle(at, input, &mut console, out),
-            State::KcatProducer(producer) => producer.handle(at, input, &mut console, out),
-            State::KcatConsumer(consumer) => {
-                if let Err(stop) = consumer.handle(at, input, &self.connections, &mut console, out) {
-                    console.stop(stop);
-                }
-            }
-        }
-
-        self.interrupted |= interrupt;
+        self.dispatch(at, input, &mut console, out);
         self.update_activity(&mut console);
         for effect in &out[first_effect..] {
             self.track_effect(&effect.kind, unreachable.as_ref(), &mut console);
         }
 
-        if let Some(code) = console.take_exit() {
-            // The exit was taken out of the output, so the note on pasted characters can be printed before it.
-            if code == 1
-                && let Some(note) = self.pasted_note.take()
-            {
-                console.remark(Remark::Error(note));
-            }
-            console.exit(code);
-            self.state = State::Exited;
-        }
+        self.apply_exit(&mut console);
         self.remarks = console.remarks;
 
         let mut outbox = Outbox::new(at, out);

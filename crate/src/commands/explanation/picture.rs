@@ -1,6 +1,6 @@
 //! Draws a scene of a lesson as lines of text, for `steplog explain`: the nodes, each partition's logs, the clients and
-//! the groups. Most functions here format the view that they are named after. Their `cells` says whether a record is
-//! shown by its key, its value or both.
+//! the groups. Most functions here format the view that they are named after. Their `cell_text` says whether a record
+//! is shown by its key, its value or both. A record's *mark* is a label such as `[compacted]`, which follows its text.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -18,7 +18,7 @@ use crate::view::scene::{
 /// How many of the latest printed lines are shown.
 const OUTPUT_LINES: usize = 8;
 
-pub(super) fn picture(scene: &Scene, cells: CellText, language: Language) -> String {
+pub(super) fn picture(scene: &Scene, cell_text: CellText, language: Language) -> String {
     let mut lines = Vec::new();
     let nodes = scene.nodes.iter().map(|node| {
         let controller = if node.active_controller { " (active controller)" } else { "" };
@@ -32,8 +32,8 @@ pub(super) fn picture(scene: &Scene, cells: CellText, language: Language) -> Str
         lines.push(format!("cut link: {from} - {to}"));
     }
 
-    lines.extend(scene.partitions.iter().flat_map(|view| partition(view, cells)));
-    lines.extend(scene.clients.iter().flat_map(|view| client(view, cells)));
+    lines.extend(scene.partitions.iter().flat_map(|view| partition(view, cell_text)));
+    lines.extend(scene.clients.iter().flat_map(|view| client(view, cell_text)));
     lines.extend(scene.groups.iter().map(group));
     for view in &scene.transactions {
         lines.push(format!(
@@ -61,7 +61,7 @@ pub(super) fn picture(scene: &Scene, cells: CellText, language: Language) -> Str
         .collect()
 }
 
-fn partition(view: &PartitionView, cells: CellText) -> Vec<String> {
+fn partition(view: &PartitionView, cell_text: CellText) -> Vec<String> {
     let leader = view.leader.map_or("none".to_string(), |leader| leader.to_string());
     let mut heading =
         format!("{}-{}: leader {leader}, epoch {}, ISR {:?}", view.topic, view.partition, view.leader_epoch, view.isr);
@@ -73,7 +73,7 @@ fn partition(view: &PartitionView, cells: CellText) -> Vec<String> {
     }
 
     let mut lines = vec![heading];
-    lines.extend(aligned(&log_table(view, cells)));
+    lines.extend(aligned(&log_table(view, cell_text)));
     lines.extend(view.shares.iter().flat_map(share));
     lines
 }
@@ -87,7 +87,7 @@ struct LogRow {
 }
 
 /// A row of offsets, followed by a row for each replica.
-fn log_table(view: &PartitionView, cells: CellText) -> Vec<LogRow> {
+fn log_table(view: &PartitionView, cell_text: CellText) -> Vec<LogRow> {
     let ruler = view.columns.iter().map(|column| offsets(column.from, column.to));
     let mut table = vec![LogRow { label: "offset".to_string(), cells: ruler.collect(), suffix: String::new() }];
 
@@ -96,7 +96,7 @@ fn log_table(view: &PartitionView, cells: CellText) -> Vec<LogRow> {
         table.push(LogRow {
             label: format!("broker {}", replica.node),
             cells: columns
-                .map(|(index, column)| cell(replica, index, column, cells))
+                .map(|(index, column)| cell(replica, index, column, cell_text))
                 .collect(),
             suffix: format!("HW {}", replica.high_watermark),
         });
@@ -153,10 +153,10 @@ fn offsets(from: i64, to: i64) -> String {
 }
 
 /// The text of a replica's log in one column: a record, `…` for offsets that are not shown singly, or nothing if the
-/// log has none of the column's offsets.
-fn cell(replica: &ReplicaView, index: usize, column: &Column, cells: CellText) -> String {
+/// log has none of the column's offsets. `index` is the column's position in the table.
+fn cell(replica: &ReplicaView, index: usize, column: &Column, cell_text: CellText) -> String {
     if let Some(Some(view)) = replica.cells.get(index) {
-        return record(view, cells);
+        return record(view, cell_text);
     }
 
     let log_overlaps_column = column.from.max(replica.log_start) < column.to.min(replica.log_end);
@@ -166,14 +166,14 @@ fn cell(replica: &ReplicaView, index: usize, column: &Column, cells: CellText) -
     marked("…".to_string(), replica.gap_marks.get(index).copied().flatten())
 }
 
-fn record(view: &RecordView, cells: CellText) -> String {
+fn record(view: &RecordView, cell_text: CellText) -> String {
     if matches!(view.mark, Some(RecordMark::CommitMarker | RecordMark::AbortMarker | RecordMark::Compacted)) {
         return marked(String::new(), view.mark);
     }
 
     let key = view.key.as_deref().unwrap_or("null");
     let value = view.value.as_deref().unwrap_or("null");
-    let text = match cells {
+    let text = match cell_text {
         CellText::Value => value.to_string(),
         CellText::Key => key.to_string(),
         CellText::Both => format!("{key}={value}"),
@@ -189,11 +189,11 @@ fn marked(text: String, mark: Option<RecordMark>) -> String {
     }
 }
 
-fn client(view: &ClientView, cells: CellText) -> Vec<String> {
+fn client(view: &ClientView, cell_text: CellText) -> Vec<String> {
     let mut lines = vec![format!("{}: {}", view.name, client_state(view))];
     let mut add_list = |name: &str, records: &RecordList| {
         if records.total > 0 {
-            lines.push(format!("  {name}: {}", list(records, cells)));
+            lines.push(format!("  {name}: {}", list(records, cell_text)));
         }
     };
 
@@ -242,9 +242,9 @@ fn client_state(view: &ClientView) -> String {
     parts.join(", ")
 }
 
-fn list(list: &RecordList, cells: CellText) -> String {
+fn list(list: &RecordList, cell_text: CellText) -> String {
     let items = list.items.iter().map(|item| match item {
-        ListItem::Record { record: view } => record(view, cells),
+        ListItem::Record { record: view } => record(view, cell_text),
         ListItem::Gap { gap, mark } => marked(format!("({gap} more)"), *mark),
     });
     join(items, " ")

@@ -1,5 +1,8 @@
 //! Collects the errors and warnings that `steplog run` reports besides the facts: programs that failed or did not
 //! finish, faults that never began, facts without a value, and programs that lack a `flush` or a `wait for`.
+//!
+//! A *fact* is a value that the experiment computes from what its clients have measured, and compares with an expected
+//! value. An *unjudged* fact has no expected value for the chosen knobs.
 
 use crate::experiment::{ClientKind, Experiment, Fault, FaultKind, Report, Variant, When};
 use crate::message::{Message, message};
@@ -73,6 +76,7 @@ impl<'a> Run<'a> {
             }
         }
 
+        // After `--until`, it is normal that later faults have not begun.
         if ending != Ending::Stopped {
             for (index, fault) in experiment.faults.iter().enumerate() {
                 if !measures.fault_at.contains_key(&index) {
@@ -112,7 +116,8 @@ fn timeout_causes(experiment: &Experiment, unfinished: &[Unfinished]) -> Vec<Mes
     causes
 }
 
-/// Warns of the facts that omit some sends, and explains why a fact has no value.
+/// Explains why a fact has no value. Also warns of a fact that omits some sends, because those inside `repeat forever`
+/// are not recorded.
 fn fact_warnings(variant: &Variant, report: &Report, measures: &Measures) -> Vec<Message> {
     let experiment = &variant.experiment;
     let mut warnings = Vec::new();
@@ -179,19 +184,20 @@ fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<Message> {
 /// Warns of a program that ends without waiting for its last sends, if some of them never completed.
 fn missing_flush(program: &Program, measures: &Measures) -> Option<Message> {
     let statements = || program.steps.iter().map(|step| &step.what);
-    let has_effect = |what: &&StatementKind| !matches!(what, StatementKind::End { .. } | StatementKind::Print(_));
-    let last = statements().rfind(has_effect)?;
-    let ends_without_waiting = matches!(last, StatementKind::Send(send) if !send.awaited);
+    let has_effect = |kind: &&StatementKind| !matches!(kind, StatementKind::End { .. } | StatementKind::Print(_));
+    let last_statement = statements().rfind(has_effect)?;
+    let ends_without_waiting = matches!(last_statement, StatementKind::Send(send) if !send.awaited);
     if !ends_without_waiting || statements().any(StatementKind::is_endless) {
         return None;
     }
 
-    let client = program.used_producer().unwrap_or(&program.client);
+    // A consumer's program sends through the producer that it names with `use`.
+    let producer = program.used_producer().unwrap_or(&program.client);
     let sends = || {
         measures
             .sends
             .iter()
-            .filter(|sent| *sent.client == *client || *sent.client == *program.client)
+            .filter(|sent| *sent.client == *producer || *sent.client == *program.client)
     };
     let pending = sends().filter(|sent| sent.outcome.is_none()).count();
     (pending > 0).then(|| message!("report-missing-flush", client = program.client, pending, total = sends().count()))
@@ -216,6 +222,7 @@ fn early_drain(program: &Program, measures: &Measures) -> Option<Message> {
 
 /// The warning for the first record of another client that the program's `drain` of this topic has missed.
 fn missed_by_drain(program: &Program, topic: &str, measures: &Measures) -> Option<Message> {
+    // The id of a send is its index in `measures.sends`.
     let Value::List(lost_ids) = Expr::Ids(Ids::Lost).value(measures)? else { return None };
     let mut lost = lost_ids
         .into_iter()

@@ -113,6 +113,7 @@ pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResult
     let stdout = if options.json {
         json::json(&run)
     } else {
+        // The conclusion has the lesson's counters and the text of its last step. A run that was cut off has none.
         let conclusion = match run.report.place {
             _ if !ended => Conclusion::default(),
             RunMode::Page | RunMode::Run => Conclusion::simulated(variant, options.seed),

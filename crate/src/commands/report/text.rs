@@ -1,4 +1,8 @@
 //! The report for a terminal. Unless `--full` is given, every part has a bounded length.
+//!
+//! Its main part is the table of the experiment's *facts*, which are values that the run has measured. A *structural*
+//! fact must equal its expected value, whereas a *timing* fact is only printed. A fact is *unjudged* if its expected
+//! value was recorded for other knob values. Its *published* figure is the value that a book gives for it.
 
 use super::findings::{Ending, Run, seconds};
 use super::{Conclusion, trace_hash};
@@ -186,7 +190,7 @@ fn facts(run: &Run<'_>, length: Length) -> String {
         let expected = match &fact.expected {
             _ if !applies => String::new(),
             Expected::Value(value) => values.format(value) + unit,
-            any @ Expected::Range { min: None, max: None } => any.to_string(),
+            unbounded @ Expected::Range { min: None, max: None } => unbounded.to_string(),
             range => format!("{range}{unit}"),
         };
         let published = match &fact.book {
@@ -287,24 +291,24 @@ fn has_batch_fact(experiment: &Experiment, topic: &str) -> bool {
 
 /// A line for each distinct exception, with the ids of the sends that failed with it, in the order of first occurrence.
 fn exceptions(measures: &Measures, length: Length) -> Vec<String> {
-    let mut found: Vec<(String, Vec<i64>)> = Vec::new();
-    // The index of each exception in `found`.
+    let mut ids_by_exception: Vec<(String, Vec<i64>)> = Vec::new();
+    // The index of each exception in `ids_by_exception`.
     let mut indexes: BTreeMap<String, usize> = BTreeMap::new();
     for id in (0..).take(measures.sends.len()) {
         let Some(exception) = measures.exception_of(id) else { continue };
         if let Some(&index) = indexes.get(&exception) {
-            let (_, ids) = &mut found[index];
+            let (_, ids) = &mut ids_by_exception[index];
             ids.push(id);
         } else {
-            indexes.insert(exception.clone(), found.len());
-            found.push((exception, vec![id]));
+            indexes.insert(exception.clone(), ids_by_exception.len());
+            ids_by_exception.push((exception, vec![id]));
         }
     }
 
     let line = |(exception, ids): &(String, Vec<i64>)| {
         format!("{}: {}", list(ids, i64::to_string, length), printable(exception, length))
     };
-    found.iter().map(line).collect()
+    ids_by_exception.iter().map(line).collect()
 }
 
 fn summary(run: &Run<'_>) -> String {

@@ -1,8 +1,18 @@
 //! Runs a tool that makes a sequence of admin calls.
 //!
-//! Such a tool is a plain function over [`Admin`]. It stops at the first call that has no result, and runs again from
-//! the top when that call can make progress. Its whole state is therefore a list of results, which a keyframe can clone.
-//! A call is in turn a function of the responses so far ([`Attempt`]), which the [`AdminClient`] runs.
+//! Such a tool is a *script*: a plain function over [`Admin`]. It stops at the first call that has no result, and runs
+//! again from the top when that call can make progress. Its whole state is therefore a list of results, which a
+//! keyframe can clone.
+//!
+//! For a script that calls A, prints a line, and calls B:
+//!
+//! 1. The first run starts A, and stops with [`Stop::Pending`].
+//! 2. When A's response has arrived, the next run stores A's result, prints the line, starts B, and stops.
+//! 3. When B's response has arrived, the last run gets A's stored result. The console is muted until B returns, so the
+//!    line is not printed twice.
+//!
+//! A script must therefore make the same calls in the same order in every run. A call is in turn a function of the
+//! responses so far ([`Attempt`]), which the [`AdminClient`] runs.
 
 mod calls;
 
@@ -61,8 +71,8 @@ impl Admin<'_> {
             .ok_or_else(|| Stop::error(format!("The call {name} is out of order.")))
     }
 
-    /// The wall clock when the tool first reached this point. It is stored like a call's result, so reruns see the
-    /// same.
+    /// The wall clock when the tool first reached this point. It is stored like a call's result, so every later run of
+    /// the script gets the same time.
     pub fn wall_ms(&mut self) -> Step<i64> {
         let wall_ms = self.console.wall_ms;
         self.call("currentTimeMillis", |_| Ok(wall_ms))
@@ -134,7 +144,7 @@ impl Script {
     }
 
     fn run(&mut self, at: At, console: &mut Console) {
-        // Everything up to the call in progress was printed by an earlier run.
+        // If there is a client, this is not the first run. Everything up to the call in progress has been printed.
         console.muted = self.progress.client.is_some();
         let invocation = &*self.invocation;
         let progress = &mut self.progress;

@@ -8,6 +8,7 @@ pub(crate) const DUMP_LOG: &str = "kafka-dump-log";
 /// The programs that only start the command that follows them.
 const WRAPPERS: [&str; 10] = ["sudo", "sh", "bash", "nohup", "time", "exec", "env", "winpty", "call", "start"];
 const CONTAINER_PROGRAMS: [&str; 5] = ["docker", "docker-compose", "podman", "podman-compose", "kubectl"];
+/// The options of container commands that are followed by a value.
 const OPTIONS_WITH_VALUE: [&str; 14] = [
     "-f",
     "--file",
@@ -71,14 +72,14 @@ pub(crate) struct Launch<'a> {
     /// `podman ps`, has the name `docker`, and its arguments begin with the verb.
     pub name: String,
     /// The index of the word that names the program.
-    pub first: usize,
+    pub program_index: usize,
     pub args: &'a [String],
 }
 
 impl Launch<'_> {
     /// Skips wrappers and assignments until it finds the program.
-    pub fn of(all: &[String]) -> Launch<'_> {
-        let mut words = all;
+    pub fn of(all_words: &[String]) -> Launch<'_> {
+        let mut words = all_words;
         let mut container = None;
         let mut container_input = ContainerInput::Passed;
 
@@ -99,7 +100,7 @@ impl Launch<'_> {
                 break standard_program(name, args);
             }
         };
-        Launch { container, container_input, name, first: all.len() - words.len(), args }
+        Launch { container, container_input, name, program_index: all_words.len() - words.len(), args }
     }
 }
 

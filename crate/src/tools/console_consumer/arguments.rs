@@ -3,7 +3,7 @@
 use crate::client::ConsumerSettings;
 use crate::node::{Command, Rng, SeekTo, SubscribeTo, TopicPartition};
 use crate::tools::console::{Console, Invocation, Properties, Step, Stop};
-use crate::tools::java::hash_order;
+use crate::tools::java::java_hash_map_order;
 use crate::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
 
 pub const MAX_MESSAGES: Flag = Flag("max-messages", "N", "Exit after this many records.");
@@ -124,7 +124,7 @@ pub fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Proper
     if let Some(property) = replaced
         && property != flag
     {
-        let ids = hash_order([flag.to_owned(), property], |id| id).join("', '");
+        let ids = java_hash_map_order([flag.to_owned(), property], |id| id).join("', '");
         return Err(Stop::from(format!(
             "The group ids provided in different places (directly using '--group', via '--consumer-property', or via \
              '--{old_file_flag}') do not match. Detected group ids: '{ids}'"

@@ -1,7 +1,10 @@
 //! kafka-console-consumer (ConsoleConsumer) and kafka-console-share-consumer (ConsoleShareConsumer).
 //!
 //! The tool polls, prints the records, and polls again, until it has an exit code. Then it closes its client and exits.
-//! With flow control, it waits after each write until the terminal confirms it (`Environment::flow_control`).
+//!
+//! With *flow control* (`Environment::flow_control`), the terminal confirms each write to stdout. The tool waits for
+//! that before it acknowledges the records or polls again. If stdout has been closed, as by `| head`, it seeks back, so
+//! that closing does not commit records which nobody has read.
 
 mod arguments;
 mod coordinator_records;
@@ -13,7 +16,7 @@ pub use self::formatter::timestamp_type;
 
 use self::formatter::{Delivery, Formatter};
 use super::console::{Console, INTERRUPTED, Invocation, Step};
-use super::embedded::Embedded;
+use super::embedded::EmbeddedClient;
 use super::{RunningConsumer, java};
 use crate::client::ConsumerSettings;
 use crate::node::{
@@ -37,13 +40,16 @@ enum WriteResult {
 
 #[derive(Debug, Clone)]
 enum State {
+    /// The tool is about to poll, or to close if it has an exit code.
     Ready,
     Polling,
-    /// The tool waits until the write of `count` records is confirmed. It then makes the calls in `acknowledgements`,
-    /// or those in `rewind` if the write has failed.
+    /// The tool waits until the terminal confirms a write.
     Writing {
+        /// The calls to make if the write has succeeded.
         acknowledgements: Vec<Command>,
+        /// The calls to make if it has failed.
         rewind: Vec<Command>,
+        /// How many records the write has.
         count: u64,
     },
     Closing(CallId),
@@ -51,7 +57,7 @@ enum State {
 
 #[derive(Debug, Clone)]
 pub struct ConsoleConsumer {
-    pub client: Embedded,
+    pub client: EmbeddedClient,
     /// How a share consumer acknowledges each record. It is `None` for an ordinary consumer.
     acknowledge_type: Option<AcknowledgeType>,
     group: Option<String>,
@@ -82,7 +88,7 @@ impl ConsoleConsumer {
         let config = arguments::config(invocation)?;
         let settings = ConsumerSettings::parse(&config)?;
 
-        let mut client = Embedded::consumer("console-consumer", settings, invocation.environment.seed);
+        let mut client = EmbeddedClient::consumer("console-consumer", settings, invocation.environment.seed);
         for command in subscription {
             client.call(command);
         }
@@ -102,7 +108,7 @@ impl ConsoleConsumer {
     }
 
     fn with_client(
-        client: Embedded,
+        client: EmbeddedClient,
         group: Option<String>,
         acknowledge_type: Option<AcknowledgeType>,
         invocation: &Invocation,
@@ -168,6 +174,7 @@ impl ConsoleConsumer {
             input => self.client.handle(at, input, out),
         }
 
+        // Handle the client's replies, and then poll or close, until the tool has to wait.
         loop {
             while let Some((call, reply)) = self.client.next_reply(at, out) {
                 self.on_reply(at.now.mono, call, reply, console);
@@ -226,11 +233,13 @@ impl ConsoleConsumer {
                 self.print(&records, &batches, &delivery_counts, console);
             }
             (State::Polling, Reply::Failed(exception)) => self.end_after_failed_poll(&exception, console),
+            // A call other than a poll has failed, such as the subscription or a seek.
             (State::Ready, Reply::Failed(exception)) => self.fail(exception),
             _ => {}
         }
     }
 
+    /// Prints the records of a poll, until `--max-messages` or an error. Only a share consumer has `delivery_counts`.
     fn print(
         &mut self,
         records: &[ConsumerRecord],
@@ -285,10 +294,9 @@ impl ConsoleConsumer {
             return Err(exception);
         }
 
-        let is_share_consumer = self.acknowledge_type.is_some();
-        let verb = if is_share_consumer { "rejecting" } else { "skipping" };
+        let verb = if self.is_share_consumer() { "rejecting" } else { "skipping" };
         self.log_error(&format!("Error processing message, {verb} this message: "), &exception, console);
-        Ok(is_share_consumer.then_some(AcknowledgeType::Reject))
+        Ok(self.is_share_consumer().then_some(AcknowledgeType::Reject))
     }
 
     fn on_write_result(&mut self, result: WriteResult, console: &mut Console) {
@@ -313,11 +321,15 @@ impl ConsoleConsumer {
 
     /// The calls after which these records are delivered again. A share consumer needs none: closing releases them.
     fn rewind_calls(&self, records: &[ConsumerRecord]) -> Vec<Command> {
-        if self.acknowledge_type.is_some() {
+        if self.is_share_consumer() {
             return Vec::new();
         }
         let seek = |(partition, offset)| Command::Seek { partition, to: SeekTo::Offset(offset) };
         first_offsets(records).into_iter().map(seek).collect()
+    }
+
+    fn is_share_consumer(&self) -> bool {
+        self.acknowledge_type.is_some()
     }
 
     fn call_all(&mut self, commands: Vec<Command>) {
@@ -327,7 +339,7 @@ impl ConsoleConsumer {
     }
 
     fn log_error(&self, message: &str, exception: &Exception, console: &mut Console) {
-        console.log("ERROR", if self.acknowledge_type.is_some() { SHARE_LOGGER } else { LOGGER }, message);
+        console.log("ERROR", if self.is_share_consumer() { SHARE_LOGGER } else { LOGGER }, message);
         console.eprintln(java::stack_trace(exception));
         // `--timeout-ms` is a normal end.
         if exception.class != "TimeoutException" {

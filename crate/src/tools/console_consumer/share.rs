@@ -8,7 +8,7 @@ use super::{ConsoleConsumer, SHARE_LOGGER, UNKNOWN_ERROR};
 use crate::client::{Client, ConfigError, ShareConsumerSettings};
 use crate::node::{AcknowledgeType, Command, SubscribeTo};
 use crate::tools::console::{Console, Invocation, Step, Stop};
-use crate::tools::embedded::Embedded;
+use crate::tools::embedded::EmbeddedClient;
 use crate::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, PROPERTIES, Usage};
 
 /// The tool's name, which is also the default of `group.id` and `client.id`.
@@ -45,7 +45,7 @@ pub const USAGE: Usage = Usage {
 pub fn start(invocation: &Invocation, console: &mut Console) -> Step<ConsoleConsumer> {
     let options = &invocation.options;
     let topic = options.value("topic").ok_or("--topic is a required argument")?;
-    let acknowledge_type = match options.among(&["reject", "release"])[..] {
+    let acknowledge_type = match options.given_among(&["reject", "release"])[..] {
         [] => AcknowledgeType::Accept,
         ["reject"] => AcknowledgeType::Reject,
         ["release"] => AcknowledgeType::Release,
@@ -65,7 +65,7 @@ pub fn start(invocation: &Invocation, console: &mut Console) -> Step<ConsoleCons
             error => Stop::from(error),
         })?;
 
-    let mut client = Embedded::new(Client::share_consumer(NAME, settings, invocation.environment.seed));
+    let mut client = EmbeddedClient::new(Client::share_consumer(NAME, settings, invocation.environment.seed));
     client.call(Command::Subscribe { to: SubscribeTo::Topics(vec![topic.to_owned()]), listener: false });
     ConsoleConsumer::with_client(client, Some(group), Some(acknowledge_type), invocation, console)
 }

@@ -1,4 +1,8 @@
 //! kafka-console-producer (ConsoleProducer).
+//!
+//! Lines are queued as they are typed, and sent one at a time. Once the input has ended, or after Ctrl-C, the tool has
+//! an exit code. It then sends the lines that are still queued, closes the producer, and exits. An error ends the tool
+//! in the same way, but drops the queued lines.
 
 mod line_reader;
 
@@ -9,12 +13,13 @@ use bytes::Bytes;
 use self::line_reader::LineReader;
 pub(crate) use self::line_reader::READER_PROPERTIES;
 use super::console::{Console, INTERRUPTED, Invocation, Properties, Step};
-use super::embedded::Embedded;
+use super::embedded::EmbeddedClient;
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, PROPERTIES, Usage};
 use crate::client::ProducerSettings;
 use crate::node::{
-    At, CallId, Command, ConsoleInput, Duration, Effect, EffectKind, Exception, Input, Instant, Outbox, Reply, earliest,
+    At, CallId, Command, ConsoleInput, Duration, Effect, EffectKind, Exception, Input, Instant, Outbox, ProducerRecord,
+    Reply, earliest,
 };
 use crate::ordered::BTreeMap;
 
@@ -50,17 +55,24 @@ pub const USAGE: Usage = Usage {
 const DEPRECATED: [(&str, &str); 3] =
     [("producer-property", "command-property"), ("producer.config", "command-config"), ("property", "reader-property")];
 
-/// Flag, key, and the tool's default where it differs from the producer's.
-const CONFIG_FLAGS: [(&str, &str, Option<&str>); 9] = [
-    ("timeout", "linger.ms", Some("1000")),
-    ("request-required-acks", "acks", Some("-1")),
-    ("request-timeout-ms", "request.timeout.ms", Some("1500")),
-    ("message-send-max-retries", "retries", Some("3")),
-    ("retry-backoff-ms", "retry.backoff.ms", None),
-    ("max-memory-bytes", "buffer.memory", None),
-    ("batch-size", "batch.size", None),
-    ("metadata-expiry-ms", "metadata.max.age.ms", None),
-    ("max-block-ms", "max.block.ms", None),
+/// A flag that sets a key of the producer's configuration.
+struct ConfigFlag {
+    flag: &'static str,
+    key: &'static str,
+    /// The tool's default, where it differs from the producer's.
+    default: Option<&'static str>,
+}
+
+const CONFIG_FLAGS: [ConfigFlag; 9] = [
+    ConfigFlag { flag: "timeout", key: "linger.ms", default: Some("1000") },
+    ConfigFlag { flag: "request-required-acks", key: "acks", default: Some("-1") },
+    ConfigFlag { flag: "request-timeout-ms", key: "request.timeout.ms", default: Some("1500") },
+    ConfigFlag { flag: "message-send-max-retries", key: "retries", default: Some("3") },
+    ConfigFlag { flag: "retry-backoff-ms", key: "retry.backoff.ms", default: None },
+    ConfigFlag { flag: "max-memory-bytes", key: "buffer.memory", default: None },
+    ConfigFlag { flag: "batch-size", key: "batch.size", default: None },
+    ConfigFlag { flag: "metadata-expiry-ms", key: "metadata.max.age.ms", default: None },
+    ConfigFlag { flag: "max-block-ms", key: "max.block.ms", default: None },
 ];
 
 /// How long lines entered before Ctrl-C may still wait for metadata or buffer space.
@@ -75,10 +87,11 @@ struct RecordSizes {
 
 #[derive(Debug, Clone)]
 pub struct ConsoleProducer {
-    pub client: Embedded,
+    pub client: EmbeddedClient,
     reader: LineReader,
     sync: bool,
-    /// The lines that have not been sent, each with the call that entered it. That call returns when the line is taken.
+    /// The lines that have not been sent, each with the terminal's call that entered it. The tool replies to that call
+    /// when it takes the line from this queue.
     lines: VecDeque<(CallId, Bytes)>,
     /// The send that the next line waits for.
     sending: Option<CallId>,
@@ -108,7 +121,7 @@ impl ConsoleProducer {
         let reader = LineReader::new(topic, properties, console)?;
 
         Ok(ConsoleProducer {
-            client: Embedded::producer("console-producer", settings, invocation.environment.seed),
+            client: EmbeddedClient::producer("console-producer", settings, invocation.environment.seed),
             reader,
             sync: invocation.options.has("sync"),
             lines: VecDeque::new(),
@@ -161,13 +174,7 @@ impl ConsoleProducer {
             Outbox::new(at, out).emit(EffectKind::Reply(call, Reply::Returned));
             match self.reader.read(&line) {
                 Ok(record) => {
-                    let sizes = RecordSizes {
-                        key: record.key.as_ref().map(Bytes::len),
-                        value: record.value.as_ref().map(Bytes::len),
-                    };
-                    let send = self.client.call(Command::Send(record));
-                    self.unacknowledged.insert(send, sizes);
-                    self.sending = Some(send);
+                    self.send(record);
                     return;
                 }
                 Err(exception) => self.fail(&exception, console),
@@ -177,6 +184,14 @@ impl ConsoleProducer {
         if self.exit_code.is_some() {
             self.closing = Some(self.client.call(Command::Shutdown));
         }
+    }
+
+    fn send(&mut self, record: ProducerRecord) {
+        let sizes =
+            RecordSizes { key: record.key.as_ref().map(Bytes::len), value: record.value.as_ref().map(Bytes::len) };
+        let call = self.client.call(Command::Send(record));
+        self.unacknowledged.insert(call, sizes);
+        self.sending = Some(call);
     }
 
     fn on_reply(&mut self, call: CallId, reply: Reply, console: &mut Console) {
@@ -195,21 +210,24 @@ impl ConsoleProducer {
 
         match reply {
             Reply::Threw(exception) => self.fail(&exception, console),
-            Reply::Failed(exception) if self.sync => self.fail(&java::execution(exception), console),
-            Reply::Failed(exception) => {
-                let sizes = sizes.unwrap_or_default();
-                let size_text = |size: Option<usize>| size.map_or("null".to_owned(), |size| format!("{size} bytes"));
-                let key = size_text(sizes.key);
-                let value = size_text(sizes.value);
-                let topic = &self.reader.topic;
-                let message =
-                    format!("Error when sending message to topic {topic} with key: {key}, value: {value} with error:");
-                console.note_error(&java::to_string(&exception));
-                console.log("ERROR", "clients.producer.internals.ErrorLoggingCallback", message);
-                console.eprintln(java::stack_trace(&exception));
-            }
+            Reply::Failed(exception) if self.sync => self.fail(&java::execution_exception(exception), console),
+            Reply::Failed(exception) => self.log_failed_send(&exception, sizes.unwrap_or_default(), console),
             _ => {}
         }
+    }
+
+    /// Without `--sync`, a failed send is only logged, and the tool continues.
+    fn log_failed_send(&self, exception: &Exception, sizes: RecordSizes, console: &mut Console) {
+        let size_text = |size: Option<usize>| size.map_or("null".to_owned(), |size| format!("{size} bytes"));
+        let key = size_text(sizes.key);
+        let value = size_text(sizes.value);
+        let topic = &self.reader.topic;
+        let message =
+            format!("Error when sending message to topic {topic} with key: {key}, value: {value} with error:");
+
+        console.note_error(&java::to_string(exception));
+        console.log("ERROR", "clients.producer.internals.ErrorLoggingCallback", message);
+        console.eprintln(java::stack_trace(exception));
     }
 
     /// Stops reading. Records that were already sent are still flushed.
@@ -233,7 +251,7 @@ fn config(invocation: &Invocation) -> Step<Properties> {
     if options.has("compression-codec") {
         config.insert("compression.type".into(), options.value("compression-codec").unwrap_or("gzip").into());
     }
-    for (flag, key, default) in CONFIG_FLAGS {
+    for ConfigFlag { flag, key, default } in CONFIG_FLAGS {
         if let Some(value) = options.value(flag) {
             config.insert(key.into(), value.into());
         } else if let Some(default) = default {

@@ -4,7 +4,7 @@ use crate::client::admin::assigned_partitions;
 use crate::client::decode_assignment;
 use crate::node::{ClusterNode, Exception, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::tools::admin::{Admin, check, requests, result, retry_if_possible};
+use crate::tools::admin::{Admin, Attempt, Attempted, check, requests, result, retry_if_possible};
 use crate::tools::console::Step;
 use crate::wire::ErrorCode;
 use crate::wire::messages::consumer_group_describe::{
@@ -89,54 +89,79 @@ fn classic_group(coordinator: &ClusterNode, group: describe_groups::DescribedGro
     }
 }
 
+/// The description of each group, or the error for it, by group id.
+type DescribedGroups = BTreeMap<String, Result<Group, Exception>>;
+
 /// Tries ConsumerGroupDescribe first, then DescribeGroups for the groups that it does not know.
-pub fn describe_groups(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap<String, Result<Group, Exception>>> {
+pub fn describe_groups(admin: &mut Admin<'_>, ids: &[String]) -> Step<DescribedGroups> {
     admin.call("describeConsumerGroups", |attempt| {
-        let mut groups = BTreeMap::new();
+        let mut groups = DescribedGroups::new();
         for (coordinator, mut ids) in attempt.group_coordinators(ids)? {
-            let request = ConsumerGroupDescribeRequest { group_ids: ids.clone(), ..Default::default() };
-            let response: Option<ConsumerGroupDescribeResponse> =
-                attempt.send_if_supported(Some(&coordinator), request)?;
-            // The error messages for the groups that ConsumerGroupDescribe has not found, by group id.
-            let mut not_found = BTreeMap::new();
-            for group in response.unwrap_or_default().groups {
-                retry_if_possible(group.error_code)?;
-                match ErrorCode(group.error_code) {
-                    // In these two cases, DescribeGroups is tried below.
-                    ErrorCode::UNSUPPORTED_VERSION => {}
-                    ErrorCode::GROUP_ID_NOT_FOUND => {
-                        if let Some(message) = group.error_message {
-                            not_found.insert(group.group_id, message);
-                        }
-                    }
-                    _ => {
-                        let result = result(group.error_code, group.error_message.as_deref());
-                        groups.insert(group.group_id.clone(), result.map(|()| consumer_group(&coordinator, group)));
-                    }
-                }
-            }
+            let not_found_messages = describe_consumer_groups(attempt, &coordinator, &ids, &mut groups)?;
 
             ids.retain(|id| !groups.contains_key(id));
-            if ids.is_empty() {
-                continue;
-            }
-
-            let response: DescribeGroupsResponse =
-                attempt.send(Some(&coordinator), DescribeGroupsRequest { groups: ids, ..Default::default() })?;
-            for group in response.groups {
-                retry_if_possible(group.error_code)?;
-                // If neither API finds the group, Kafka reports the first one's message. For a share group, that says
-                // that it "is not a consumer group".
-                let message = match not_found.get(&group.group_id) {
-                    Some(first) if ErrorCode(group.error_code) == ErrorCode::GROUP_ID_NOT_FOUND => Some(first.as_str()),
-                    _ => group.error_message.as_deref(),
-                };
-                let result = result(group.error_code, message);
-                groups.insert(group.group_id.clone(), result.map(|()| classic_group(&coordinator, group)));
+            if !ids.is_empty() {
+                describe_classic_groups(attempt, &coordinator, ids, &not_found_messages, &mut groups)?;
             }
         }
         Ok(groups)
     })
+}
+
+/// Sends ConsumerGroupDescribe, and adds the groups that it knows to `groups`. Returns the error message for each group
+/// that it has not found.
+fn describe_consumer_groups(
+    attempt: &mut Attempt<'_>,
+    coordinator: &ClusterNode,
+    ids: &[String],
+    groups: &mut DescribedGroups,
+) -> Attempted<BTreeMap<String, String>> {
+    let request = ConsumerGroupDescribeRequest { group_ids: ids.to_vec(), ..Default::default() };
+    let response: Option<ConsumerGroupDescribeResponse> = attempt.send_if_supported(Some(coordinator), request)?;
+
+    let mut not_found_messages = BTreeMap::new();
+    for group in response.unwrap_or_default().groups {
+        retry_if_possible(group.error_code)?;
+        match ErrorCode(group.error_code) {
+            // After either of these errors, the group may still be a classic group.
+            ErrorCode::UNSUPPORTED_VERSION => {}
+            ErrorCode::GROUP_ID_NOT_FOUND => {
+                if let Some(message) = group.error_message {
+                    not_found_messages.insert(group.group_id, message);
+                }
+            }
+            _ => {
+                let result = result(group.error_code, group.error_message.as_deref());
+                groups.insert(group.group_id.clone(), result.map(|()| consumer_group(coordinator, group)));
+            }
+        }
+    }
+    Ok(not_found_messages)
+}
+
+/// Sends DescribeGroups, and adds its results to `groups`.
+fn describe_classic_groups(
+    attempt: &mut Attempt<'_>,
+    coordinator: &ClusterNode,
+    ids: Vec<String>,
+    not_found_messages: &BTreeMap<String, String>,
+    groups: &mut DescribedGroups,
+) -> Attempted<()> {
+    let response: DescribeGroupsResponse =
+        attempt.send(Some(coordinator), DescribeGroupsRequest { groups: ids, ..Default::default() })?;
+
+    for group in response.groups {
+        retry_if_possible(group.error_code)?;
+        // If neither API finds the group, Kafka reports the message of ConsumerGroupDescribe. For a share group, that
+        // says that it "is not a consumer group".
+        let message = match not_found_messages.get(&group.group_id) {
+            Some(message) if ErrorCode(group.error_code) == ErrorCode::GROUP_ID_NOT_FOUND => Some(message.as_str()),
+            _ => group.error_message.as_deref(),
+        };
+        let result = result(group.error_code, message);
+        groups.insert(group.group_id.clone(), result.map(|()| classic_group(coordinator, group)));
+    }
+    Ok(())
 }
 
 pub fn committed_offsets(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap<String, Offsets>> {

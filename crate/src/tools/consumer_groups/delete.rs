@@ -8,7 +8,7 @@ use crate::ordered::BTreeSet;
 use crate::sorting::SharedSort;
 use crate::tools::admin::{Admin, PartitionResults, check, result, retry_if_possible};
 use crate::tools::console::{Step, catch};
-use crate::tools::java::{self, hash_order};
+use crate::tools::java::{self, java_hash_map_order};
 use crate::tools::options::Options;
 use crate::tools::table::{Width, join, row, spaced};
 use crate::wire::messages::delete_groups::{DeleteGroupsRequest, DeleteGroupsResponse};
@@ -16,14 +16,17 @@ use crate::wire::messages::offset_delete::{
     OffsetDeleteRequest, OffsetDeleteRequestPartition, OffsetDeleteRequestTopic, OffsetDeleteResponse,
 };
 
-/// Deletes the groups, and prints the result. `results` has the groups that the tool itself has refused to delete.
+/// Deletes the groups in `ids`, and prints the result. `refused` has the other selected groups, which the tool itself
+/// has refused to delete, each with its error.
 pub fn delete_groups(
     kind: GroupKind,
     ids: &[String],
-    mut results: Vec<(String, Option<Exception>)>,
+    refused: Vec<(String, Option<Exception>)>,
     admin: &mut Admin<'_>,
 ) -> Step<()> {
     let call = if kind == GroupKind::Share { "deleteShareGroups" } else { "deleteConsumerGroups" };
+    // Each group's id, with its error if it was not deleted.
+    let mut results = refused;
     results.extend(admin.call(call, |attempt| {
         let mut results = Vec::new();
         for (coordinator, groups_names) in attempt.group_coordinators(ids)? {
@@ -38,7 +41,7 @@ pub fn delete_groups(
     })?);
 
     let kind = kind.name();
-    let results = hash_order(results, |(id, _)| id);
+    let results = java_hash_map_order(results, |(id, _)| id);
     let successes = results.iter().filter(|(_, failure)| failure.is_none());
     let deleted = join(successes.map(|(id, _)| format!("'{id}'")), ", ");
 

@@ -1,7 +1,7 @@
 //! `kafka-consumer-groups --describe`.
 
 use super::calls::{self, Group, Member, Offsets};
-use super::{GroupKind, MISSING, print_error, selected_groups, unchecked};
+use super::{GroupKind, MISSING, as_runtime_exception, print_error, selected_groups};
 use crate::client::topics::indexes_by_topic;
 use crate::node::{ClusterNode, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -11,13 +11,15 @@ use crate::tools::console::{Console, Step, rethrow};
 use crate::tools::java;
 use crate::tools::options::Options;
 use crate::tools::table::Width::{AtLeast, Fixed};
-use crate::tools::table::{Width, join, row, spaced};
+use crate::tools::table::{Column, join, row, table_of_shown_columns};
 
 pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let ids = selected_groups(GroupKind::Consumer, options, admin)?;
     let mut groups = BTreeMap::new();
-    for (id, group) in rethrow(calls::describe_groups(admin, &ids), |exception| java::execution(exception).into())? {
-        groups.insert(id, group.map_err(java::execution)?);
+    for (id, group) in
+        rethrow(calls::describe_groups(admin, &ids), |exception| java::execution_exception(exception).into())?
+    {
+        groups.insert(id, group.map_err(java::execution_exception)?);
     }
 
     let verbose = options.has("verbose");
@@ -30,20 +32,31 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
             print_state(id, group, verbose, admin.console);
         }
     } else {
-        let mut committed = rethrow(calls::committed_offsets(admin, &ids), unchecked)?;
-        let assigned = groups
-            .values()
-            .flat_map(|group| &group.members)
-            .flat_map(|member| &member.assignment);
-        let partitions: BTreeSet<_> = assigned
-            .chain(committed.values().flat_map(Offsets::keys))
-            .cloned()
-            .collect();
-        let ends = rethrow(admin.list_offsets(&Vec::from_iter(partitions), LATEST), unchecked)?;
+        describe_offsets(&ids, &groups, verbose, admin)?;
+    }
+    Ok(())
+}
 
-        for (id, group) in &groups {
-            print_offsets(id, group, &committed.remove(id).unwrap_or_default(), &ends, verbose, admin.console);
-        }
+/// Fetches the groups' committed offsets and their partitions' log end offsets, and prints a table for each group.
+fn describe_offsets(
+    ids: &[String],
+    groups: &BTreeMap<String, Group>,
+    verbose: bool,
+    admin: &mut Admin<'_>,
+) -> Step<()> {
+    let mut committed = rethrow(calls::committed_offsets(admin, ids), as_runtime_exception)?;
+    let assigned = groups
+        .values()
+        .flat_map(|group| &group.members)
+        .flat_map(|member| &member.assignment);
+    let partitions: BTreeSet<_> = assigned
+        .chain(committed.values().flat_map(Offsets::keys))
+        .cloned()
+        .collect();
+    let ends = rethrow(admin.list_offsets(&Vec::from_iter(partitions), LATEST), as_runtime_exception)?;
+
+    for (id, group) in groups {
+        print_offsets(id, group, &committed.remove(id).unwrap_or_default(), &ends, verbose, admin.console);
     }
     Ok(())
 }
@@ -62,26 +75,9 @@ fn exists(group: &Group) -> bool {
     group.state != "Dead"
 }
 
+/// The text of a table cell, which is a dash if there is no value.
 pub fn cell(value: Option<impl ToString>) -> String {
     value.map_or_else(|| MISSING.to_owned(), |value| value.to_string())
-}
-
-/// Formats a table. Each column has its header, its width, and whether it is shown.
-pub fn table(columns: &[(&str, Width, bool)], mut rows: Vec<Vec<String>>) -> String {
-    for row in &mut rows {
-        let cells = std::mem::take(row).into_iter().zip(columns);
-        *row = cells
-            .filter(|(_, (.., is_shown))| *is_shown)
-            .map(|(cell, _)| cell)
-            .collect();
-    }
-
-    let shown: Vec<_> = columns
-        .iter()
-        .filter(|(.., shown)| *shown)
-        .map(|(header, width, _)| (*header, *width))
-        .collect();
-    format!("\n{}", spaced(&shown, &rows))
 }
 
 fn print_offsets(
@@ -109,6 +105,7 @@ fn print_offsets(
         ]
     };
 
+    // The members with the most partitions come first, and the partitions that only have an offset come last.
     let mut members: Vec<&Member> = group.members.iter().collect();
     members.shared_sort_by_key(|member| std::cmp::Reverse(member.assignment.len()));
     let assigned: BTreeSet<_> = members.iter().flat_map(|member| &member.assignment).collect();
@@ -121,20 +118,20 @@ fn print_offsets(
     }
 
     let columns = [
-        ("GROUP", AtLeast(15), true),
-        ("TOPIC", AtLeast(15), true),
-        ("PARTITION", Fixed(10), true),
-        ("LEADER-EPOCH", Fixed(15), verbose),
-        ("CURRENT-OFFSET", Fixed(15), true),
-        ("LOG-END-OFFSET", Fixed(15), true),
-        ("LAG", Fixed(15), true),
-        ("CONSUMER-ID", AtLeast(15), true),
-        ("HOST", AtLeast(15), true),
-        ("CLIENT-ID", Fixed(0), true),
+        Column::new("GROUP", AtLeast(15)),
+        Column::new("TOPIC", AtLeast(15)),
+        Column::new("PARTITION", Fixed(10)),
+        Column::new("LEADER-EPOCH", Fixed(15)).shown_if(verbose),
+        Column::new("CURRENT-OFFSET", Fixed(15)),
+        Column::new("LOG-END-OFFSET", Fixed(15)),
+        Column::new("LAG", Fixed(15)),
+        Column::new("CONSUMER-ID", AtLeast(15)),
+        Column::new("HOST", AtLeast(15)),
+        Column::new("CLIENT-ID", Fixed(0)),
     ];
     report_state(id, group, console);
     if exists(group) && !rows.is_empty() {
-        console.println(table(&columns, rows));
+        console.println(table_of_shown_columns(&columns, rows));
     }
 }
 
@@ -151,20 +148,21 @@ fn print_members(id: &str, group: &Group, verbose: bool, console: &mut Console) 
     report_state(id, group, console);
 
     let any = |test: fn(&Member) -> bool| group.members.iter().any(test);
+    // A migrating group has members of both the classic and the consumer protocol.
     let is_migrating = any(|member| member.upgraded == Some(true)) && any(|member| member.upgraded == Some(false));
     let columns = [
-        ("GROUP", AtLeast(15), true),
-        ("CONSUMER-ID", AtLeast(15), true),
-        ("GROUP-INSTANCE-ID", AtLeast(17), any(|member| !member.instance_id.is_empty())),
-        ("HOST", AtLeast(15), true),
-        ("CLIENT-ID", AtLeast(15), true),
+        Column::new("GROUP", AtLeast(15)),
+        Column::new("CONSUMER-ID", AtLeast(15)),
+        Column::new("GROUP-INSTANCE-ID", AtLeast(17)).shown_if(any(|member| !member.instance_id.is_empty())),
+        Column::new("HOST", AtLeast(15)),
+        Column::new("CLIENT-ID", AtLeast(15)),
         // Kafka prints a space after this column even if it is the last.
-        ("#PARTITIONS", Fixed(if verbose { 15 } else { 16 }), true),
-        ("CURRENT-EPOCH", Fixed(15), verbose),
-        ("CURRENT-ASSIGNMENT", AtLeast(20), verbose),
-        ("TARGET-EPOCH", Fixed(15), verbose),
-        ("TARGET-ASSIGNMENT", AtLeast(20), verbose),
-        ("UPGRADED", Fixed(0), verbose && is_migrating),
+        Column::new("#PARTITIONS", Fixed(if verbose { 15 } else { 16 })),
+        Column::new("CURRENT-EPOCH", Fixed(15)).shown_if(verbose),
+        Column::new("CURRENT-ASSIGNMENT", AtLeast(20)).shown_if(verbose),
+        Column::new("TARGET-EPOCH", Fixed(15)).shown_if(verbose),
+        Column::new("TARGET-ASSIGNMENT", AtLeast(20)).shown_if(verbose),
+        Column::new("UPGRADED", Fixed(0)).shown_if(verbose && is_migrating),
     ];
 
     let rows = group.members.iter().map(|member| {
@@ -182,18 +180,18 @@ fn print_members(id: &str, group: &Group, verbose: bool, console: &mut Console) 
             cell(member.upgraded),
         ]
     });
-    console.println(table(&columns, rows.collect()));
+    console.println(table_of_shown_columns(&columns, rows.collect()));
 }
 
 fn print_state(id: &str, group: &Group, verbose: bool, console: &mut Console) {
     let columns = [
-        ("GROUP", AtLeast(15), true),
-        ("COORDINATOR (ID)", AtLeast(25), true),
-        ("ASSIGNMENT-STRATEGY", Fixed(20), true),
-        ("STATE", Fixed(20), true),
-        ("GROUP-EPOCH", Fixed(15), verbose),
-        ("TARGET-ASSIGNMENT-EPOCH", Fixed(25), verbose),
-        ("#MEMBERS", Fixed(0), true),
+        Column::new("GROUP", AtLeast(15)),
+        Column::new("COORDINATOR (ID)", AtLeast(25)),
+        Column::new("ASSIGNMENT-STRATEGY", Fixed(20)),
+        Column::new("STATE", Fixed(20)),
+        Column::new("GROUP-EPOCH", Fixed(15)).shown_if(verbose),
+        Column::new("TARGET-ASSIGNMENT-EPOCH", Fixed(25)).shown_if(verbose),
+        Column::new("#MEMBERS", Fixed(0)),
     ];
 
     let coordinator = coordinator_text(&group.coordinator);
@@ -202,6 +200,6 @@ fn print_state(id: &str, group: &Group, verbose: bool, console: &mut Console) {
         row![id, coordinator, assignor, group.state, cell(group.epoch), cell(group.target_epoch), group.members.len()];
     report_state(id, group, console);
     if exists(group) {
-        console.println(table(&columns, vec![row]));
+        console.println(table_of_shown_columns(&columns, vec![row]));
     }
 }

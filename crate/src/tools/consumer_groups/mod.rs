@@ -8,7 +8,7 @@ pub mod reset;
 
 use super::admin::Admin;
 use super::console::{Console, Invocation, Step, Stop, catch, rethrow};
-use super::java::{self, hash_order};
+use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, CSV, Flag, Options, Usage};
 use super::table::{Width, join, row, spaced};
 use crate::node::{Exception, re2};
@@ -57,6 +57,7 @@ const ACTIONS: [&str; 6] = ["list", "describe", "delete", "reset-offsets", "dele
 const STATES: [&str; 7] =
     ["Dead", "CompletingRebalance", "Empty", "Stable", "Assigning", "Reconciling", "PreparingRebalance"];
 const TYPES: [&str; 2] = ["Consumer", "Classic"];
+/// What a table shows in place of a value that does not exist.
 const MISSING: &str = "-";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -75,12 +76,12 @@ impl GroupKind {
     }
 
     pub fn list(self, admin: &mut Admin<'_>) -> Step<Vec<ListedGroup>> {
-        let mut groups = rethrow(admin.list_groups(), unchecked)?;
+        let mut groups = rethrow(admin.list_groups(), as_runtime_exception)?;
         // A consumer group that only stores offsets has no protocol type.
         groups.retain(|group| {
             group.protocol_type == self.name() || (group.protocol_type.is_empty() && self == GroupKind::Consumer)
         });
-        Ok(hash_order(groups, |group| &group.group_id))
+        Ok(java_hash_map_order(groups, |group| &group.group_id))
     }
 }
 
@@ -121,7 +122,7 @@ fn validate(options: &Options) -> Step<&'static str> {
     if !options.has("validate-regex") {
         options.required("bootstrap-server")?;
     }
-    let [action] = options.among(&ACTIONS)[..] else {
+    let [action] = options.given_among(&ACTIONS)[..] else {
         return Err(format!("Command must include exactly one action: --{}", ACTIONS.join(", --")).into());
     };
 
@@ -139,7 +140,7 @@ fn validate(options: &Options) -> Step<&'static str> {
 /// Fails on flags that conflict, or that belong to another action.
 pub fn check_flags(action: &str, options: &Options) -> Step<()> {
     match action {
-        "describe" if options.among(&["members", "offsets", "state"]).len() > 1 => {
+        "describe" if options.given_among(&["members", "offsets", "state"]).len() > 1 => {
             return Err("Option [describe] takes at most one of these options: [members], [offsets], [state]".into());
         }
         "describe" if options.value("state").is_some() => {
@@ -163,11 +164,11 @@ pub fn check_flags(action: &str, options: &Options) -> Step<()> {
     ];
     for (flags, _) in only_with.iter().filter(|(_, actions)| !actions.contains(&action)) {
         for flag in *flags {
-            options.exclude(flag, &[action])?;
+            options.forbid_together(flag, &[action])?;
         }
     }
 
-    options.exclude("group", &["all-groups"])?;
+    options.forbid_together("group", &["all-groups"])?;
     Ok(())
 }
 
@@ -177,8 +178,8 @@ pub fn print_error(console: &mut Console, message: &str) {
 }
 
 /// Wraps an admin call's exception as Kafka's tool does when it rethrows it as a `RuntimeException`.
-pub fn unchecked(exception: Exception) -> Stop {
-    Stop::Throw(java::wrap("RuntimeException", java::execution(exception)))
+pub fn as_runtime_exception(exception: Exception) -> Stop {
+    Stop::Throw(java::wrap("RuntimeException", java::execution_exception(exception)))
 }
 
 /// The groups that `--group` or `--all-groups` selects.
@@ -237,6 +238,7 @@ fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         rows.push(row);
     }
 
+    // The first column is 10 characters wider than the longest id, and at least 25 wide. Java counts in UTF-16.
     let longest_id = rows
         .iter()
         .map(|row| row[0].encode_utf16().count())
@@ -249,6 +251,7 @@ fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         columns.push(("STATE", Width::Fixed(20)));
     }
 
+    // Without `--type` and `--state`, the output is only the ids, without a header.
     if columns.len() > 1 {
         admin.console.println(spaced(&columns, &rows));
     } else {

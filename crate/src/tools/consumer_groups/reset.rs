@@ -1,6 +1,10 @@
 //! `kafka-consumer-groups --reset-offsets` (OffsetsUtils).
+//!
+//! The *scope* is the partitions to reset, and the *scenario* is the flag that says where to, such as `--to-earliest`.
+//! From those the tool makes a *plan* for each inactive group, which has the new offset of each partition. It prints
+//! the plans, and commits them only with `--execute`.
 
-use super::{GroupKind, print_error, selected_groups, unchecked};
+use super::{GroupKind, as_runtime_exception, print_error, selected_groups};
 use super::{calls, csv};
 use crate::client::config::consumer::duration_ms;
 use crate::client::topics::display;
@@ -9,7 +13,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use crate::tools::admin::{Admin, EARLIEST, LATEST};
 use crate::tools::console::{Invocation, Step, Stop, rethrow};
 use crate::tools::datetime;
-use crate::tools::java::hash_order;
+use crate::tools::java::java_hash_map_order;
 use crate::tools::options::Options;
 use crate::tools::table::{Width, join, row, spaced};
 
@@ -29,15 +33,15 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let scenario = validate(options, admin)?;
     let ids = selected_groups(GroupKind::Consumer, options, admin)?;
-    let groups = rethrow(calls::describe_groups(admin, &ids), unchecked)?;
+    let groups = rethrow(calls::describe_groups(admin, &ids), as_runtime_exception)?;
 
     let mut rows = Vec::new();
-    for (id, group) in hash_order(groups, |(id, _)| id) {
+    for (id, group) in java_hash_map_order(groups, |(id, _)| id) {
         let state = match group {
             Ok(group) => group.state,
             // A group that does not exist yet can be given offsets, like one in the state Dead.
             Err(exception) if exception.class == "GroupIdNotFoundException" => "Dead".to_owned(),
-            Err(exception) => return Err(unchecked(exception)),
+            Err(exception) => return Err(as_runtime_exception(exception)),
         };
         let is_inactive = state == "Empty" || state == "Dead";
         if !is_inactive {
@@ -48,7 +52,7 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
             continue;
         }
 
-        let plan = plan(invocation, scenario, &id, admin)?;
+        let plan = plan_for_group(invocation, scenario, &id, admin)?;
         if options.has("execute") && !plan.is_empty() {
             calls::alter_offsets(admin, &id, &plan)?;
         }
@@ -68,7 +72,7 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 }
 
 pub fn plan_rows(group: &str, plan: Plan) -> Vec<Vec<String>> {
-    let plan = hash_order(plan, |(partition, _)| partition);
+    let plan = java_hash_map_order(plan, |(partition, _)| partition);
     plan.iter()
         .map(|(partition, offset)| row![group, partition.topic, partition.partition, offset])
         .collect()
@@ -86,7 +90,7 @@ pub fn plan_table(rows: &[Vec<String>]) -> String {
 
 /// Checks the flags, and returns the scenario.
 fn validate(options: &Options, admin: &mut Admin<'_>) -> Step<&'static str> {
-    match options.among(&["execute", "dry-run"]).len() {
+    match options.given_among(&["execute", "dry-run"]).len() {
         0 => admin.console.eprintln(
             "WARN: No action will be performed as the --execute option is missing. In version 5.0, this command will \
              require either --dry-run or --execute to be specified. You should add the --dry-run option explicitly if \
@@ -96,7 +100,7 @@ fn validate(options: &Options, admin: &mut Admin<'_>) -> Step<&'static str> {
         _ => return Err(BOTH_MODES.into()),
     }
 
-    let Some(&scenario) = options.among(&SCENARIOS).first() else {
+    let Some(&scenario) = options.given_among(&SCENARIOS).first() else {
         return Err(format!(
             "Option '[reset-offsets]' requires one of the following scenarios: [[{}]]",
             SCENARIOS.join("], [")
@@ -104,14 +108,15 @@ fn validate(options: &Options, admin: &mut Admin<'_>) -> Step<&'static str> {
         .into());
     };
 
-    options.exclude(scenario, &SCENARIOS)?;
-    if options.among(&["all-topics", "topic", "from-file"]).is_empty() {
+    options.forbid_together(scenario, &SCENARIOS)?;
+    if options.given_among(&["all-topics", "topic", "from-file"]).is_empty() {
         return Err("One of the reset scopes should be defined: --all-topics, --topic.".into());
     }
     Ok(scenario)
 }
 
-fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<'_>) -> Step<Plan> {
+/// Computes one group's new offsets.
+fn plan_for_group(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<'_>) -> Step<Plan> {
     let options = &invocation.options;
     if scenario == "from-file" {
         let is_only_group = options.values("group").len() == 1;
@@ -119,10 +124,10 @@ fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<
         if plan.is_empty() {
             print_error(admin.console, &format!("No reset plan for group {group} found"));
         }
-        return clamp(plan, admin);
+        return clamp_to_log(plan, admin);
     }
 
-    let committed = rethrow(calls::committed_offsets(admin, &[group.to_owned()]), unchecked)?
+    let committed = rethrow(calls::committed_offsets(admin, &[group.to_owned()]), as_runtime_exception)?
         .remove(group)
         .unwrap_or_default();
     let partitions = if options.has("all-topics") {
@@ -133,7 +138,8 @@ fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<
 
     match scenario {
         "to-current" => {
-            let mut plan = offsets(&partitions, LATEST, admin)?;
+            // A partition without a committed offset is reset to its log end.
+            let mut plan = list_offsets(&partitions, LATEST, admin)?;
             for (partition, offset) in &mut plan {
                 if let Some(current) = committed.get(partition) {
                     *offset = current.offset;
@@ -143,7 +149,7 @@ fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<
         }
         "to-offset" => {
             let offset: i64 = options.required_number(scenario)?;
-            clamp(partitions.into_iter().map(|partition| (partition, offset)).collect(), admin)
+            clamp_to_log(partitions.into_iter().map(|partition| (partition, offset)).collect(), admin)
         }
         "shift-by" => {
             let shift = options.required_number(scenario)?;
@@ -158,7 +164,7 @@ fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<
                 };
                 plan.insert(partition, current.offset.saturating_add(shift));
             }
-            clamp(plan, admin)
+            clamp_to_log(plan, admin)
         }
         _ => plan_from_log(options, scenario, &partitions, admin),
     }
@@ -172,12 +178,12 @@ pub fn plan_from_log(
     admin: &mut Admin<'_>,
 ) -> Step<Plan> {
     match scenario {
-        "to-earliest" => offsets(partitions, EARLIEST, admin),
-        "to-latest" => offsets(partitions, LATEST, admin),
+        "to-earliest" => list_offsets(partitions, EARLIEST, admin),
+        "to-latest" => list_offsets(partitions, LATEST, admin),
         _ => {
             let timestamp = timestamp(options, scenario, admin)?;
             // A negative timestamp would be taken for a special value such as `LATEST`.
-            at_time(partitions, timestamp.max(0), admin)
+            offsets_at_time(partitions, timestamp.max(0), admin)
         }
     }
 }
@@ -253,36 +259,37 @@ fn reject_partitions(partitions: Vec<&TopicPartition>, class: &'static str, prob
     Err(Exception::new(class, format!("The partitions \"{names}\" {problem}")).into())
 }
 
-fn offsets(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
-    let results = rethrow(admin.list_offsets(partitions, timestamp), unchecked)?;
+/// Each partition's offset for a timestamp, which may also be `EARLIEST` or `LATEST`.
+fn list_offsets(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
+    let results = rethrow(admin.list_offsets(partitions, timestamp), as_runtime_exception)?;
     results
         .into_iter()
-        .map(|(partition, offset)| Ok((partition, offset.map_err(unchecked)?)))
+        .map(|(partition, offset)| Ok((partition, offset.map_err(as_runtime_exception)?)))
         .collect()
 }
 
 /// The offset of each partition's first record from `timestamp` on, or else its log end offset.
-fn at_time(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
-    let mut plan = offsets(partitions, timestamp, admin)?;
+fn offsets_at_time(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
+    let mut plan = list_offsets(partitions, timestamp, admin)?;
     let without_record = partitions
         .iter()
         .filter(|partition| plan.get(partition) == Some(&NO_OFFSET));
-    let without_record = hash_order(without_record.cloned(), |partition| partition);
+    let without_record = java_hash_map_order(without_record.cloned(), |partition| partition);
 
     for TopicPartition { topic, partition } in &without_record {
         admin.console.println(format!(
             "\nWarn: Partition {partition} from topic {topic} is empty. Falling back to latest known offset."
         ));
     }
-    plan.extend(offsets(&without_record, LATEST, admin)?);
+    plan.extend(list_offsets(&without_record, LATEST, admin)?);
     Ok(plan)
 }
 
 /// Moves offsets that lie outside the log to its nearest end.
-fn clamp(mut plan: Plan, admin: &mut Admin<'_>) -> Step<Plan> {
+fn clamp_to_log(mut plan: Plan, admin: &mut Admin<'_>) -> Step<Plan> {
     let partitions: Vec<_> = plan.keys().cloned().collect();
-    let starts = offsets(&partitions, EARLIEST, admin)?;
-    let ends = offsets(&partitions, LATEST, admin)?;
+    let starts = list_offsets(&partitions, EARLIEST, admin)?;
+    let ends = list_offsets(&partitions, LATEST, admin)?;
 
     for (partition, offset) in &mut plan {
         let (limit, comparison) = match (starts[partition], ends[partition]) {

@@ -61,15 +61,20 @@ pub(super) fn control_record(record: &Record<'_>) -> String {
     let value = bytes(record.value);
     // The value of a transaction marker is a version of two bytes, and then the coordinator's epoch.
     let marker = |end| format!("endTxnMarker: {end} coordinatorEpoch: {}", i32::from_be_bytes(field(&value, 2)));
-    // These messages have their version as their first field, so no prefix is skipped (the 0).
+    // These messages have their version as their first field, so there is no prefix to skip.
+    const NO_PREFIX: usize = 0;
     let (label, json) = match ControlRecordType::of(record) {
         Some(ControlRecordType::Abort) => return marker("ABORT"),
         Some(ControlRecordType::Commit) => return marker("COMMIT"),
-        Some(ControlRecordType::LeaderChange) => ("LeaderChange:", versioned::<LeaderChangeMessage>(&value, 0)),
-        Some(ControlRecordType::SnapshotHeader) => ("SnapshotHeader", versioned::<SnapshotHeaderRecord>(&value, 0)),
-        Some(ControlRecordType::SnapshotFooter) => ("SnapshotFooter", versioned::<SnapshotFooterRecord>(&value, 0)),
-        Some(ControlRecordType::KraftVersion) => ("KRaftVersion", versioned::<KRaftVersionRecord>(&value, 0)),
-        Some(ControlRecordType::KraftVoters) => ("KRaftVoters", versioned::<VotersRecord>(&value, 0)),
+        Some(ControlRecordType::LeaderChange) => ("LeaderChange:", versioned::<LeaderChangeMessage>(&value, NO_PREFIX)),
+        Some(ControlRecordType::SnapshotHeader) => {
+            ("SnapshotHeader", versioned::<SnapshotHeaderRecord>(&value, NO_PREFIX))
+        }
+        Some(ControlRecordType::SnapshotFooter) => {
+            ("SnapshotFooter", versioned::<SnapshotFooterRecord>(&value, NO_PREFIX))
+        }
+        Some(ControlRecordType::KraftVersion) => ("KRaftVersion", versioned::<KRaftVersionRecord>(&value, NO_PREFIX)),
+        Some(ControlRecordType::KraftVoters) => ("KRaftVoters", versioned::<VotersRecord>(&value, NO_PREFIX)),
         None => {
             // The key is a version of two bytes, and then the type.
             let id = i16::from_be_bytes(field(record.key.unwrap_or_default(), 2));
@@ -106,6 +111,7 @@ fn decode_coordinator_record(
 ) -> Result<(String, Option<String>), WireError> {
     let key = bytes(record.key);
     let id = read_prefix(&key)?;
+    // A record type has the functions that convert its key and its value to JSON.
     let Some(mut record_type) = coordinator.record_type(id) else {
         return Ok((format!("Unknown record type {id} at offset {}, skipping.", record.offset), None));
     };
@@ -132,6 +138,7 @@ fn group_metadata(value: &Bytes) -> Result<String, WireError> {
         return Ok(json);
     }
 
+    // Go through the JSON text once, and replace each member's two fields. `rest` is the text that is still to come.
     let mut decoded = String::new();
     let mut rest = json.as_str();
     for member in &group.members {

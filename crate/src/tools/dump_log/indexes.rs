@@ -1,4 +1,7 @@
 //! Dumps a segment's offset index, time index and transaction index, and the producer snapshots.
+//!
+//! An index is an array of entries of one size, and a *slot* is an entry's number. Each entry of the offset and time
+//! indexes is also compared with the segment. A difference is a [`Finding`], which is printed after the last file.
 
 use super::Failure;
 use super::batches::{OptionalLong, for_each_record};
@@ -14,8 +17,10 @@ const OFFSET_ENTRY_BYTES: usize = 8;
 const TIME_ENTRY_BYTES: usize = 12;
 const TXN_ENTRY_BYTES: usize = 34;
 
-/// Where the relative offset is in an entry of the offset index, and in one of the time index.
+// Where each field begins in an entry of the offset index, and in an entry of the time index.
 const OFFSET_ENTRY_OFFSET_AT: usize = 0;
+const OFFSET_ENTRY_POSITION_AT: usize = 4;
+const TIME_ENTRY_TIMESTAMP_AT: usize = 0;
 const TIME_ENTRY_OFFSET_AT: usize = 8;
 
 /// The batch of the segment that an entry of the time index is compared with.
@@ -37,10 +42,10 @@ pub(super) struct Index {
 }
 
 impl Index {
-    /// The absolute offset in an entry, whose relative offset is at the position `at`.
-    fn offset(&self, entry: &[u8], at: usize) -> i64 {
+    /// The absolute offset in an entry, whose relative offset begins at the byte `offset_at`.
+    fn offset(&self, entry: &[u8], offset_at: usize) -> i64 {
         self.base_offset
-            .wrapping_add(i32::from_be_bytes(field(entry, at)).into())
+            .wrapping_add(i32::from_be_bytes(field(entry, offset_at)).into())
     }
 
     /// Checks the index as a starting broker does, to decide whether to rebuild it.
@@ -49,7 +54,7 @@ impl Index {
     /// are the timestamp. An offset index has none, so its timestamps all read as 0.
     fn check_sanity<const N: usize>(&mut self, offset_at: usize, out: &mut Output<'_, '_>) -> Result<(), Failure> {
         let entries = self.file.len / N as u64;
-        let extra = self.file.len % N as u64;
+        let trailing_bytes = self.file.len % N as u64;
         let last_slot = entries.saturating_sub(1);
         if let (Some(first), Some(last)) = (self.file.entry::<N>(0)?, self.file.entry::<N>(last_slot)?) {
             let timestamp = |entry: &[u8; N]| i64::from_be_bytes(field(&entry[..offset_at], 0));
@@ -62,10 +67,10 @@ impl Index {
             }
         }
 
-        if extra > 0 {
+        if trailing_bytes > 0 {
             return Err(self
                 .file
-                .damage(self.file.len - extra, "the file ends inside an entry"));
+                .damage(self.file.len - trailing_bytes, "the file ends inside an entry"));
         }
         out.line(format_args!("{} passed sanity check.", self.file.path))
     }
@@ -89,7 +94,7 @@ impl Index {
         for slot in 0.. {
             let Some(entry) = self.file.entry::<OFFSET_ENTRY_BYTES>(slot)? else { break };
             let offset = self.offset(&entry, OFFSET_ENTRY_OFFSET_AT);
-            let position = u32::from_be_bytes(field(&entry, 4));
+            let position = u32::from_be_bytes(field(&entry, OFFSET_ENTRY_POSITION_AT));
             // The index of an active segment is preallocated with zeros, so a later entry with the base offset is its
             // end.
             if offset == self.base_offset && slot > 0 {
@@ -122,22 +127,23 @@ impl Index {
         let path = self.file.path.clone();
         let mut previous_timestamp = NO_TIMESTAMP;
         let mut previous_offset = i64::MIN;
-        let mut position = 0;
+        let mut log_position = 0;
         for slot in 0.. {
             let Some(entry) = self.file.entry::<TIME_ENTRY_BYTES>(slot)? else { break };
-            let timestamp = i64::from_be_bytes(field(&entry, 0));
+            let timestamp = i64::from_be_bytes(field(&entry, TIME_ENTRY_TIMESTAMP_AT));
             let offset = self.offset(&entry, TIME_ENTRY_OFFSET_AT);
             // The preallocated zeros begin here, as in the offset index.
             if offset == self.base_offset && slot > 0 {
                 break;
             }
 
-            // Offsets ascend in an intact index, so one pass over the segment checks all entries.
+            // Offsets ascend in an intact index, so one pass over the segment checks all entries. Only a damaged index
+            // makes the search start again.
             if offset < previous_offset {
-                position = 0;
+                log_position = 0;
             }
             let IndexedBatch { last_offset: log_offset, max_timestamp: log_timestamp } =
-                self.advance_to(offset, &mut position)?;
+                self.advance_to(offset, &mut log_position)?;
             if log_offset != offset {
                 let line = format!("Indexed offset: {offset}, found log offset: {log_offset}");
                 out.note(Finding::IndexedOffsetNotFound, &path, line)?;
@@ -162,7 +168,7 @@ impl Index {
         Ok(())
     }
 
-    /// Advances `position` to the first batch that reaches `offset`.
+    /// Advances `position` in the segment to the first batch that reaches `offset`, and returns that batch.
     fn advance_to(&mut self, offset: i64, position: &mut u64) -> Result<IndexedBatch, Failure> {
         let path = self.log.path.clone();
         while let Some(batch) = self.log.batch(*position)? {

@@ -6,7 +6,11 @@ use crate::record::{Batch, BatchError, LOG_OVERHEAD, MAGIC_VALUE_V2, MIN_RECORD_
 
 /// The size of one read. It is small enough to stay in the processor's cache between the read and the checksum.
 const WINDOW_BYTES: u64 = 128 * 1024;
+/// A batch begins with its base offset, its length, the leader epoch and the magic byte.
+const LENGTH_POSITION: usize = 8;
 const MAGIC_POSITION: usize = 16;
+/// The bytes that Kafka requires before it reads a batch's length: those up to the magic byte, and one more.
+const HEADER_BYTES: usize = MAGIC_POSITION + 2;
 
 /// Read-only access to files. Every [`Disk`] has it.
 pub trait Files {
@@ -28,6 +32,7 @@ pub(super) struct Input {
     /// The file's length. It may be lowered to ignore the rest of the file.
     pub len: u64,
     contents: Slice,
+    /// The bytes of the latest read from the disk, which begin at `window_start`. A file in memory needs no window.
     window: Vec<u8>,
     window_start: u64,
 }
@@ -49,6 +54,7 @@ impl Input {
         let left = self.len.saturating_sub(position);
         let len = len.min(left);
 
+        // The bytes that are in memory, and their position in the file.
         let (bytes, start): (&[u8], u64) = match &self.contents {
             Slice::Bytes(bytes) => (bytes, 0),
             Slice::File(range) => {
@@ -76,12 +82,11 @@ impl Input {
 
     /// The batch at a position; `None` if the file ends before it does (`FileLogInputStream.nextBatch`).
     pub fn batch(&mut self, position: u64) -> Result<Option<Batch<&[u8]>>, Failure> {
-        // A batch begins with its base offset (8 bytes) and its length (4). Kafka requires a byte after the magic too.
-        let Ok(header) = <[u8; MAGIC_POSITION + 2]>::try_from(self.read(position, MAGIC_POSITION as u64 + 2)?) else {
+        let Ok(header) = <[u8; HEADER_BYTES]>::try_from(self.read(position, HEADER_BYTES as u64)?) else {
             return Ok(None);
         };
 
-        let length = i32::from_be_bytes(field(&header, 8));
+        let length = i32::from_be_bytes(field(&header, LENGTH_POSITION));
         if length < MIN_RECORD_OVERHEAD {
             return Err(self.damage(position, BatchError::SizeBelowMinimum { size: length }));
         }
@@ -104,6 +109,7 @@ impl Input {
         }
     }
 
+    /// The error for damaged contents at a position of this file.
     pub fn damage(&self, position: u64, why: impl std::fmt::Display) -> Failure {
         Failure::at(&self.path, position, why)
     }

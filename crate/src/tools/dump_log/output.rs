@@ -1,4 +1,6 @@
 //! Buffers the text and passes it on in pieces, so that memory does not grow with the files.
+//!
+//! It also collects the *findings*, which are inconsistencies in the files, and prints them after the last file.
 
 use std::fmt::{Arguments, Write};
 use std::ops::ControlFlow;
@@ -7,7 +9,8 @@ use super::Failure;
 use crate::ordered::BTreeMap;
 
 const STDOUT_BYTES_MAX: usize = 64 * 1024;
-/// Kafka holds all findings until the end. A compacted segment has one for every gap, so ours are printed in batches.
+/// Kafka holds all findings until the end. A compacted segment has one for every gap, so here they are printed early
+/// once a file has this many of one kind.
 const FINDINGS_MAX: usize = 10_000;
 
 /// Where a piece of text belongs.
@@ -49,6 +52,7 @@ pub(super) struct Output<'a, 'b> {
     pub text: String,
     /// The lines of each kind of finding, for each path.
     findings: BTreeMap<(Finding, String), Vec<String>>,
+    /// Whether an error has been reported, which makes the exit code 1.
     pub has_failed: bool,
 }
 
@@ -78,13 +82,14 @@ impl<'a, 'b> Output<'a, 'b> {
         send(self.sink, Stream::Stderr, &format!("{text}\n"))
     }
 
-    /// Prints an error after which the dump continues, and remembers it for the exit code.
+    /// Prints the error in `result`, if there is one, and remembers it for the exit code. The dump then continues.
     pub fn report(&mut self, result: Result<(), Failure>) -> Result<(), Failure> {
         let Err(Failure::Error(message)) = result else { return result };
         self.has_failed = true;
         self.warn(message)
     }
 
+    /// Remembers a line of a finding in the file at `path`.
     pub fn note(&mut self, finding: Finding, path: &str, line: String) -> Result<(), Failure> {
         let lines = self.findings.entry((finding, path.to_owned())).or_default();
         lines.push(line);
@@ -93,6 +98,7 @@ impl<'a, 'b> Output<'a, 'b> {
 
     pub fn print_findings(&mut self) -> Result<(), Failure> {
         for ((finding, path), mut lines) in std::mem::take(&mut self.findings) {
+            // This kind is listed from the last mismatch to the first, as in Kafka's tool.
             if finding == Finding::IndexMismatch {
                 lines.reverse();
             }

@@ -5,7 +5,7 @@ mod update;
 use super::admin::{Admin, check};
 use super::console::{Invocation, Step, Stop, rethrow};
 use super::java;
-use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Usage};
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Subcommand, Usage};
 use crate::metadata::METADATA_VERSION;
 use crate::ordered::BTreeSet;
 use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
@@ -14,10 +14,22 @@ pub const USAGE: Usage = Usage {
     name: "features",
     about: "Describe or change the cluster's feature levels.",
     subcommands: &[
-        ("describe", &["node-id"], "Show the supported and finalized level of each feature."),
-        ("upgrade", &["feature", "dry-run"], "Raise the level of features."),
-        ("downgrade", &["feature", "dry-run", "unsafe"], "Lower the level of features."),
-        ("disable", &["feature", "dry-run", "unsafe"], "Set the level of features to 0."),
+        Subcommand {
+            name: "describe",
+            flags: &["node-id"],
+            help: "Show the supported and finalized level of each feature.",
+        },
+        Subcommand { name: "upgrade", flags: &["feature", "dry-run"], help: "Raise the level of features." },
+        Subcommand {
+            name: "downgrade",
+            flags: &["feature", "dry-run", "unsafe"],
+            help: "Lower the level of features.",
+        },
+        Subcommand {
+            name: "disable",
+            flags: &["feature", "dry-run", "unsafe"],
+            help: "Set the level of features to 0.",
+        },
     ],
     flags: &[
         BOOTSTRAP_SERVER,
@@ -30,7 +42,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &["bootstrap-controller", "metadata", "release-version", "version-mapping", "feature-dependencies"],
 };
 
-/// Each release with the level of `metadata.version` that it calls IV0 (MetadataVersion).
+/// Each release with its first level of `metadata.version`, which Kafka names IV0 (MetadataVersion).
 const RELEASES: [(&str, i16); 12] = [
     ("3.3", 4),
     ("3.4", 8),

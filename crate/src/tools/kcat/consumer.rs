@@ -1,8 +1,15 @@
 //! kcat -C and -G: consumes assigned partitions, or consumes as a member of a group.
 //!
-//! The consumer first fetches the cluster's metadata with an admin script (the *lookup*). Then it assigns or
-//! subscribes, gets the end offsets, seeks as -o says, and polls. The calls between two polls are kept on a stack,
-//! `planned`.
+//! The consumer goes through these steps:
+//!
+//! 1. An admin script fetches the cluster's metadata. This is the *lookup*.
+//! 2. The client assigns itself the partitions (-C), or subscribes and waits for a rebalance (-G).
+//! 3. It gets the partitions' end offsets, and seeks to where -o says.
+//! 4. It polls and prints, until -c, -e or Ctrl-C ends it. After each poll it gets the position of each partition, in
+//!    order to print "Reached end".
+//!
+//! The calls between two polls are *planned*, and made one at a time. The reply to a planned call may plan further
+//! calls, which are made before the remaining ones. When no planned call is left, the consumer polls or closes.
 
 use std::ops::RangeInclusive;
 
@@ -17,22 +24,26 @@ use crate::node::{
 use crate::ordered::BTreeSet;
 use crate::tools::admin::Script;
 use crate::tools::console::{Console, Properties, Step, Stop};
-use crate::tools::embedded::Embedded;
+use crate::tools::embedded::EmbeddedClient;
 use crate::tools::{Environment, RunningConsumer};
 use crate::wire::ErrorCode;
 use crate::wire::messages::metadata::{MetadataResponse, MetadataResponsePartition};
 
 const POLL_TIMEOUT: Duration = Duration::from_ms(500);
 const CLOSE_TIMEOUT: Duration = Duration::from_ms(30_000);
+/// librdkafka's text for its error `INVALID_ARG`.
 const INVALID_ARGUMENT: &str = "Local: Invalid argument or configuration";
 
 /// The value of -o.
 #[derive(Debug, Clone, Copy)]
 enum Start {
+    /// The group's committed offset.
     Stored,
     Beginning,
     Offset(i64),
+    /// This many records before the end.
     BeforeEnd(i64),
+    /// The first record with this timestamp or a later one.
     Time(i64),
 }
 
@@ -54,12 +65,12 @@ impl Start {
 }
 
 #[derive(Debug, Clone)]
-struct Assigned {
+struct AssignedPartition {
     partition: TopicPartition,
     /// The end offset at the time of the assignment.
     end: i64,
     /// The offset in the last "Reached end" line.
-    reported: Option<i64>,
+    reported_end: Option<i64>,
     /// Whether the last poll returned records of this partition.
     has_records: bool,
 }
@@ -70,25 +81,30 @@ pub struct Consumer {
     /// The script that fetches `metadata`, before the client starts.
     lookup: Option<Box<Script>>,
     metadata: MetadataResponse,
-    pub client: Embedded,
+    pub client: EmbeddedClient,
+    /// The group of -G. It is `None` with -C.
     group: Option<String>,
     topics: Vec<String>,
     start: Start,
+    /// How many more records -c allows.
     records_left: u64,
-    assigned: Vec<Assigned>,
-    /// The calls to make before the next poll. It is a stack: the call that is pushed last is made first.
+    assigned: Vec<AssignedPartition>,
+    /// The calls to make before the next poll, in reverse order. Only `plan_first` adds to them.
     planned: Vec<Command>,
-    /// The planned call that has no reply yet.
-    current: Option<(CallId, Command)>,
+    /// The planned call that has been made, and has no reply yet.
+    pending_call: Option<(CallId, Command)>,
     /// The end of the "Group … rebalanced" line, such as `assigned: orders [0]`. It is printed once the member ID is
     /// known.
-    rebalance: String,
+    rebalance_text: String,
     is_polling: bool,
-    closing: Option<CallId>,
+    /// Whether -c, -e or Ctrl-C has ended consumption. The client closes once the planned calls have been made.
     is_done: bool,
+    /// The call that closes the client.
+    closing: Option<CallId>,
 }
 
 impl Consumer {
+    /// `arguments` are the parsed `args`, and `config` is the configuration that they give.
     pub fn new(
         arguments: Arguments,
         args: &[String],
@@ -113,6 +129,7 @@ impl Consumer {
             return Err(error(format!("Failed to start consuming topic {topic} [{partition}]: {INVALID_ARGUMENT}")));
         }
 
+        // With -C, offsets are committed only if they are also read (`-o stored`).
         if !is_member && !matches!(start, Start::Stored) {
             set_default(&mut config, "enable.auto.commit", "false");
         }
@@ -122,15 +139,15 @@ impl Consumer {
         // An invalid format is an error even if there are no records.
         format::text(&arguments, &blank_record())?;
         let settings = ConsumerSettings::parse(&config).map_err(error)?;
-        let client = Embedded::consumer("kcat", settings, environment.seed);
+        let client = EmbeddedClient::consumer("kcat", settings, environment.seed);
 
-        let mut connection = Properties::new();
+        let mut lookup_config = Properties::new();
         for key in ["bootstrap.servers", "client.id"] {
-            set_default(&mut connection, key, config.get(key).map_or("", String::as_str));
+            set_default(&mut lookup_config, key, config.get(key).map_or("", String::as_str));
         }
 
         Ok(Consumer {
-            lookup: Some(metadata::script(metadata::fetch, args, connection, environment)?),
+            lookup: Some(metadata::script(metadata::fetch, args, lookup_config, environment)?),
             metadata: MetadataResponse::default(),
             client,
             group: if is_member { group } else { None },
@@ -140,8 +157,8 @@ impl Consumer {
             arguments,
             assigned: Vec::new(),
             planned: Vec::new(),
-            current: None,
-            rebalance: String::new(),
+            pending_call: None,
+            rebalance_text: String::new(),
             is_polling: false,
             closing: None,
             is_done: false,
@@ -159,6 +176,7 @@ impl Consumer {
     ) -> Step<()> {
         match (input, &mut self.lookup) {
             (Input::Command(_, Command::Console(ConsoleInput::Interrupt)), _) => {
+                // If there are no offsets to commit, kcat exits without closing the client.
                 self.is_done = true;
                 let has_offsets_to_commit = self.group.is_some() || matches!(self.start, Start::Stored);
                 if self.lookup.is_some() || !has_offsets_to_commit {
@@ -182,12 +200,16 @@ impl Consumer {
             (Input::Command(..), None) => {}
             (input, None) => self.client.handle(at, input, out),
         }
+        self.drive_client(at, console, out)
+    }
 
+    /// Handles the client's replies and makes the next calls, until the consumer must wait for a reply.
+    fn drive_client(&mut self, at: At, console: &mut Console, out: &mut Vec<Effect>) -> Step<()> {
         loop {
             while let Some((call, reply)) = self.client.next_reply(at, out) {
                 self.on_reply(call, reply, console)?;
             }
-            if self.current.is_some() {
+            if self.pending_call.is_some() {
                 return Ok(());
             }
 
@@ -195,7 +217,7 @@ impl Consumer {
                 let call = self.client.call(command.clone());
                 // `ListenerReturned` has no reply to wait for.
                 if !matches!(command, Command::ListenerReturned) {
-                    self.current = Some((call, command));
+                    self.pending_call = Some((call, command));
                 }
             } else if self.is_done && self.closing.is_none() {
                 self.closing = Some(self.client.call(Command::Close { timeout: CLOSE_TIMEOUT }));
@@ -208,6 +230,11 @@ impl Consumer {
         }
     }
 
+    /// Plans these calls to be made in their order, and before all calls that are already planned.
+    fn plan_first(&mut self, calls: Vec<Command>) {
+        self.planned.extend(calls.into_iter().rev());
+    }
+
     fn partitions_of(&self, topic: &str) -> &[MetadataResponsePartition] {
         let found = self
             .metadata
@@ -217,6 +244,7 @@ impl Consumer {
         found.map_or(&[], |entry| &entry.partitions)
     }
 
+    /// Plans the subscription (-G) or the assignment (-C). In both cases it fails if a topic or a partition is missing.
     fn subscribe(&mut self, console: &mut Console) -> Step<()> {
         if self.group.is_some() {
             self.arguments
@@ -232,12 +260,10 @@ impl Consumer {
         }
 
         if self.group.is_some() {
-            self.planned
-                .push(Command::Subscribe { to: SubscribeTo::Topics(self.topics.clone()), listener: true });
+            self.plan_first(vec![Command::Subscribe { to: SubscribeTo::Topics(self.topics.clone()), listener: true }]);
         } else {
-            self.planned
-                .push(Command::EndOffsets { partitions: partitions.clone() });
-            self.planned.push(Command::Assign { partitions });
+            let assign = Command::Assign { partitions: partitions.clone() };
+            self.plan_first(vec![assign, Command::EndOffsets { partitions }]);
         }
         Ok(())
     }
@@ -267,8 +293,8 @@ impl Consumer {
     fn on_reply(&mut self, call: CallId, reply: Reply, console: &mut Console) -> Step<()> {
         // The planned command that this is the reply to. A poll or the closing call has none.
         let command = self
-            .current
-            .take_if(|(current, _)| *current == call)
+            .pending_call
+            .take_if(|(pending, _)| *pending == call)
             .map(|(_, command)| command);
 
         match (command, reply) {
@@ -279,7 +305,7 @@ impl Consumer {
                 let group = member.group_id;
                 let id = member.member_id;
                 self.arguments
-                    .inform(console, format!("Group {group} rebalanced (memberid {id}): {}", self.rebalance));
+                    .inform(console, format!("Group {group} rebalanced (memberid {id}): {}", self.rebalance_text));
             }
             (_, Reply::Polled { records, batches }) => {
                 self.is_polling = false;
@@ -301,15 +327,50 @@ impl Consumer {
             .map(|TopicPartition { topic, partition }| format!("{topic} [{partition}]"))
             .collect();
         let is_assigned = event == RebalanceEvent::Assigned;
-        self.rebalance = format!("{}: {}", if is_assigned { "assigned" } else { "revoked" }, names.join(", "));
+        self.rebalance_text = format!("{}: {}", if is_assigned { "assigned" } else { "revoked" }, names.join(", "));
 
-        // The calls run in reverse order: get the member ID, get the end offsets and seek, and then end the listener.
+        // Whatever was planned belongs to the previous assignment.
         self.assigned.clear();
-        self.planned = vec![Command::ListenerReturned];
+        self.planned.clear();
+
+        // Inside the rebalance listener, get the member ID, and then the end offsets, whose reply plans the seeks.
+        let mut calls = vec![Command::GroupMetadata];
         if is_assigned && !partitions.is_empty() {
-            self.planned.push(Command::EndOffsets { partitions });
+            calls.push(Command::EndOffsets { partitions });
         }
-        self.planned.push(Command::GroupMetadata);
+        calls.push(Command::ListenerReturned);
+        self.plan_first(calls);
+    }
+
+    /// Records the assigned partitions with their end offsets, and plans the seeks for -o.
+    fn on_end_offsets(&mut self, ends: Vec<(TopicPartition, i64)>) {
+        for (partition, end) in ends {
+            self.assigned.push(AssignedPartition {
+                partition: partition.clone(),
+                end,
+                reported_end: None,
+                has_records: false,
+            });
+            self.plan_first(self.calls_to_start(partition, end));
+        }
+    }
+
+    /// The calls that move a partition's position to where -o says. `end` is the partition's end offset.
+    fn calls_to_start(&self, partition: TopicPartition, end: i64) -> Vec<Command> {
+        let seek = |to| Command::Seek { partition: partition.clone(), to };
+        match self.start {
+            Start::Stored => Vec::new(),
+            Start::Beginning => vec![seek(SeekTo::Beginning)],
+            Start::Offset(offset) => vec![seek(SeekTo::Offset(offset))],
+            Start::BeforeEnd(0) => vec![seek(SeekTo::Offset(end))],
+            // The seek is planned by `on_start_offsets`, so that it does not go before the start of the log.
+            Start::BeforeEnd(_) => vec![Command::BeginningOffsets { partitions: vec![partition] }],
+            // The seek to the end remains in effect if no record is as recent as `time`. Otherwise `on_start_offsets`
+            // plans another.
+            Start::Time(time) => {
+                vec![seek(SeekTo::Offset(end)), Command::OffsetsForTimes { timestamps: vec![(partition, time)] }]
+            }
+        }
     }
 
     /// Plans the seeks that have waited for the reply to BeginningOffsets or OffsetsForTimes.
@@ -320,58 +381,31 @@ impl Consumer {
             {
                 offset = offset.max(assigned.end.saturating_sub(count));
             }
-            self.planned
-                .push(Command::Seek { partition, to: SeekTo::Offset(offset) });
+            self.plan_first(vec![Command::Seek { partition, to: SeekTo::Offset(offset) }]);
         }
     }
 
-    /// Records the assigned partitions with their end offsets, and plans the seeks for -o.
-    fn on_end_offsets(&mut self, ends: Vec<(TopicPartition, i64)>) {
-        for (partition, end) in ends {
-            self.assigned
-                .push(Assigned { partition: partition.clone(), end, reported: None, has_records: false });
-            self.plan_seek(partition, end);
-        }
-    }
-
-    /// Plans the calls that move a partition's position to where -o says. `end` is the partition's end offset.
-    fn plan_seek(&mut self, partition: TopicPartition, end: i64) {
-        let seek = |to| Command::Seek { partition: partition.clone(), to };
-        match self.start {
-            Start::Stored => {}
-            Start::Beginning => self.planned.push(seek(SeekTo::Beginning)),
-            Start::Offset(offset) => self.planned.push(seek(SeekTo::Offset(offset))),
-            Start::BeforeEnd(0) => self.planned.push(seek(SeekTo::Offset(end))),
-            // The seek waits for the reply, so that it does not go before the start of the log.
-            Start::BeforeEnd(_) => self
-                .planned
-                .push(Command::BeginningOffsets { partitions: vec![partition] }),
-            Start::Time(time) => {
-                // The seek to the end is made first. It remains in effect if no record is as recent as `time`.
-                self.planned
-                    .push(Command::OffsetsForTimes { timestamps: vec![(partition.clone(), time)] });
-                self.planned.push(seek(SeekTo::Offset(end)));
-            }
-        }
-    }
-
+    /// Prints the records of a poll, as far as -c allows, and plans the calls that follow the poll.
     fn print(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch], console: &mut Console) -> Step<()> {
+        let count = self.records_left.min(records.len() as u64);
+        let (printed, unprinted) = records.split_at(count as usize);
+
         let mut text = Vec::new();
-        for record in records {
-            if self.records_left == 0 {
-                // Closing commits the positions, which must not pass records that were not printed. The seek to the
-                // lowest offset is planned first, so it is made last.
-                self.planned
-                    .push(Command::Seek { partition: record.partition.clone(), to: SeekTo::Offset(record.offset) });
-                continue;
-            }
+        for record in printed {
             self.records_left -= 1;
             text.append(&mut self.format(record, batches)?);
         }
-
         if !text.is_empty() {
             console.write(text);
         }
+
+        // Closing commits the positions, which must not pass the unprinted records. So seek back to each of them, from
+        // the last to the first, which leaves each partition at its lowest such offset.
+        let seek_to = |record: &ConsumerRecord| Command::Seek {
+            partition: record.partition.clone(),
+            to: SeekTo::Offset(record.offset),
+        };
+        self.plan_first(unprinted.iter().rev().map(seek_to).collect());
 
         self.is_done |= self.records_left == 0;
         if self.is_done {
@@ -379,11 +413,12 @@ impl Consumer {
         }
 
         // Get each position, from which `report_end` decides whether the partition is at its end.
-        for assigned in self.assigned.iter_mut().rev() {
+        let mut calls = Vec::new();
+        for assigned in &mut self.assigned {
             assigned.has_records = records.iter().any(|record| record.partition == assigned.partition);
-            self.planned
-                .push(Command::Position { partition: assigned.partition.clone() });
+            calls.push(Command::Position { partition: assigned.partition.clone() });
         }
+        self.plan_first(calls);
         Ok(())
     }
 
@@ -403,7 +438,7 @@ impl Consumer {
     /// Prints "Reached end" if the position `offset` is at the partition's end, but only once for each offset. With -e,
     /// the consumer is done when all partitions have reached their end.
     fn report_end(&mut self, partition: &TopicPartition, offset: i64, console: &mut Console) {
-        let exits = self.arguments.has('e');
+        let exits_at_end = self.arguments.has('e');
         let Some(assigned) = self
             .assigned
             .iter_mut()
@@ -412,16 +447,16 @@ impl Consumer {
             return;
         };
 
-        // `assigned.end` is the end at the time of the assignment. Beyond it, records have arrived since. -e does not
-        // wait for more of those. Without -e, the new end is reached when a poll returns none.
-        let is_at_later_end = offset > assigned.end && (exits || !assigned.has_records);
+        // A position beyond `assigned.end` means that records have arrived since the assignment. With -e, kcat does
+        // not wait for more of those. Without -e, the new end is reached when a poll returns no record.
+        let is_at_later_end = offset > assigned.end && (exits_at_end || !assigned.has_records);
         let is_at_end = offset == assigned.end || is_at_later_end;
-        if self.is_done || !is_at_end || assigned.reported == Some(offset) {
+        if self.is_done || !is_at_end || assigned.reported_end == Some(offset) {
             return;
         }
-        assigned.reported = Some(offset);
+        assigned.reported_end = Some(offset);
 
-        self.is_done = exits && self.assigned.iter().all(|assigned| assigned.reported.is_some());
+        self.is_done = exits_at_end && self.assigned.iter().all(|assigned| assigned.reported_end.is_some());
         let TopicPartition { topic, partition } = partition;
         let suffix = if self.is_done { ": exiting" } else { "" };
         self.arguments

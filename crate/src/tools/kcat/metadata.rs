@@ -34,6 +34,7 @@ pub fn script(main: Main, args: &[String], mut config: Properties, mut environme
     Ok(Box::new(Script::new(main, Invocation { args: args.to_vec(), options, environment })))
 }
 
+/// Requests the metadata of one topic, or else of all.
 fn request(admin: &mut Admin<'_>, topic: Option<&str>) -> Step<MetadataResponse> {
     admin.timeout_ms = Some(TIMEOUT_MS);
     let response = admin.call("metadata", |attempt| attempt.metadata(topic.map(|name| [name].into_iter().collect())));
@@ -54,6 +55,7 @@ pub fn error_text(code: ErrorCode) -> String {
     }
 }
 
+/// Runs -L, which lists the brokers and the topics.
 pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let arguments = Arguments::parse(&invocation.args)?;
     let query = arguments.value('t');
@@ -75,6 +77,7 @@ fn sorted_partitions(topic: &MetadataResponseTopic) -> impl Iterator<Item = (usi
     })
 }
 
+/// The output of -L. `query` is the topic of -t. The heading names the first broker as the source of the metadata.
 fn text_listing(metadata: &MetadataResponse, query: Option<&str>) -> String {
     let MetadataResponse { brokers, topics, controller_id, .. } = metadata;
     let error_suffix = |code: i16, prefix: &str| match code {
@@ -112,6 +115,7 @@ fn text_listing(metadata: &MetadataResponse, query: Option<&str>) -> String {
     text
 }
 
+/// The output of -L -J, with the same contents as [`text_listing`].
 fn json_listing(metadata: &MetadataResponse, query: Option<&str>) -> String {
     let MetadataResponse { brokers, topics, controller_id, .. } = metadata;
     let error_field = |code: i16| match code {
@@ -154,10 +158,12 @@ fn json_listing(metadata: &MetadataResponse, query: Option<&str>) -> String {
     json + "]}"
 }
 
+/// The separator before the element at `index` of a JSON array.
 fn comma(index: usize) -> &'static str {
     if index == 0 { "" } else { "," }
 }
 
+/// Runs -Q, which prints the offset for each `-t TOPIC:PARTITION:TIMESTAMP`.
 pub fn query(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let arguments = Arguments::parse(&invocation.args)?;
     if !arguments.has('t') {

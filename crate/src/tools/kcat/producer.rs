@@ -1,4 +1,7 @@
-//! kcat -P.
+//! kcat -P: sends standard input, or a file, as records.
+//!
+//! The producer makes one call at a time. It first looks up the topic's partition count. Then it cuts one record after
+//! another from its input, and sends it. When the input has ended, it shuts the client down.
 
 use bytes::Bytes;
 
@@ -9,27 +12,31 @@ use crate::client::ProducerSettings;
 use crate::node::{At, CallId, Command, ConsoleInput, Effect, Input, Instant, ProducerRecord, Reply};
 use crate::tools::Environment;
 use crate::tools::console::{Console, Properties, STDIN, Step};
-use crate::tools::embedded::Embedded;
+use crate::tools::embedded::EmbeddedClient;
 
 #[derive(Debug, Clone)]
 pub struct Producer {
-    pub client: Embedded,
+    pub client: EmbeddedClient,
     /// The topic, partition, key and headers from the options.
     template: ProducerRecord,
+    /// What ends a record's key (-K).
     key_delimiter: Option<Vec<u8>>,
-    /// What ends a record. It is empty if each file is one record.
+    /// What ends a record (-D). It is empty if each file is one record.
     delimiter: Vec<u8>,
+    /// Whether an empty key or value is sent as null (-Z).
     empty_is_null: bool,
     /// Whether a key's partition is chosen by its CRC-32, as librdkafka does by default.
     hashes_with_crc: bool,
     /// Input that has not been sent. It is a single record if there is no delimiter.
     input: Bytes,
     has_input_ended: bool,
+    /// How many more records -c allows.
     records_left: u64,
     /// The topic's partition count, once it is known.
     partition_count: Option<i32>,
-    /// The call that the next one waits for.
+    /// The call that has been made, and has not had its first reply yet.
     waiting: Option<CallId>,
+    /// Whether that call is the shutdown.
     is_closing: bool,
     exit_code: i32,
 }
@@ -55,6 +62,7 @@ impl Producer {
             [path] => Some(environment.text_files.get(path).ok_or_else(|| cannot_open(path))?),
             _ => return Err(error("Only one file can be produced here")),
         };
+        // Standard input is split into records. A file is one record, unless -l is given.
         let is_split = arguments.operands.is_empty() || arguments.has('l');
 
         let partitioner = config.remove("partitioner");
@@ -71,7 +79,7 @@ impl Producer {
         let settings = ProducerSettings::parse(&config).map_err(error)?;
 
         Ok(Producer {
-            client: Embedded::producer("kcat", settings, environment.seed),
+            client: EmbeddedClient::producer("kcat", settings, environment.seed),
             template,
             key_delimiter: if is_split { arguments.bytes('K') } else { None },
             delimiter: if is_split { format::delimiter(arguments) } else { Vec::new() },
@@ -120,18 +128,22 @@ impl Producer {
                 return;
             }
 
-            match reply {
-                Reply::Partitions(count) => self.partition_count = Some(count),
-                Reply::Failed(exception) | Reply::Threw(exception) => {
-                    let is_timeout = exception.class == "TimeoutException";
-                    self.fail(if is_timeout { "Local: Message timed out" } else { &exception.message }, console);
-                    // If even the lookup of the partition count has failed, no record can be sent.
-                    if self.partition_count.is_none() {
-                        self.records_left = 0;
-                    }
+            self.on_reply(reply, console);
+        }
+    }
+
+    fn on_reply(&mut self, reply: Reply, console: &mut Console) {
+        match reply {
+            Reply::Partitions(count) => self.partition_count = Some(count),
+            Reply::Failed(exception) | Reply::Threw(exception) => {
+                let is_timeout = exception.class == "TimeoutException";
+                self.fail(if is_timeout { "Local: Message timed out" } else { &exception.message }, console);
+                // If even the lookup of the partition count has failed, no record can be sent.
+                if self.partition_count.is_none() {
+                    self.records_left = 0;
                 }
-                _ => {}
             }
+            _ => {}
         }
     }
 
@@ -167,6 +179,7 @@ impl Producer {
         self.is_closing.then_some(Command::Shutdown)
     }
 
+    /// Makes a record of one piece of the input. A key in `message` overrides -k, and -p overrides the key's hash.
     fn record(&self, message: Bytes, partition_count: i32) -> ProducerRecord {
         let mut record = self.template.clone();
         let unless_null = |bytes: Bytes| if bytes.is_empty() && self.empty_is_null { None } else { Some(bytes) };

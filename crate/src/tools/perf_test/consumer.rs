@@ -1,4 +1,7 @@
 //! kafka-consumer-perf-test (ConsumerPerformance).
+//!
+//! The test polls until it has the requested number of records, or has had none for `--timeout`. It prints one line for
+//! the whole test, or with `--show-detailed-stats` one line for each reporting interval, which is called a *window*.
 
 use super::{DEFAULT_REPORTING_INTERVAL_MS, MEGABYTE, SIMULATED_RECORDS_MAX, decimal, print_hints, rate};
 use crate::client::ConsumerSettings;
@@ -7,7 +10,7 @@ use crate::node::{
     At, CallId, Command, ConsumerRecord, Duration, Effect, Input, Instant, Now, RebalanceEvent, Reply, Rng, SubscribeTo,
 };
 use crate::tools::console::{Console, Invocation, Properties, Step, Stop};
-use crate::tools::embedded::Embedded;
+use crate::tools::embedded::EmbeddedClient;
 use crate::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
 use crate::tools::{datetime, java};
 
@@ -43,6 +46,8 @@ const DEFAULT_TIMEOUT_MS: u64 = 10_000;
 const DEFAULT_DATE_FORMAT: &str = "yyyy-MM-dd HH:mm:ss:SSS";
 const POLL_TIMEOUT_MAX: Duration = Duration::from_ms(60_000);
 const CLOSE_TIMEOUT: Duration = Duration::from_ms(30_000);
+/// How many decimal places the amounts and rates have.
+const DECIMALS: u32 = 4;
 
 /// What was consumed since `start`.
 #[derive(Debug, Clone, Default)]
@@ -55,7 +60,7 @@ struct Counts {
 
 #[derive(Debug, Clone)]
 pub struct ConsumerPerfTest {
-    pub client: Embedded,
+    pub client: EmbeddedClient,
     records_wanted: u64,
     timeout: Duration,
     /// The interval of the reports. Only `--show-detailed-stats` has any.
@@ -83,7 +88,7 @@ impl ConsumerPerfTest {
             flag => SubscribeTo::ClientPattern(options.required(flag)?.to_owned()),
         };
         let mut records_wanted = options.required_number(one_of(options, ["messages", "num-records"])?)?;
-        options.exclude("consumer.config", &["command-config"])?;
+        options.forbid_together("consumer.config", &["command-config"])?;
 
         let reporting_ms = options
             .number("reporting-interval")?
@@ -92,11 +97,7 @@ impl ConsumerPerfTest {
             return Err("Reporting interval must be greater than 0.".into());
         }
         let timeout = Duration::from_ms(options.number("timeout")?.unwrap_or(DEFAULT_TIMEOUT_MS));
-        let date_format = options.value("date-format").unwrap_or(DEFAULT_DATE_FORMAT).to_owned();
-        // A letter that remains after formatting belongs to an unsupported field.
-        if datetime::format_as(&date_format, 0).contains(|c: char| c.is_ascii_alphabetic()) {
-            return Err("--date-format supports only the fields yyyy, MM, dd, HH, mm, ss and SSS.".into());
-        }
+        let date_format = date_format(options)?;
 
         let settings = ConsumerSettings::parse(&config(invocation)?)?;
         for (old, new) in DEPRECATED.into_iter().filter(|(old, _)| options.has(old)) {
@@ -122,7 +123,7 @@ impl ConsumerPerfTest {
             ));
         }
 
-        let mut client = Embedded::consumer(USAGE.name, settings, environment.seed);
+        let mut client = EmbeddedClient::consumer(USAGE.name, settings, environment.seed);
         client.call(Command::Subscribe { to, listener: true });
         client.call(Command::Poll { timeout: Duration::ZERO });
         let counts = Counts { start: now, ..Counts::default() };
@@ -190,6 +191,7 @@ impl ConsumerPerfTest {
                 .is_some_and(|interval| now.mono >= self.window.start + interval)
             {
                 let time = datetime::format_as(&self.date_format, now.wall_ms);
+                // The 0 is the column `threadId`.
                 console.println(format!("{time}, 0, {}", self.columns(&self.window, now.mono)));
                 self.window = Counts { start: now.mono, ..Counts::default() };
             }
@@ -224,22 +226,23 @@ impl ConsumerPerfTest {
         self.closing = Some(self.client.call(Command::Close { timeout: CLOSE_TIMEOUT }));
     }
 
-    /// The totals so far, with the rates and times of `counts`.
+    /// The columns of a report after its time. The amounts are always those since the start, whereas the rates and the
+    /// durations are those of `counts`.
     fn columns(&self, counts: &Counts, now: Instant) -> String {
         let elapsed_ms = now.since(counts.start).as_ms();
         let fetch_ms = elapsed_ms.saturating_sub(counts.rebalance_ms);
         // Without any fetch time, the report of an interval prints a rate of 0, and the total prints NaN or Infinity.
         let fetch_rate = |amount, unit| match fetch_ms {
-            0 if self.reporting_interval.is_some() => decimal(0, 1, 4),
-            _ => rate(amount, unit, fetch_ms, 4),
+            0 if self.reporting_interval.is_some() => decimal(0, 1, DECIMALS),
+            _ => rate(amount, unit, fetch_ms, DECIMALS),
         };
 
         format!(
             "{}, {}, {}, {}, {}, {fetch_ms}, {}, {}",
-            decimal(self.total.bytes.into(), MEGABYTE.into(), 4),
-            rate(counts.bytes, MEGABYTE, elapsed_ms, 4),
+            decimal(self.total.bytes.into(), MEGABYTE.into(), DECIMALS),
+            rate(counts.bytes, MEGABYTE, elapsed_ms, DECIMALS),
             self.total.records,
-            rate(counts.records, 1, elapsed_ms, 4),
+            rate(counts.records, 1, elapsed_ms, DECIMALS),
             counts.rebalance_ms,
             fetch_rate(counts.bytes, MEGABYTE),
             fetch_rate(counts.records, 1)
@@ -251,9 +254,18 @@ impl ConsumerPerfTest {
     }
 }
 
+fn date_format(options: &Options) -> Step<String> {
+    let pattern = options.value("date-format").unwrap_or(DEFAULT_DATE_FORMAT);
+    // A letter that remains after formatting belongs to an unsupported field.
+    if datetime::format_as(pattern, 0).contains(|c: char| c.is_ascii_alphabetic()) {
+        return Err("--date-format supports only the fields yyyy, MM, dd, HH, mm, ss and SSS.".into());
+    }
+    Ok(pattern.to_owned())
+}
+
 /// The one of two flags that is given.
 fn one_of(options: &Options, flags: [&'static str; 2]) -> Step<&'static str> {
-    match options.among(&flags)[..] {
+    match options.given_among(&flags)[..] {
         [flag] => Ok(flag),
         _ => Err(format!("Exactly one of the following arguments is required: [{}], [{}]", flags[0], flags[1]).into()),
     }

@@ -26,7 +26,7 @@ pub struct Payloads {
 impl Payloads {
     pub fn new(invocation: &Invocation, console: &mut Console) -> Step<Payloads> {
         let options = &invocation.options;
-        let source = match options.among(&FLAGS)[..] {
+        let source = match options.given_among(&FLAGS)[..] {
             [] => {
                 return Err("one of the arguments --record-size --payload-file --payload-monotonic is required".into());
             }

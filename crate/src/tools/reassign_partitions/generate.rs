@@ -1,7 +1,7 @@
 //! `--generate`: proposes replicas as the controller places those of a new topic.
 
 use super::plan::{self, Assignment, duplicates};
-use super::{TOPICS, command_failed, current_assignment, log_dirs};
+use super::{TOPICS_FLAG, command_failed, current_assignment, log_dirs};
 use crate::controller::{ReplicaPlacer, UsableBroker};
 use crate::node::{Exception, Rng};
 use crate::ordered::BTreeSet;
@@ -19,13 +19,13 @@ pub fn generate(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     }
     check_unique("Broker list", ids.iter().map(i32::to_string).collect())?;
 
-    let names = plan::parse_topics(invocation.text_file(TOPICS)?)?;
+    let names = plan::parse_topics(invocation.text_file(TOPICS_FLAG)?)?;
     check_unique("List of topics to reassign", names.clone())?;
     let mut topics = BTreeSet::new();
     topics.extend(names);
 
     let mut current = current_assignment(&topics, admin)?;
-    log_dirs::fill_in(&mut current, admin)?;
+    log_dirs::set_current_log_dirs(&mut current, admin)?;
     let brokers = usable_brokers(&ids, !options.has("disable-rack-aware"), admin)?;
 
     let mut rng = Rng::new(invocation.environment.seed).fork("placement");

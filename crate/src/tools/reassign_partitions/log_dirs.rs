@@ -15,6 +15,7 @@ use crate::wire::messages::administration::log_dirs::{
 
 const DEFAULT_TIMEOUT_MS: u64 = 10_000;
 
+/// A replica, and the log directory of its broker in which it is to be.
 #[derive(Debug)]
 pub struct Move {
     broker: i32,
@@ -108,7 +109,7 @@ impl Locations {
     }
 
     /// Whether the replica exists and is not being moved.
-    pub fn is_settled(&self, planned: &Move) -> bool {
+    pub fn exists_and_is_not_moving(&self, planned: &Move) -> bool {
         self.current.contains_key(&planned.replica()) && !self.future.contains_key(&planned.replica())
     }
 
@@ -127,8 +128,9 @@ impl Locations {
     }
 }
 
-/// Sets the directory of each replica whose broker is running.
-pub fn fill_in(current: &mut [Assignment], admin: &mut Admin<'_>) -> Step<()> {
+/// Sets the `log_dirs` of these assignments to where the replicas are now. A replica whose broker is down keeps its
+/// entry.
+pub fn set_current_log_dirs(current: &mut [Assignment], admin: &mut Admin<'_>) -> Step<()> {
     let running = admin.brokers()?;
     let mut brokers = BTreeSet::new();
     let replicas = current.iter().flat_map(|entry| &entry.replicas);
@@ -210,6 +212,7 @@ fn alter_log_dirs(moves: &[Move], attempt: &mut Attempt<'_>) -> Attempted<()> {
 
     for topic in &response.results {
         for entry in &topic.partitions {
+            // The broker does not have the replica yet. No other error is retried.
             if ErrorCode(entry.error_code) == ErrorCode::REPLICA_NOT_AVAILABLE {
                 retry_if_possible(entry.error_code)?;
             }

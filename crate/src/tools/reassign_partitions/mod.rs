@@ -1,4 +1,8 @@
 //! kafka-reassign-partitions (ReassignPartitionsCommand).
+//!
+//! A *plan* is the JSON file that lists the target replicas of some partitions. `--generate` proposes one, `--execute`
+//! starts it, and `--verify` and `--cancel` take the same file. A reassignment is *active* until the controller has
+//! completed it. If the plan also names a replica's log directory, that is a *move* within a broker (`log_dirs`).
 
 mod generate;
 mod log_dirs;
@@ -32,14 +36,14 @@ pub const USAGE: Usage = Usage {
         Flag("verify", "", "Show a plan's progress. Removes the throttles once it is complete."),
         Flag("cancel", "", "Cancel a plan."),
         Flag("list", "", "List the active reassignments."),
-        Flag(PLAN, JSON, r#"A file, or inline: {"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}"#),
-        Flag(TOPICS, JSON, r#"With --generate: {"topics":[{"topic":"t"}]}"#),
+        Flag(PLAN_FLAG, JSON, r#"A file, or inline: {"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}"#),
+        Flag(TOPICS_FLAG, JSON, r#"With --generate: {"topics":[{"topic":"t"}]}"#),
         Flag("broker-list", "1,2", "With --generate: the target brokers."),
         Flag("disable-rack-aware", "", "With --generate: ignore racks."),
         Flag("additional", "", "Execute although a reassignment is active."),
-        Flag(KEEP_FACTOR, "", "Reject a change of the replication factor."),
+        Flag(KEEP_FACTOR_FLAG, "", "Reject a change of the replication factor."),
         Flag("throttle", "BYTES", "Set the rate per second between brokers."),
-        Flag(LOG_DIR_THROTTLE, "BYTES", "The same between log directories."),
+        Flag(LOG_DIR_THROTTLE_FLAG, "BYTES", "The same between log directories."),
         Flag("preserve-throttles", "", "With --verify or --cancel: keep the throttles."),
         Flag("timeout", "MS", "How long to wait for a move between log directories to start."),
         COMMAND_CONFIG,
@@ -47,11 +51,13 @@ pub const USAGE: Usage = Usage {
     unsupported: &["bootstrap-controller"],
 };
 
-const PLAN: &str = "reassignment-json-file";
-const TOPICS: &str = "topics-to-move-json-file";
-const KEEP_FACTOR: &str = "disallow-replication-factor-change";
-const LOG_DIR_THROTTLE: &str = "replica-alter-log-dirs-throttle";
+// The names of the longer flags.
+const PLAN_FLAG: &str = "reassignment-json-file";
+const TOPICS_FLAG: &str = "topics-to-move-json-file";
+const KEEP_FACTOR_FLAG: &str = "disallow-replication-factor-change";
+const LOG_DIR_THROTTLE_FLAG: &str = "replica-alter-log-dirs-throttle";
 
+/// One of the tool's actions, with the other flags that it takes.
 struct Action {
     flag: &'static str,
     required: &'static [&'static str],
@@ -62,18 +68,18 @@ struct Action {
 static ACTIONS: [Action; 5] = [
     Action {
         flag: "generate",
-        required: &[TOPICS, "broker-list"],
+        required: &[TOPICS_FLAG, "broker-list"],
         optional: &["disable-rack-aware"],
         run: generate::generate,
     },
     Action {
         flag: "execute",
-        required: &[PLAN],
-        optional: &["additional", "throttle", LOG_DIR_THROTTLE, "timeout", KEEP_FACTOR],
+        required: &[PLAN_FLAG],
+        optional: &["additional", "throttle", LOG_DIR_THROTTLE_FLAG, "timeout", KEEP_FACTOR_FLAG],
         run: execute,
     },
-    Action { flag: "verify", required: &[PLAN], optional: &["preserve-throttles"], run: verify },
-    Action { flag: "cancel", required: &[PLAN], optional: &["preserve-throttles", "timeout"], run: cancel },
+    Action { flag: "verify", required: &[PLAN_FLAG], optional: &["preserve-throttles"], run: verify },
+    Action { flag: "cancel", required: &[PLAN_FLAG], optional: &["preserve-throttles", "timeout"], run: cancel },
     Action { flag: "list", required: &[], optional: &[], run: list },
 ];
 
@@ -85,7 +91,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         let is_thrown_by_tool = ["Admin", "NumberFormat", "InvalidReplicationFactor"]
             .iter()
             .any(|prefix| exception.class.starts_with(prefix));
-        let exception = if is_thrown_by_tool { exception } else { java::execution(exception) };
+        let exception = if is_thrown_by_tool { exception } else { java::execution_exception(exception) };
         fail(format!("Error: {}\n{}\n", exception.message, java::stack_trace(&exception)), admin)
     })
 }
@@ -127,11 +133,12 @@ fn not_found(message: String) -> Stop {
     Stop::Throw(Exception::new("UnknownTopicOrPartitionException", message))
 }
 
+/// The ending of a noun that is counted.
 fn plural(count: usize) -> &'static str {
     if count == 1 { "" } else { "s" }
 }
 
-fn names(plan: &[Assignment]) -> String {
+fn partition_names(plan: &[Assignment]) -> String {
     join(plan.iter().map(|target| display(&target.partition)), ",")
 }
 
@@ -187,10 +194,10 @@ fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     // A negative rate means no throttle.
     let rate = |flag| options.number::<i64>(flag).map(|rate| rate.filter(|rate| *rate >= 0));
     let broker_rate = rate("throttle")?;
-    let log_dir_rate = rate(LOG_DIR_THROTTLE)?;
+    let log_dir_rate = rate(LOG_DIR_THROTTLE_FLAG)?;
     let timeout_ms = options.number("timeout")?;
 
-    let plan = plan::parse(invocation.text_file(PLAN)?)?;
+    let plan = plan::parse(invocation.text_file(PLAN_FLAG)?)?;
     plan::check_executable(&plan)?;
 
     let active = admin.list_reassignments()?;
@@ -203,7 +210,7 @@ fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
     let current = rollback_plan(&plan, admin)?;
     admin.console.println(format!(
-        "Current partition replica assignment\n\n{}\n\nSave this to use as the --{PLAN} option during rollback",
+        "Current partition replica assignment\n\n{}\n\nSave this to use as the --{PLAN_FLAG} option during rollback",
         plan::to_json(&current)
     ));
 
@@ -221,14 +228,15 @@ fn execute(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         throttles::set_between_log_dirs(rate, &moves, admin)?;
     }
 
-    let errors = alter(&plan, !options.has(KEEP_FACTOR), admin)?;
+    let allow_replication_factor_change = !options.has(KEEP_FACTOR_FLAG);
+    let errors = alter_reassignments(&plan, allow_replication_factor_change, admin)?;
     if !errors.is_empty() {
         return Err(fail(format!("Error reassigning partition(s):\n{}", errors.join("\n")), admin));
     }
     admin.console.println(format!(
         "Successfully started partition reassignment{} for {}",
         plural(plan.len()),
-        names(&plan)
+        partition_names(&plan)
     ));
     log_dirs::start(&moves, timeout_ms, admin)
 }
@@ -251,13 +259,17 @@ fn rollback_plan(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<Vec<Assignm
         return Err(not_found(format!("Unable to find partition: {missing}")));
     }
 
-    log_dirs::fill_in(&mut current, admin)?;
+    log_dirs::set_current_log_dirs(&mut current, admin)?;
     Ok(current)
 }
 
 /// Starts each reassignment, or cancels it if its list of replicas is empty. Returns a line for each rejected
 /// partition.
-fn alter(plan: &[Assignment], allow_replication_factor_change: bool, admin: &mut Admin<'_>) -> Step<Vec<String>> {
+fn alter_reassignments(
+    plan: &[Assignment],
+    allow_replication_factor_change: bool,
+    admin: &mut Admin<'_>,
+) -> Step<Vec<String>> {
     let targets = plan
         .iter()
         .map(|target| (&target.partition, (!target.replicas.is_empty()).then_some(&target.replicas)));
@@ -281,7 +293,7 @@ fn alter(plan: &[Assignment], allow_replication_factor_change: bool, admin: &mut
 }
 
 fn verify(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
-    let plan = plan::parse(invocation.text_file(PLAN)?)?;
+    let plan = plan::parse(invocation.text_file(PLAN_FLAG)?)?;
     let active = admin.list_reassignments()?;
     let current = cluster_assignment(admin)?;
 
@@ -309,7 +321,10 @@ fn verify(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         .console
         .println(join(moves.iter().map(|planned| locations.status(planned)), "\n"));
 
-    let is_done = active.is_empty() && moves.iter().all(|planned| locations.is_settled(planned));
+    let is_done = active.is_empty()
+        && moves
+            .iter()
+            .all(|planned| locations.exists_and_is_not_moving(planned));
     if is_done && !invocation.options.has("preserve-throttles") {
         throttles::clear(&plan, admin)?;
     }
@@ -318,33 +333,8 @@ fn verify(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
 fn cancel(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let timeout_ms = invocation.options.number("timeout")?;
-    let plan = plan::parse(invocation.text_file(PLAN)?)?;
-    let active = admin.list_reassignments()?;
-
-    let mut cancelled = Vec::new();
-    for target in &plan {
-        if ongoing(&active, &target.partition).is_some() {
-            cancelled.push(Assignment::new(target.partition.clone(), Vec::new()));
-        }
-    }
-    if cancelled.is_empty() {
-        admin
-            .console
-            .println("None of the specified partition reassignments are active.");
-    } else {
-        let allow_replication_factor_change = true;
-        let errors = alter(&cancelled, allow_replication_factor_change, admin)?;
-        if !errors.is_empty() {
-            let ending = plural(errors.len());
-            let errors = errors.join("\n");
-            return Err(fail(format!("Error cancelling partition reassignment{ending} for:\n{errors}"), admin));
-        }
-        let ending = plural(cancelled.len());
-        let names = names(&cancelled);
-        admin
-            .console
-            .println(format!("Successfully cancelled partition reassignment{ending} for: {names}"));
-    }
+    let plan = plan::parse(invocation.text_file(PLAN_FLAG)?)?;
+    cancel_reassignments(&plan, admin)?;
 
     let moves = log_dirs::moves(&plan);
     let reversals = Locations::describe(&log_dirs::brokers(&moves), admin)?.reversals(&moves);
@@ -359,5 +349,39 @@ fn cancel(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     if !invocation.options.has("preserve-throttles") {
         throttles::clear(&plan, admin)?;
     }
+    Ok(())
+}
+
+/// Cancels the reassignments between brokers that are active for the plan's partitions.
+fn cancel_reassignments(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> {
+    let active = admin.list_reassignments()?;
+
+    // An empty list of replicas cancels a reassignment.
+    let mut cancellations = Vec::new();
+    for target in plan {
+        if ongoing(&active, &target.partition).is_some() {
+            cancellations.push(Assignment::new(target.partition.clone(), Vec::new()));
+        }
+    }
+    if cancellations.is_empty() {
+        admin
+            .console
+            .println("None of the specified partition reassignments are active.");
+        return Ok(());
+    }
+
+    let allow_replication_factor_change = true;
+    let errors = alter_reassignments(&cancellations, allow_replication_factor_change, admin)?;
+    if !errors.is_empty() {
+        let ending = plural(errors.len());
+        let errors = errors.join("\n");
+        return Err(fail(format!("Error cancelling partition reassignment{ending} for:\n{errors}"), admin));
+    }
+
+    let ending = plural(cancellations.len());
+    let names = partition_names(&cancellations);
+    admin
+        .console
+        .println(format!("Successfully cancelled partition reassignment{ending} for: {names}"));
     Ok(())
 }

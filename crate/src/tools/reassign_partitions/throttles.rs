@@ -7,7 +7,7 @@ use crate::ordered::BTreeSet;
 use crate::tools::admin::{Admin, ConfigChange, Reassignments};
 use crate::tools::configs::{BROKER, TOPIC};
 use crate::tools::console::Step;
-use crate::tools::java::hash_order;
+use crate::tools::java::java_hash_map_order;
 use crate::tools::table::join;
 
 const LEADER_RATE: &str = "leader.replication.throttled.rate";
@@ -107,7 +107,7 @@ pub fn clear(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> {
         .println(format!("Clearing broker-level throttles on broker{ending} {ids}"));
     alter_brokers(&brokers, &[(LEADER_RATE, None), (FOLLOWER_RATE, None), (LOG_DIR_RATE, None)], admin)?;
 
-    let topics = hash_order(plan::topics(plan), |topic| topic);
+    let topics = java_hash_map_order(plan::topics(plan), |topic| topic);
     let ending = plural(topics.len());
     let names = topics.join(",");
     admin

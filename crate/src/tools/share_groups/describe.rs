@@ -7,25 +7,26 @@ use crate::node::ClusterNode;
 use crate::ordered::BTreeSet;
 use crate::tools::admin::Admin;
 use crate::tools::console::{Step, rethrow};
-use crate::tools::consumer_groups::describe::{assignment_text, cell, coordinator_text, table};
-use crate::tools::consumer_groups::{GroupKind, selected_groups, unchecked};
+use crate::tools::consumer_groups::describe::{assignment_text, cell, coordinator_text};
+use crate::tools::consumer_groups::{GroupKind, as_runtime_exception, selected_groups};
 use crate::tools::java;
 use crate::tools::options::Options;
 use crate::tools::table::Width::{AtLeast, Fixed};
-use crate::tools::table::row;
+use crate::tools::table::{Column, row, table_of_shown_columns};
 use crate::wire::messages::share::describe::DescribedGroup;
 
 pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let mut groups = Vec::new();
     for id in BTreeSet::from_iter(selected_groups(GroupKind::Share, options, admin)?) {
-        groups.push(rethrow(calls::describe_group(admin, &id), |exception| java::execution(exception).into())?);
+        groups
+            .push(rethrow(calls::describe_group(admin, &id), |exception| java::execution_exception(exception).into())?);
     }
 
     let verbose = options.has("verbose");
     for (coordinator, group) in groups {
         let id = &group.group_id;
         if !options.has("members") && !options.has("state") {
-            let offsets = rethrow(calls::list_offsets(admin, id), unchecked)?;
+            let offsets = rethrow(calls::list_offsets(admin, id), as_runtime_exception)?;
             admin.console.println(offsets_table(id, &offsets, verbose));
             continue;
         }
@@ -50,12 +51,12 @@ fn offsets_table(id: &str, offsets: &[ShareOffset], verbose: bool) -> String {
     }
 
     let columns = [
-        ("GROUP", AtLeast(15), true),
-        ("TOPIC", AtLeast(15), true),
-        ("PARTITION", Fixed(10), true),
-        ("LEADER-EPOCH", Fixed(13), verbose),
-        ("START-OFFSET", Fixed(13), true),
-        ("LAG", Fixed(0), true),
+        Column::new("GROUP", AtLeast(15)),
+        Column::new("TOPIC", AtLeast(15)),
+        Column::new("PARTITION", Fixed(10)),
+        Column::new("LEADER-EPOCH", Fixed(13)).shown_if(verbose),
+        Column::new("START-OFFSET", Fixed(13)),
+        Column::new("LAG", Fixed(0)),
     ];
 
     let rows = offsets
@@ -65,33 +66,33 @@ fn offsets_table(id: &str, offsets: &[ShareOffset], verbose: bool) -> String {
             let known = |value: i64| cell((start_offset >= 0 && value >= 0).then_some(value));
             row![id, partition.topic, partition.partition, known(leader_epoch.into()), known(start_offset), known(lag)]
         });
-    table(&columns, rows.collect())
+    table_of_shown_columns(&columns, rows.collect())
 }
 
 fn state_table(coordinator: &ClusterNode, group: &DescribedGroup, verbose: bool) -> String {
     let columns = [
-        ("GROUP", AtLeast(15), true),
-        ("COORDINATOR (ID)", AtLeast(25), true),
-        ("STATE", Fixed(15), true),
-        ("GROUP-EPOCH", Fixed(12), verbose),
-        ("ASSIGNMENT-EPOCH", Fixed(17), verbose),
-        ("#MEMBERS", Fixed(0), true),
+        Column::new("GROUP", AtLeast(15)),
+        Column::new("COORDINATOR (ID)", AtLeast(25)),
+        Column::new("STATE", Fixed(15)),
+        Column::new("GROUP-EPOCH", Fixed(12)).shown_if(verbose),
+        Column::new("ASSIGNMENT-EPOCH", Fixed(17)).shown_if(verbose),
+        Column::new("#MEMBERS", Fixed(0)),
     ];
 
     let DescribedGroup { group_id, group_state, group_epoch, assignment_epoch, members, .. } = group;
     let row = row![group_id, coordinator_text(coordinator), group_state, group_epoch, assignment_epoch, members.len()];
-    table(&columns, vec![row])
+    table_of_shown_columns(&columns, vec![row])
 }
 
 fn members_table(group: DescribedGroup, verbose: bool) -> String {
     let columns = [
-        ("GROUP", AtLeast(15), true),
-        ("CONSUMER-ID", AtLeast(15), true),
-        ("HOST", AtLeast(15), true),
-        ("CLIENT-ID", AtLeast(15), true),
-        ("#PARTITIONS", Fixed(12), true),
-        ("MEMBER-EPOCH", Fixed(13), verbose),
-        ("ASSIGNMENT", Fixed(0), true),
+        Column::new("GROUP", AtLeast(15)),
+        Column::new("CONSUMER-ID", AtLeast(15)),
+        Column::new("HOST", AtLeast(15)),
+        Column::new("CLIENT-ID", AtLeast(15)),
+        Column::new("#PARTITIONS", Fixed(12)),
+        Column::new("MEMBER-EPOCH", Fixed(13)).shown_if(verbose),
+        Column::new("ASSIGNMENT", Fixed(0)),
     ];
 
     let mut rows: Vec<Vec<String>> = Vec::new();
@@ -109,5 +110,5 @@ fn members_table(group: DescribedGroup, verbose: bool) -> String {
         // Keep the rows sorted.
         rows.insert(rows.partition_point(|other| *other < row), row);
     }
-    table(&columns, rows)
+    table_of_shown_columns(&columns, rows)
 }

@@ -62,11 +62,11 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 /// Checks the flags, and returns the action.
 fn validate(options: &Options) -> Step<&'static str> {
     options.required("bootstrap-server")?;
-    let [action] = options.among(&ACTIONS)[..] else {
+    let [action] = options.given_among(&ACTIONS)[..] else {
         return Err(format!("Command must include exactly one action: --{}.", ACTIONS.join(", --")).into());
     };
 
-    let problem = match (action, options.among(&["group", "all-groups"]).len()) {
+    let problem = match (action, options.given_among(&["group", "all-groups"]).len()) {
         ("describe", 0) => "takes one of these options: [all-groups], [group]",
         ("delete", 0) => "takes the options [group] or [all-groups]",
         ("delete", 2) => "takes either [group] or [all-groups], not both.",
@@ -79,10 +79,10 @@ fn validate(options: &Options) -> Step<&'static str> {
 /// Checks the flags of `--reset-offsets`, and returns the scenario.
 fn validate_reset(options: &Options) -> Result<&'static str, String> {
     options
-        .exclude("execute", &["dry-run"])
+        .forbid_together("execute", &["dry-run"])
         .map_err(|_| reset::BOTH_MODES)?;
 
-    let lacks = |flags: &[&str]| options.among(flags).is_empty();
+    let lacks = |flags: &[&str]| options.given_among(flags).is_empty();
     let takes = |needed: &str| format!("Option [reset-offsets] takes {needed}");
     if lacks(&["execute", "dry-run"]) {
         return Err(takes("the option: [execute] or [dry-run]"));
@@ -97,10 +97,10 @@ fn validate_reset(options: &Options) -> Result<&'static str, String> {
         return Err(takes("one of these options: [all-topics], [topic]"));
     }
 
-    let Some(&scenario) = options.among(&SCENARIOS).first() else {
+    let Some(&scenario) = options.given_among(&SCENARIOS).first() else {
         return Err(takes("one of these options: [to-datetime], [to-earliest], [to-latest]"));
     };
-    options.exclude(scenario, &SCENARIOS)?;
+    options.forbid_together(scenario, &SCENARIOS)?;
     Ok(scenario)
 }
 

@@ -2,12 +2,13 @@
 
 use crate::client::exceptions::illegal_argument;
 use crate::config::ConfigSource;
+use crate::node::ClusterNode;
 use crate::ordered::BTreeMap;
 use crate::sorting::SharedSort;
-use crate::tools::admin::{Admin, Topic, check, requests};
+use crate::tools::admin::{Admin, Reassignments, Topic, check, requests};
 use crate::tools::configs::TOPIC;
-use crate::tools::console::Step;
-use crate::tools::java::{hash_order, presized_hash_order};
+use crate::tools::console::{Console, Step};
+use crate::tools::java::{java_hash_map_order, presized_java_hash_map_order};
 use crate::tools::options::Options;
 use crate::tools::table::join;
 use crate::wire::Uuid;
@@ -18,6 +19,7 @@ use crate::wire::messages::describe_topic_partitions::{
 };
 use crate::wire::messages::reassignments::OngoingPartitionReassignment;
 
+/// The flags that select partitions. If several are given, a partition is shown if any of them selects it.
 pub const FILTERS: [&str; 4] =
     ["under-replicated-partitions", "unavailable-partitions", "under-min-isr-partitions", "at-min-isr-partitions"];
 
@@ -27,69 +29,98 @@ pub const FILTERS: [&str; 4] =
 const FIRST_IN_BUCKET: [&str; 5] =
     ["segment.bytes", "flush.messages", "retention.bytes", "retention.ms", "max.compaction.lag.ms"];
 
+/// The default of `--partition-size-limit-per-response`.
+const PARTITIONS_PER_RESPONSE: i32 = 2000;
+
 pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let topic_id = options.number::<Uuid>("topic-id")?.filter(|id| !id.is_zero());
     let topics = match topic_id {
-        Some(id) => with_id(id, options, admin)?,
-        None => super::existing(options, admin)?,
+        Some(id) => topics_with_id(id, options, admin)?,
+        None => super::existing_topics(options, admin)?,
     };
     if topics.is_empty() {
         return Ok(());
     }
 
     let names: Vec<String> = topics.iter().map(|topic| topic.name.clone()).collect();
-    let limit = options.number("partition-size-limit-per-response")?.unwrap_or(2000);
+    let limit = options
+        .number("partition-size-limit-per-response")?
+        .unwrap_or(PARTITIONS_PER_RESPONSE);
     // DescribeTopicPartitions takes only names. With `--topic-id`, the partitions come from the Metadata response.
     let mut described = if topic_id.is_none() { describe_partitions(&names, limit, admin)? } else { BTreeMap::new() };
     let include_synonyms = false;
     let mut configs = admin.describe_configs(None, TOPIC, &names, include_synonyms)?;
-    let brokers = admin.brokers()?;
-    let reassignments = admin.list_reassignments()?;
-    let filters = options.among(&FILTERS);
-    let only_overrides = options.has("topics-with-overrides");
+    let printer = TopicPrinter {
+        live_brokers: admin.brokers()?,
+        reassignments: admin.list_reassignments()?,
+        filters: options.given_among(&FILTERS),
+        only_overrides: options.has("topics-with-overrides"),
+    };
 
-    for topic in presized_hash_order(topics, |topic| &topic.name) {
+    for topic in presized_java_hash_map_order(topics, |topic| &topic.name) {
+        let partitions = described.remove(&topic.name).unwrap_or_else(|| from_metadata(&topic));
+        let config = in_kafka_order(configs.remove(&topic.name).unwrap_or_default());
+        printer.print(&topic, &partitions, &config, admin.console);
+    }
+    Ok(())
+}
+
+struct TopicPrinter {
+    live_brokers: BTreeMap<i32, ClusterNode>,
+    reassignments: Reassignments,
+    /// Those of [`FILTERS`] that are given.
+    filters: Vec<&'static str>,
+    /// Whether only the topics with non-default configuration are shown, and without their partitions.
+    only_overrides: bool,
+}
+
+impl TopicPrinter {
+    /// Prints a line for the topic, unless a filter is given, and then a line for each selected partition.
+    fn print(
+        &self,
+        topic: &Topic,
+        partitions: &[Partition],
+        config: &[DescribeConfigsResourceResult],
+        console: &mut Console,
+    ) {
         let name = &topic.name;
-        let partitions = described.remove(name).unwrap_or_else(|| from_metadata(&topic));
-        let config = in_kafka_order(configs.remove(name).unwrap_or_default());
-        let reassignment = |partition: &Partition| reassignments.get(&(name.clone(), partition.partition_index));
+        let reassignment = |partition: &Partition| self.reassignments.get(&(name.clone(), partition.partition_index));
+        // The replicas that a reassignment is adding do not count yet.
         let replication_factor = |partition: &Partition| {
             let adding = reassignment(partition).map_or(0, |ongoing| ongoing.adding_replicas.len());
             partition.replica_nodes.len().saturating_sub(adding)
         };
 
-        let overrides = overrides_text(&config);
-        let has_topic_line = filters.is_empty() && (!only_overrides || !overrides.is_empty());
+        let overrides = overrides_text(config);
+        let has_topic_line = self.filters.is_empty() && (!self.only_overrides || !overrides.is_empty());
         if has_topic_line {
-            admin.console.println(format!(
+            console.println(format!(
                 "Topic: {name}\tTopicId: {}\tPartitionCount: {}\tReplicationFactor: {}\tConfigs: {overrides}",
                 topic.id,
                 partitions.len(),
                 partitions.first().map_or(0, replication_factor),
             ));
         }
-        if only_overrides {
-            continue;
+        if self.only_overrides {
+            return;
         }
 
-        let min_isr = min_isr(&config);
-        for partition in &partitions {
-            let has_leader = brokers.contains_key(&partition.leader_id);
-            let isr = partition.isr_nodes.len();
-            let applies = |filter: &&str| match *filter {
-                "under-replicated-partitions" => isr < replication_factor(partition),
+        let min_isr = min_isr(config);
+        for partition in partitions {
+            let has_leader = self.live_brokers.contains_key(&partition.leader_id);
+            let isr_size = partition.isr_nodes.len();
+            let selects_partition = |filter: &&str| match *filter {
+                "under-replicated-partitions" => isr_size < replication_factor(partition),
                 "unavailable-partitions" => !has_leader,
-                "under-min-isr-partitions" => !has_leader || isr < min_isr,
-                _ => isr == min_isr,
+                "under-min-isr-partitions" => !has_leader || isr_size < min_isr,
+                // `--at-min-isr-partitions`
+                _ => isr_size == min_isr,
             };
-            if filters.is_empty() || filters.iter().any(applies) {
-                admin
-                    .console
-                    .println(partition_line(name, partition, has_leader, reassignment(partition)));
+            if self.filters.is_empty() || self.filters.iter().any(selects_partition) {
+                console.println(partition_line(name, partition, has_leader, reassignment(partition)));
             }
         }
     }
-    Ok(())
 }
 
 fn min_isr(config: &[DescribeConfigsResourceResult]) -> usize {
@@ -107,7 +138,7 @@ fn in_kafka_order(mut config: Vec<DescribeConfigsResourceResult>) -> Vec<Describ
             .position(|name| *name == entry.name)
             .unwrap_or(usize::MAX)
     });
-    hash_order(config, |entry| &entry.name)
+    java_hash_map_order(config, |entry| &entry.name)
 }
 
 /// The entries that are not defaults, as `key=value,…`.
@@ -146,7 +177,7 @@ fn partition_line(
     )
 }
 
-fn with_id(id: Uuid, options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
+fn topics_with_id(id: Uuid, options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
     let mut topics = admin.list_topics()?;
     topics.retain(|topic| topic.id == id && !(topic.is_internal && options.has("exclude-internal")));
     if topics.is_empty() && !options.has("if-exists") {

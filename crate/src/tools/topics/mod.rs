@@ -73,14 +73,14 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
 /// Checks the flags, and returns the action.
 fn validate(options: &Options) -> Step<&'static str> {
-    let [action] = options.among(&ACTIONS)[..] else {
+    let [action] = options.given_among(&ACTIONS)[..] else {
         return Err("Command must include exactly one action: --list, --describe, --create, --alter or --delete".into());
     };
 
     if !options.has("bootstrap-server") {
         return Err("--bootstrap-server must be specified".into());
     }
-    if action == "describe" && options.has("if-exists") && options.among(&["topic", "topic-id"]).is_empty() {
+    if action == "describe" && options.has("if-exists") && options.given_among(&["topic", "topic-id"]).is_empty() {
         return Err("--topic or --topic-id is required to describe a topic".into());
     }
     if !matches!(action, "list" | "describe") {
@@ -105,26 +105,26 @@ fn validate(options: &Options) -> Step<&'static str> {
     ];
     for (flags, _) in only_with.iter().filter(|(_, actions)| !actions.contains(&action)) {
         for flag in *flags {
-            options.exclude(flag, &[action])?;
+            options.forbid_together(flag, &[action])?;
         }
     }
 
     if action == "create" {
-        options.exclude("replica-assignment", &["partitions", "replication-factor"])?;
+        options.forbid_together("replica-assignment", &["partitions", "replication-factor"])?;
     }
-    options.exclude("topics-with-overrides", &describe::FILTERS)?;
+    options.forbid_together("topics-with-overrides", &describe::FILTERS)?;
     Ok(action)
 }
 
 fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
-    let topics = matching(options, admin)?;
+    let topics = matching_topics(options, admin)?;
     admin
         .console
         .println(join(topics.iter().map(|topic| &topic.name), "\n"));
     Ok(())
 }
 
-fn matching(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
+fn matching_topics(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
     let filter = TopicFilter::new(options.value("topic"))?;
     let mut topics = admin.list_topics()?;
     topics.retain(|topic| filter.matches(&topic.name) && !(topic.is_internal && options.has("exclude-internal")));
@@ -132,8 +132,8 @@ fn matching(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
 }
 
 /// The topics that match. Fails if `--topic` matches none, unless `--if-exists` is given.
-fn existing(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
-    let topics = matching(options, admin)?;
+fn existing_topics(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
+    let topics = matching_topics(options, admin)?;
     match options.value("topic") {
         Some(name) if topics.is_empty() && !name.is_empty() && !options.has("if-exists") => {
             Err(illegal_argument(format!("Topic '{name}' does not exist as expected")).into())
@@ -236,7 +236,7 @@ fn alter(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let count = options.required_number("partitions")?;
     let assignment = replica_assignment(options)?;
 
-    let topics = existing(options, admin)?.into_iter().map(|topic| {
+    let topics = existing_topics(options, admin)?.into_iter().map(|topic| {
         // `--replica-assignment` lists all partitions, but the request has only the new ones.
         let new = assignment.iter().skip(topic.partitions.len());
         let new = new.map(|brokers| CreatePartitionsAssignment { broker_ids: brokers.clone(), ..Default::default() });
@@ -259,7 +259,7 @@ fn alter(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
 }
 
 fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
-    let names: Vec<String> = existing(options, admin)?
+    let names: Vec<String> = existing_topics(options, admin)?
         .into_iter()
         .map(|topic| topic.name)
         .collect();

@@ -4,8 +4,8 @@ mod producers;
 
 use super::admin::{Admin, REQUEST_TIMEOUT_MS, check};
 use super::console::{Invocation, Step, Stop, rethrow};
-use super::java::hash_order;
-use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Usage};
+use super::java::java_hash_map_order;
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Subcommand, Usage};
 use super::table::{join, row, tabbed};
 use crate::client::topics::{display, flatten};
 use crate::node::{Exception, TopicPartition};
@@ -18,24 +18,36 @@ pub const USAGE: Usage = Usage {
     name: "transactions",
     about: "Inspect transactions and producers, or abort a transaction.",
     subcommands: &[
-        ("list", &["duration-filter", "transactional-id-pattern"], "List transactions."),
-        ("describe", &["transactional-id"], "Describe the transaction of --transactional-id."),
-        (
-            "describe-producers",
-            &["topic", "partition", "broker-id"],
-            "Describe the producers of --topic and --partition.",
-        ),
-        (
-            "find-hanging",
-            &["topic", "partition", "broker-id", "max-transaction-timeout"],
-            "Find open transactions that no coordinator knows.",
-        ),
-        (
-            "abort",
-            &["topic", "partition", "start-offset"],
-            "Abort the transaction at --topic, --partition and --start-offset.",
-        ),
-        ("forceTerminateTransaction", &["transactionalId"], "Fence the producer of --transactionalId."),
+        Subcommand {
+            name: "list",
+            flags: &["duration-filter", "transactional-id-pattern"],
+            help: "List transactions.",
+        },
+        Subcommand {
+            name: "describe",
+            flags: &["transactional-id"],
+            help: "Describe the transaction of --transactional-id.",
+        },
+        Subcommand {
+            name: "describe-producers",
+            flags: &["topic", "partition", "broker-id"],
+            help: "Describe the producers of --topic and --partition.",
+        },
+        Subcommand {
+            name: "find-hanging",
+            flags: &["topic", "partition", "broker-id", "max-transaction-timeout"],
+            help: "Find open transactions that no coordinator knows.",
+        },
+        Subcommand {
+            name: "abort",
+            flags: &["topic", "partition", "start-offset"],
+            help: "Abort the transaction at --topic, --partition and --start-offset.",
+        },
+        Subcommand {
+            name: "forceTerminateTransaction",
+            flags: &["transactionalId"],
+            help: "Fence the producer of --transactionalId.",
+        },
     ],
     flags: &[
         BOOTSTRAP_SERVER,
@@ -60,7 +72,10 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         Some("describe") => describe(options.required("transactional-id")?, admin),
         Some("forceTerminateTransaction") => terminate(options.required("transactionalId")?, admin),
         Some(subcommand) => producers::run(subcommand, options, admin),
-        None => Err(format!("Missing command: {}", join(USAGE.subcommands.iter().map(|(name, ..)| name), ", ")).into()),
+        None => {
+            Err(format!("Missing command: {}", join(USAGE.subcommands.iter().map(|subcommand| subcommand.name), ", "))
+                .into())
+        }
     }
 }
 
@@ -115,8 +130,9 @@ fn partitions(state: &describe_transactions::TransactionState) -> Vec<TopicParti
 }
 
 fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    const NO_DURATION_FILTER: i64 = -1;
     let request = ListTransactionsRequest {
-        duration_filter: options.number("duration-filter")?.unwrap_or(-1),
+        duration_filter: options.number("duration-filter")?.unwrap_or(NO_DURATION_FILTER),
         transactional_id_pattern: options.value("transactional-id-pattern").map(str::to_owned),
         ..Default::default()
     };
@@ -143,7 +159,7 @@ fn describe(id: &str, admin: &mut Admin<'_>) -> Step<()> {
         ..0 => ("None".to_owned(), "None".to_owned()),
         start_ms => (start_ms.to_string(), (admin.console.wall_ms - start_ms).to_string()),
     };
-    let partitions = hash_order(partitions(&state), |partition| partition);
+    let partitions = java_hash_map_order(partitions(&state), |partition| partition);
     let partitions = join(partitions.iter().map(display), ",");
 
     let headers = [

@@ -16,6 +16,8 @@ use crate::wire::messages::write_txn_markers::{
 };
 
 const MINUTE_MS: i64 = 60_000;
+/// The default of `--max-transaction-timeout`.
+const DEFAULT_TIMEOUT_MINUTES: i32 = 15;
 
 pub fn run(subcommand: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let broker = options.number("broker-id")?;
@@ -58,7 +60,7 @@ fn request_producers(
 }
 
 /// The active producers on `broker`, or on each partition's leader.
-fn producers(
+fn active_producers(
     partitions: &[TopicPartition],
     broker: Option<i32>,
     admin: &mut Admin<'_>,
@@ -87,7 +89,7 @@ fn describe(partition: &TopicPartition, broker: Option<i32>, admin: &mut Admin<'
     let replica = broker.map_or("leader".to_owned(), |id| format!("broker {id}"));
     let action = format!("describe producers for partition {} on {replica}", display(partition));
     let producers =
-        rethrow(producers(std::slice::from_ref(partition), broker, admin), |cause| failed_to(&action, &cause))?;
+        rethrow(active_producers(std::slice::from_ref(partition), broker, admin), |cause| failed_to(&action, &cause))?;
 
     let rows = producers.iter().map(|(_, state)| {
         let start = if state.current_txn_start_offset < 0 {
@@ -117,10 +119,12 @@ fn describe(partition: &TopicPartition, broker: Option<i32>, admin: &mut Admin<'
     Ok(())
 }
 
+/// Aborts the open transaction that begins at `start_offset`. The tool sends the abort marker to the partition's leader
+/// itself, without the transaction coordinator.
 fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -> Step<()> {
     let partitions = std::slice::from_ref(partition);
     let name = display(partition);
-    let producers = rethrow(producers(partitions, None, admin), |cause| {
+    let producers = rethrow(active_producers(partitions, None, admin), |cause| {
         failed_to(&format!("validate producer state for partition {name}"), &cause)
     })?;
     let Some((_, state)) = producers
@@ -211,9 +215,12 @@ fn remove_known_transactions(open: &mut Vec<(TopicPartition, ProducerState)>, ad
 /// Lists the hanging transactions: those that are open on a partition, although their coordinator does not have that
 /// partition in the transaction.
 fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -> Step<()> {
-    let min_age_ms = i64::from(options.number::<i32>("max-transaction-timeout")?.unwrap_or(15)) * MINUTE_MS;
+    let timeout_minutes = options
+        .number("max-transaction-timeout")?
+        .unwrap_or(DEFAULT_TIMEOUT_MINUTES);
+    let min_age_ms = i64::from(timeout_minutes) * MINUTE_MS;
     let scope = search_scope(options, broker, admin)?;
-    let mut open = rethrow(producers(&scope, broker, admin), |cause| failed_to("describe producers", &cause))?;
+    let mut open = rethrow(active_producers(&scope, broker, admin), |cause| failed_to("describe producers", &cause))?;
 
     let now_ms = admin.wall_ms()?;
     let age_ms = |state: &ProducerState| now_ms.saturating_sub(state.last_timestamp);

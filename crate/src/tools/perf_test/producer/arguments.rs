@@ -112,8 +112,8 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
     let file_flags = ["command-config", "producer.config"];
     let pair_flags = ["command-property", "producer-props"];
     if !options.has("bootstrap-server")
-        && options.among(&file_flags).is_empty()
-        && options.among(&pair_flags).is_empty()
+        && options.given_among(&file_flags).is_empty()
+        && options.given_among(&pair_flags).is_empty()
     {
         return Err("At least one of --bootstrap-server, --command-property, --producer-props, --producer.config or \
                     --command-config must be specified."

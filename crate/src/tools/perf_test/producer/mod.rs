@@ -1,4 +1,8 @@
 //! kafka-producer-perf-test (ProducerPerformance).
+//!
+//! The test makes one call at a time, and sends each record when `--throughput` says that it is due. A record's latency
+//! is the time from its send to its acknowledgement. The latencies go into three statistics: the *total*, the *window*
+//! since the last progress line, and the *steady state*, which leaves out the first `--warmup-records`.
 
 mod arguments;
 
@@ -16,7 +20,7 @@ use crate::node::{
     TransactionCommand, earliest,
 };
 use crate::tools::console::{Console, Invocation, Step};
-use crate::tools::embedded::Embedded;
+use crate::tools::embedded::EmbeddedClient;
 use crate::tools::java;
 
 /// The test sends in slices of about this many bytes. After each, it yields to its caller with `EffectKind::Slice`, so
@@ -31,18 +35,20 @@ const SIMULATED_GRACE: Duration = Duration::from_ms(5000);
 #[derive(Debug, Clone)]
 struct Sent {
     call: CallId,
-    at: Instant,
+    sent_at: Instant,
     bytes: u64,
+    /// Whether it was sent after the warmup.
     is_steady_state: bool,
+    /// Whether it has been acknowledged or has failed.
     is_complete: bool,
 }
 
 #[derive(Debug, Clone)]
 pub struct ProducerPerfTest {
-    pub client: Embedded,
+    pub client: EmbeddedClient,
     workload: Workload,
     sent_records: u64,
-    /// The records without a result, in the order of their calls.
+    /// The sent records, from the oldest one without a result on, in the order of their calls.
     in_flight: VecDeque<Sent>,
     /// The call that has to return before the next one is made.
     blocked_on: Option<CallId>,
@@ -50,6 +56,7 @@ pub struct ProducerPerfTest {
     wake_at: Option<Instant>,
     /// The test has yielded after a slice, and waits for the `Input::Slice` that resumes it.
     awaits_slice: bool,
+    /// When the open transaction began, if there is one.
     transaction_start: Option<Instant>,
     /// When a simulated test gives up.
     deadline: Option<Instant>,
@@ -66,7 +73,7 @@ impl ProducerPerfTest {
         let (workload, config) = arguments::parse(invocation, console)?;
         let settings = ProducerSettings::parse(&config)?;
         let environment = &invocation.environment;
-        let mut client = Embedded::producer(USAGE.name, settings, environment.seed);
+        let mut client = EmbeddedClient::producer(USAGE.name, settings, environment.seed);
 
         print_hints(invocation, console);
         if workload.warmup_records > 0 {
@@ -117,6 +124,12 @@ impl ProducerPerfTest {
             return;
         }
 
+        self.send_due_records(at, console, out);
+    }
+
+    /// Handles the client's replies and makes the next calls, until the test must wait or has used up its slice.
+    fn send_due_records(&mut self, at: At, console: &mut Console, out: &mut Vec<Effect>) {
+        let now = at.now.mono;
         let mut slice_bytes = 0;
         loop {
             while let Some((call, reply)) = self.client.next_reply(at, out) {
@@ -178,7 +191,7 @@ impl ProducerPerfTest {
 
         let is_steady_state = self.steady_state.is_some();
         self.in_flight
-            .push_back(Sent { call, at: now, bytes: bytes as u64, is_steady_state, is_complete: false });
+            .push_back(Sent { call, sent_at: now, bytes: bytes as u64, is_steady_state, is_complete: false });
         self.sent_records += 1;
         self.blocked_on = Some(call);
         bytes
@@ -191,6 +204,7 @@ impl ProducerPerfTest {
             return;
         }
 
+        // A send has two replies: `Returned` when the call returns, and later `Acked` or `Failed`.
         let index = self.in_flight.binary_search_by_key(&call, |sent| sent.call).ok();
         match (reply, index) {
             (Reply::Returned | Reply::Done, _) => {
@@ -222,7 +236,7 @@ impl ProducerPerfTest {
     }
 
     fn record_latency(&mut self, sent: Sent, now: Instant, console: &mut Console) {
-        let latency_ms = now.since(sent.at).as_ms();
+        let latency_ms = now.since(sent.sent_at).as_ms();
         self.total.record(latency_ms, sent.bytes);
 
         if let Some(steady_state) = &mut self.steady_state {
@@ -230,6 +244,7 @@ impl ProducerPerfTest {
             if !sent.is_steady_state {
                 return;
             }
+            // The first record of the steady state begins a new window, so that no window mixes it with the warmup.
             if steady_state.records == 0 {
                 self.window = Statistics::new(steady_state.start);
             }

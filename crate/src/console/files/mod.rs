@@ -1,12 +1,19 @@
-//! The console's text files: the experiment's `[console]`, Kafka's sample configurations, and what the reader writes.
+//! The console's text files: those of the experiment's `[console]` table, and those that the reader writes.
+//!
+//! There are no real directories. The files are a map from an absolute path to a text, and a directory exists if some
+//! path lies below it. Kafka's scripts and sample configurations appear below [`KAFKA_HOME`] without being stored.
+//!
+//! The nodes' log directories are not among these files. `logs` reads those from the nodes' disks.
+
+mod commands;
 
 use std::sync::Arc;
 
 use regex_lite::Regex;
 
-use super::commands::Call;
-use super::logs::{LOG_DIRS, NodeFiles, is_log_root, is_partition, list_entry, matches};
-use super::outcome::{Done, Outcome};
+use super::container::LOG_DIRS;
+use super::logs::NodeFiles;
+use super::outcome::{CommandResult, Outcome};
 use super::{Check, ClusterAccess};
 use crate::experiment::simulated_address;
 use crate::message::{Message, message};
@@ -21,6 +28,7 @@ pub(super) const KAFKA_HOME: &str = "/opt/kafka";
 const FILES_MAX: usize = 64;
 const PATH_BYTES_MAX: usize = 255;
 
+/// The name and the text of each sample configuration of a client.
 const SAMPLES: [(&str, &str); 2] = [
     ("consumer.properties", "bootstrap.servers=localhost:9092\ngroup.id=test-consumer-group\n"),
     ("producer.properties", "bootstrap.servers=localhost:9092\ncompression.type=none\n"),
@@ -37,16 +45,6 @@ fn is_node_configuration(path: &str) -> bool {
 fn is_below(path: &str, directory: &str) -> bool {
     path.strip_prefix(directory.trim_end_matches('/'))
         .is_some_and(|rest| rest.starts_with('/'))
-}
-
-/// Whether `rm` with this absolute operand removes the file at `path`.
-fn is_removed(path: &str, operand: &str, is_recursive: bool) -> bool {
-    if operand.contains('*') {
-        let is_equally_deep = path.split('/').count() == operand.split('/').count();
-        matches(operand, path) && (is_recursive || is_equally_deep)
-    } else {
-        path == operand || (is_recursive && is_below(path, operand))
-    }
 }
 
 /// Translates a file pattern into a regular expression that also matches the paths below a match. For example, `/a/*.x`
@@ -108,7 +106,7 @@ impl Files {
     /// The message that reports a missing file as a limitation of the console: the tutorial assumes a file that no
     /// command has written. Returns `None` if the name is a misspelling of an existing file, because that is a real
     /// mistake.
-    pub fn never_written(&self, path: &str) -> Option<Message> {
+    pub fn missing_file_limit(&self, path: &str) -> Option<Message> {
         // Digits are ignored, because `server-2.properties` is no typo for `server-1.properties`.
         let without_digits = |path: &str| file_name(path).replace(|c: char| c.is_ascii_digit(), "");
         let is_misspelt = self
@@ -183,7 +181,15 @@ impl Files {
     }
 
     /// Reads the files into the outcome's `stdout`, as `cat` does. `program` is the name in an error.
-    pub fn read(&self, cluster: &dyn ClusterAccess, node: Option<i32>, program: &str, paths: &[String]) -> Done {
+    ///
+    /// A path that is not a text file of the console is looked up on the disk of `node`, or else of any broker.
+    pub fn read(
+        &self,
+        cluster: &dyn ClusterAccess,
+        node: Option<i32>,
+        program: &str,
+        paths: &[String],
+    ) -> CommandResult {
         let mut outcome = Outcome::default();
         for path in paths.iter().filter(|path| *path != "/dev/null") {
             let text = self.text_of(cluster, path, &mut outcome);
@@ -191,13 +197,13 @@ impl Files {
             let is_segment_file = file_name(path).starts_with("0000");
             if text.is_none() && is_segment_file {
                 let dump = format!("kafka-dump-log.sh --print-data-log --files {}", quote(path));
-                return Ok(Outcome::refusal(message!("console-binary-file")).instead(dump));
+                return Ok(Outcome::refusal(message!("console-binary-file")).offer_statement(dump));
             }
 
             let Some(text) = text.or_else(|| self.on_nodes(cluster).read_from_node(node, path, &mut outcome)) else {
                 let missing = Outcome::error(format!("{program}: {path}: No such file or directory"));
                 return Err(missing
-                    .limited(self.never_written(path))
+                    .caused_by_limit(self.missing_file_limit(path))
                     .offer(format!("vi {}", quote(path)))
                     .into());
             };
@@ -207,7 +213,7 @@ impl Files {
         Ok(outcome)
     }
 
-    /// Opens a file for writing, and returns its absolute path. A missing file is created.
+    /// Opens a file for writing, and creates it if it is missing. Returns its absolute path, and an outcome with hints.
     pub fn open(&mut self, cluster: &dyn ClusterAccess, path: &str, mode: OpenMode) -> Check<(String, Outcome)> {
         let mut outcome = Outcome::default();
         let text = match mode {
@@ -227,6 +233,7 @@ impl Files {
         Ok((absolute, outcome))
     }
 
+    /// Appends to the file at an absolute path, which [`Files::open`] has returned.
     pub fn append(&mut self, path: &str, text: &str) -> Check {
         if text.is_empty() {
             return Ok(());
@@ -263,8 +270,11 @@ impl Files {
 
     /// Whether bash could find a file for a pattern. A bracket expression is taken to match any character.
     pub fn may_match(&self, pattern: &str) -> bool {
-        let absolute =
-            self.absolute(&if pattern.starts_with('/') { pattern.to_owned() } else { format!("./{pattern}") });
+        // With `./` before it, a leading `~` or `C:` is an ordinary part of a name.
+        let path = if pattern.starts_with('/') { pattern.to_owned() } else { format!("./{pattern}") };
+        let absolute = self.absolute(&path);
+
+        // The nodes' disks are not searched. Any pattern in a log directory is taken to match.
         if LOG_DIRS.iter().any(|directory| is_below(&absolute, directory)) {
             return true;
         }
@@ -290,125 +300,5 @@ impl Files {
             }
         }
         names
-    }
-
-    /// What `ls` prints for a path. Returns `None` if the path is on a node's disk, or does not exist.
-    pub fn ls_text_files(&self, cluster: &dyn ClusterAccess, path: &str, is_long: bool) -> Option<String> {
-        let absolute = self.absolute(path);
-        if absolute == LOG_DIRS[0] {
-            return None;
-        }
-
-        // For a directory, list all its entries. Otherwise the last component is a name or a pattern in its parent.
-        let is_directory = self.is_directory(&absolute);
-        let (directory, pattern) = if is_directory { (absolute.as_str(), "*") } else { absolute.rsplit_once('/')? };
-        let mut names = self.list_directory(&format!("{directory}/"));
-        names.retain(|name| name == pattern || (pattern.contains('*') && matches(pattern, name.trim_end_matches('/'))));
-        if names.is_empty() && !is_directory {
-            return None;
-        }
-
-        let mut listing = String::new();
-        for name in &names {
-            let size = if name.ends_with('/') {
-                None
-            } else {
-                let text = self.text_of(cluster, &format!("{directory}/{name}"), &mut Outcome::default());
-                Some(text.map_or(0, |text| text.len() as u64))
-            };
-            listing += &list_entry(name.trim_end_matches('/'), is_long, size);
-        }
-        Some(listing)
-    }
-
-    /// Runs `cd`. A missing partition directory is an error. Any other unknown directory is taken to be the tutorial's
-    /// Kafka installation, and leads to [`KAFKA_HOME`].
-    pub fn change_directory(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Outcome {
-        // `/d` is an option of `cd` on Windows.
-        let path = call.operands().into_iter().rfind(|word| *word != "/d").unwrap_or("~");
-        let absolute = self.absolute(path);
-        if self.is_directory(&absolute) || self.on_nodes(cluster).is_log_directory(call, &absolute) {
-            self.directory = Some(absolute);
-            return Outcome::default();
-        }
-
-        let is_in_log_root = absolute.rsplit('/').nth(1).is_some_and(is_log_root);
-        if is_in_log_root && is_partition(file_name(&absolute)) {
-            return Outcome::error(format!("cd: {path}: No such file or directory"))
-                .limited(message!("console-not-on-brokers", path))
-                .offer(format!("ls {}", LOG_DIRS[0]));
-        }
-
-        self.directory = None;
-        Outcome::remark(message!("console-kafka-home", path = KAFKA_HOME))
-    }
-
-    /// Runs `cp` and `mv`.
-    pub fn copy(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
-        let [from, to] = call.operands()[..] else {
-            return Err(message!("sh-usage", usage = format!("{} FILE FILE", call.name)).into());
-        };
-
-        // A step such as `mv kafka_2.13-4.0.0 /opt/kafka` installs Kafka, which is not needed here.
-        let is_installation =
-            file_name(from.trim_end_matches('/')).starts_with("kafka") && !from.ends_with(".properties");
-        if is_installation {
-            return Ok(Outcome::ignored().hint(message!("console-installed")));
-        }
-
-        let read = self.read(cluster, call.node, call.name, &[from.to_owned()])?;
-        let to =
-            if self.is_directory(&self.absolute(to)) { format!("{to}/{}", file_name(from)) } else { to.to_owned() };
-        let from = self.absolute(from);
-
-        let (to, outcome) = self.open(cluster, &to, OpenMode::Truncate)?;
-        self.append(&to, &read.stdout)?;
-        if call.name == "mv" && from != to {
-            Arc::make_mut(&mut self.texts).remove(&from);
-        }
-
-        Ok(Outcome { hints: [read.hints, outcome.hints].concat(), ..outcome })
-    }
-
-    /// Runs `rm`. It removes the console's text files, and refuses to touch a node's disk.
-    pub fn remove(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
-        let has_option = |option| {
-            call.args
-                .iter()
-                .any(|arg| arg.starts_with('-') && arg.contains(option))
-        };
-        let is_recursive = has_option('r');
-        let is_forced = has_option('f');
-
-        for path in call.operands() {
-            let absolute = self.absolute(path);
-            let count_before = self.texts.len();
-            Arc::make_mut(&mut self.texts).retain(|known, _| !is_removed(known, &absolute, is_recursive));
-            let has_removed_file = self.texts.len() < count_before;
-            if has_removed_file {
-                continue;
-            }
-
-            if self.on_nodes(cluster).is_on_node(call, &absolute) {
-                return Err(message!("console-read-only").into());
-            }
-            if !is_forced {
-                return Ok(Outcome::error(format!("rm: cannot remove '{path}': No such file or directory"))
-                    .limited(self.never_written(path)));
-            }
-        }
-        Ok(Outcome::default())
-    }
-
-    /// `mkdir` and `touch`.
-    pub fn create(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Done {
-        for path in call.operands() {
-            if call.name == "mkdir" {
-                self.store(self.absolute(path).trim_end_matches('/').to_owned() + "/", "")?;
-            } else {
-                self.open(cluster, path, OpenMode::Append)?;
-            }
-        }
-        Ok(Outcome::default())
     }
 }

@@ -1,0 +1,149 @@
+//! The shell's commands on the console's text files: `ls`, `cd`, `cp`, `mv`, `rm`, `mkdir` and `touch`.
+//!
+//! A path that is not among these files may be on a node's disk, which the console can read but never changes.
+
+use std::sync::Arc;
+
+use super::{Files, KAFKA_HOME, OpenMode, is_below};
+use crate::console::ClusterAccess;
+use crate::console::commands::Call;
+use crate::console::container::{LOG_DIRS, is_log_root, is_partition, matches_pattern};
+use crate::console::logs::list_entry;
+use crate::console::outcome::{CommandResult, Outcome};
+use crate::message::message;
+use crate::sh::file_name;
+
+impl Files {
+    /// What `ls` prints for a path. Returns `None` if the path is on a node's disk, or does not exist.
+    pub fn ls_text_files(&self, cluster: &dyn ClusterAccess, path: &str, is_long: bool) -> Option<String> {
+        let absolute = self.absolute(path);
+        if absolute == LOG_DIRS[0] {
+            return None;
+        }
+
+        // For a directory, list all its entries. Otherwise the last component is a name or a pattern in its parent.
+        let is_directory = self.is_directory(&absolute);
+        let (directory, pattern) = if is_directory { (absolute.as_str(), "*") } else { absolute.rsplit_once('/')? };
+        let mut names = self.list_directory(&format!("{directory}/"));
+        names.retain(|name| {
+            name == pattern || (pattern.contains('*') && matches_pattern(pattern, name.trim_end_matches('/')))
+        });
+        if names.is_empty() && !is_directory {
+            return None;
+        }
+
+        let mut listing = String::new();
+        for name in &names {
+            let size = if name.ends_with('/') {
+                None
+            } else {
+                let text = self.text_of(cluster, &format!("{directory}/{name}"), &mut Outcome::default());
+                Some(text.map_or(0, |text| text.len() as u64))
+            };
+            listing += &list_entry(name.trim_end_matches('/'), is_long, size);
+        }
+        Some(listing)
+    }
+
+    /// Runs `cd`. A missing partition directory is an error. Any other unknown directory is taken to be the tutorial's
+    /// Kafka installation, and leads to [`KAFKA_HOME`].
+    pub fn change_directory(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Outcome {
+        // `/d` is an option of `cd` on Windows.
+        let path = call.operands().into_iter().rfind(|word| *word != "/d").unwrap_or("~");
+        let absolute = self.absolute(path);
+        if self.is_directory(&absolute) || self.on_nodes(cluster).is_log_directory(call, &absolute) {
+            self.directory = Some(absolute);
+            return Outcome::default();
+        }
+
+        let is_in_log_root = absolute.rsplit('/').nth(1).is_some_and(is_log_root);
+        if is_in_log_root && is_partition(file_name(&absolute)) {
+            return Outcome::error(format!("cd: {path}: No such file or directory"))
+                .caused_by_limit(message!("console-not-on-brokers", path))
+                .offer(format!("ls {}", LOG_DIRS[0]));
+        }
+
+        self.directory = None;
+        Outcome::remark(message!("console-kafka-home", path = KAFKA_HOME))
+    }
+
+    /// Runs `cp` and `mv`.
+    pub fn copy(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
+        let [from, to] = call.operands()[..] else {
+            return Err(message!("sh-usage", usage = format!("{} FILE FILE", call.name)).into());
+        };
+
+        // A step such as `mv kafka_2.13-4.0.0 /opt/kafka` installs Kafka, which is not needed here.
+        let is_installation =
+            file_name(from.trim_end_matches('/')).starts_with("kafka") && !from.ends_with(".properties");
+        if is_installation {
+            return Ok(Outcome::already_installed());
+        }
+
+        let read = self.read(cluster, call.node, call.name, &[from.to_owned()])?;
+        let target =
+            if self.is_directory(&self.absolute(to)) { format!("{to}/{}", file_name(from)) } else { to.to_owned() };
+
+        let (absolute_target, opened) = self.open(cluster, &target, OpenMode::Truncate)?;
+        self.append(&absolute_target, &read.stdout)?;
+
+        let absolute_source = self.absolute(from);
+        if call.name == "mv" && absolute_source != absolute_target {
+            Arc::make_mut(&mut self.texts).remove(&absolute_source);
+        }
+
+        Ok(Outcome { hints: [read.hints, opened.hints].concat(), ..opened })
+    }
+
+    /// Runs `rm`. It removes the console's text files, and refuses to touch a node's disk.
+    pub fn remove(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
+        let has_option = |option| {
+            call.args
+                .iter()
+                .any(|arg| arg.starts_with('-') && arg.contains(option))
+        };
+        let is_recursive = has_option('r');
+        let is_forced = has_option('f');
+
+        for path in call.operands() {
+            let absolute = self.absolute(path);
+            let count_before = self.texts.len();
+            Arc::make_mut(&mut self.texts).retain(|known, _| !is_removed(known, &absolute, is_recursive));
+            let has_removed_file = self.texts.len() < count_before;
+            if has_removed_file {
+                continue;
+            }
+
+            if self.on_nodes(cluster).is_on_node(call, &absolute) {
+                return Err(message!("console-read-only").into());
+            }
+            if !is_forced {
+                return Ok(Outcome::error(format!("rm: cannot remove '{path}': No such file or directory"))
+                    .caused_by_limit(self.missing_file_limit(path)));
+            }
+        }
+        Ok(Outcome::default())
+    }
+
+    /// `mkdir` and `touch`.
+    pub fn create(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
+        for path in call.operands() {
+            if call.name == "mkdir" {
+                self.store(self.absolute(path).trim_end_matches('/').to_owned() + "/", "")?;
+            } else {
+                self.open(cluster, path, OpenMode::Append)?;
+            }
+        }
+        Ok(Outcome::default())
+    }
+}
+
+/// Whether `rm` with this absolute operand removes the file at `path`.
+fn is_removed(path: &str, operand: &str, is_recursive: bool) -> bool {
+    if operand.contains('*') {
+        let is_equally_deep = path.split('/').count() == operand.split('/').count();
+        matches_pattern(operand, path) && (is_recursive || is_equally_deep)
+    } else {
+        path == operand || (is_recursive && is_below(path, operand))
+    }
+}
