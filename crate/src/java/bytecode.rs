@@ -3,6 +3,9 @@
 //!
 //! Classes, functions, strings and static fields are referred to by their `u32` index in a table of [`Bytecode`]. A
 //! selector is the number of a virtual method, which each class maps to its own function.
+//!
+//! Each call has a frame with numbered slots for its local variables, and an operand stack. An object's fields are in
+//! numbered slots too. Both kinds of slot are `u16`.
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Bytecode {
@@ -14,7 +17,7 @@ pub(crate) struct Bytecode {
     pub(super) statics: Vec<Value>,
     /// The names of the native methods that the host implements.
     pub(super) host_methods: Vec<String>,
-    pub(super) known: Known,
+    pub(super) well_known: WellKnown,
     /// The function of the first thread.
     pub(super) start: u32,
 }
@@ -22,7 +25,7 @@ pub(crate) struct Bytecode {
 /// The classes and functions of the library that the machine itself uses.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[cfg_attr(test, derive(Default))]
-pub(super) struct Known {
+pub(super) struct WellKnown {
     pub string: u32,
     pub boolean: u32,
     pub integer: u32,
@@ -93,7 +96,7 @@ pub(super) enum Address {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Line {
     pub number: u32,
-    /// Whether it is in the listing, and neither set-up nor supplied.
+    /// Whether the reader sees the line. Hidden set-up, and code that was generated around a fragment, are not visible.
     pub is_visible: bool,
     /// Whether a debugger stops before it.
     pub is_statement: bool,

@@ -2,6 +2,9 @@
 //!
 //! The listing that is run is called the program here. This module finds the other listings that the program needs, and
 //! reduces them to their classes, so that all can be compiled together.
+//!
+//! It works on outlines, which have a listing's tokens and its top-level parts. A fragment is a listing with statements
+//! or members outside a class. Set-up is code that the author hides from the reader.
 
 use super::syntax::{Outline, PartKind};
 use super::{Library, Source};
@@ -82,6 +85,7 @@ pub(crate) fn is_only_classes(setup: &str) -> bool {
 /// has no package, it is put in the package where the program expects its classes.
 pub(super) fn reduce_to_classes(outlines: &mut [Outline<'_>], library: &Library) {
     for index in 1..outlines.len() {
+        // The listing is changed while those before it are read, so the slice is split.
         let (earlier, [outline, ..]) = outlines.split_at_mut(index) else { continue };
         let program = &earlier[0];
         let is_excerpt = outline.lacks_imports() && outline.package.is_none();
@@ -103,6 +107,7 @@ pub(super) fn reduce_to_classes(outlines: &mut [Outline<'_>], library: &Library)
             outline.parts.iter_mut().for_each(|part| part.is_setup = true);
         }
         outline.parts.retain(|part| match part.kind {
+            // `head` is the part's text before the keyword, so the declaration begins with `class` or the like.
             PartKind::Class { name, head, .. } => !is_name_taken(name, &part.text[head.len()..]),
             kind => matches!(kind, PartKind::Package | PartKind::Import),
         });

@@ -1,7 +1,12 @@
 //! Drives a compilation from listings to a program.
 //!
-//! [`Library::read`] outlines the listings. [`Listings`] then completes each to a whole file, parses the files, and
-//! passes them to the compiler. Errors are mapped back to the listings, with a correction where one is known.
+//! A listing is a piece of Java code on a page. It may be a fragment: statements or members without a class.
+//!
+//! [`Library::read`] splits each listing into its top-level parts, which gives its [`Outline`]. [`Listings`] then
+//! completes each to a whole file, parses the files, and passes them to the compiler.
+//!
+//! The compiler calls a parsed file a unit. It numbers the library's files first, and the listings after them. Its
+//! errors are mapped back to the listings here, with a correction where one is known.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -39,6 +44,7 @@ pub(crate) struct CompileError {
 }
 
 impl CompileError {
+    /// The errors of a compilation that has failed as a whole: one error, at the start of the first source.
     pub fn at_start(message: Message) -> Vec<CompileError> {
         vec![CompileError { source: 0, line: 1, column: 1, message, correction: None, unresolved: None }]
     }
@@ -53,7 +59,8 @@ pub(crate) struct Library {
     /// The names of the library's files. In the compiler these are the first units, and the sources follow them.
     names: Vec<String>,
     declarations: Rc<Declarations>,
-    /// The code that all programs need. It is shared only once it is complete.
+    /// The compiled code that all programs start from. It is generated step by step, and no program holds a reference
+    /// to it until it is complete.
     common: RefCell<Rc<CommonCode>>,
 }
 
@@ -79,6 +86,7 @@ impl LibraryBuilder {
     pub fn parse(&mut self, file: String, text: &str) -> Result<(), Message> {
         let failed = |SyntaxError { at, message }| message!("java-library-error", file, line = at.line, message);
         self.units.push(match file.as_str() {
+            // This file is not Java. It lists the names that the real libraries have and ours lacks.
             "steplog/absent.txt" => Unit { absent: Some(text.into()), ..Unit::default() },
             _ => syntax::parse(text, &[]).map_err(failed)?,
         });
@@ -113,6 +121,7 @@ impl Library {
             })
     }
 
+    /// The packages that have a public class of this name.
     pub(super) fn packages_with(&self, name: &str) -> impl Iterator<Item = &str> {
         self.public_classes()
             .filter(move |(_, class)| *class == name)
@@ -142,6 +151,8 @@ impl Library {
     }
 
     /// Converts the compiler's errors to those that the user sees: sorted, one for each position, with corrections.
+    ///
+    /// Without `listings`, no corrections are offered.
     fn report(&self, mut errors: Vec<Error>, listings: &[Listing<'_>]) -> Vec<CompileError> {
         errors.shared_sort_by_key(|error| (error.unit, error.at));
         errors.dedup_by_key(|error| (error.unit, error.at));
@@ -175,7 +186,7 @@ impl Library {
         }
 
         let source = unit - self.names.len();
-        // Supplied code has column 0, but the user's columns count from 1.
+        // Code that was generated around a fragment has column 0, but the user's columns count from 1.
         let column = (*column).max(1);
         CompileError { source, line: *line, column, message: message.clone(), correction: None, unresolved }
     }
@@ -196,13 +207,14 @@ fn offer_replacement(errors: &[Error], current: usize, listings: &[Listing<'_>],
     }
 
     let calls: Vec<Position> = alike.iter().map(|index| errors[*index].at).collect();
-    let (text, codes) = correct(listing, replacement, &calls);
-    for (index, code) in alike.into_iter().zip(codes) {
+    let (text, new_calls) = correct(listing, replacement, &calls);
+    for (index, new_call) in alike.into_iter().zip(new_calls) {
+        // The errors past `ERRORS_MAX` are not reported.
         let Some(error) = reported.get_mut(index) else { continue };
-        let label = code.as_ref().map(|code| message!("fragment-change-to", code));
+        let label = new_call.as_ref().map(|code| message!("fragment-change-to", code));
         error.correction = label.map(|label| Correction { label, text: text.clone(), needs_edit: false });
         // For a call that could not be rewritten, the message shows the template, with `arg1` in place of `$1`.
-        let code = code.unwrap_or_else(|| replacement.replace('$', "arg"));
+        let code = new_call.unwrap_or_else(|| replacement.replace('$', "arg"));
         error.message = message!("java-write-instead", message = error.message, code);
     }
 }
@@ -214,6 +226,7 @@ impl Listings<'_> {
         Some(Listing { source: sources.first()?, outline: outlines.first()?, outlines, library }.class_name())
     }
 
+    /// Finds the errors of the sources, and what they declare and use. `contexts` has one entry for each source.
     pub fn check(&self, contexts: &[Context]) -> (Usage, Vec<CompileError>) {
         let mut usage = Usage::default();
         let result =
@@ -221,6 +234,7 @@ impl Listings<'_> {
         (usage, result.err().unwrap_or_default())
     }
 
+    /// Begins to generate the program's code, after generating whatever the common code still lacks.
     pub fn generate(&self, contexts: &[Context]) -> Result<Generation, Vec<CompileError>> {
         while self.library.generate_common() {}
         let common = self.library.common.borrow();
@@ -229,7 +243,7 @@ impl Listings<'_> {
         Ok(generation)
     }
 
-    /// Each source as a file that javac accepts, if it compiles.
+    /// The sources as whole files for javac. They are only parsed, and not checked.
     pub fn whole_files(&self, contexts: &[Context]) -> Result<Vec<Source>, Vec<CompileError>> {
         let (files, ()) = self.translate(contexts, &mut |_, _| Ok(()))?;
         Ok(files
@@ -264,7 +278,7 @@ impl Listings<'_> {
     }
 }
 
-/// If copying has damaged a source, replaces its errors by one error that offers the repaired text.
+/// If copying from a web page has damaged a source, replaces the errors by one error that offers the repaired text.
 pub(crate) fn offer_repair(sources: &[Source], mut errors: Vec<CompileError>) -> Vec<CompileError> {
     if let Some(error) = errors.first_mut()
         && let Some(text) = sources

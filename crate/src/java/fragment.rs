@@ -3,6 +3,24 @@
 //! Most listings in a tutorial are fragments: statements and members without imports, a class or a `main`. This module
 //! writes those around the listing, and records which line of the listing each line of the file comes from. Code that
 //! it adds is called supplied.
+//!
+//! A listing's [`Outline`] has its top-level parts: imports, classes, members and statements. A fragment's parts are
+//! arranged like this:
+//!
+//! ```text
+//! the package, the listing's imports, and the supplied imports
+//! public class Main {
+//!     the supplied members, and then the listing's members and classes
+//!
+//!     void runFragment() throws Exception {
+//!         the listing's statements
+//!     }
+//!
+//!     public static void main(String[] args) throws Exception {
+//!         new Main().runFragment();
+//!     }
+//! }
+//! ```
 
 use super::syntax::{LineOrigin, Outline, Part, PartKind};
 use super::{Library, Source};
@@ -10,7 +28,12 @@ use crate::sorting::SharedSort;
 
 const INDENT: &str = "    ";
 const OVERRIDE: &str = "@Override";
-/// The indentation of a fragment's statements, which are inside the supplied class and its method.
+
+// The levels of indentation in the completed file.
+const TOP_LEVEL: usize = 0;
+/// The level inside the supplied class.
+const MEMBER_DEPTH: usize = 1;
+/// The level inside a method of the supplied class.
 const STATEMENT_DEPTH: usize = 2;
 
 /// What a fragment may use without declaring it.
@@ -35,7 +58,7 @@ pub(crate) struct Context {
 #[derive(Debug, Clone)]
 pub(crate) enum Inserted {
     Statements(String),
-    /// A declaration, whose value is closed after the last statement.
+    /// A declaration, which becomes the resource of a `try` around all later statements.
     Resource(String),
 }
 
@@ -63,6 +86,7 @@ impl Listing<'_> {
         let mut completed = Completed::default();
         completed.file.name = format!("{class}.java");
 
+        // An outline can have a package that its text does not declare: the one in which another listing expects it.
         let declares_package = outline.parts.iter().any(|part| part.kind == PartKind::Package);
         let missing_package = if declares_package { None } else { outline.package.as_ref() };
         let lacks_imports = context.is_fragment || outline.lacks_imports();
@@ -72,7 +96,7 @@ impl Listing<'_> {
         }
 
         if let Some(package) = missing_package {
-            completed.add(0, &format!("package {package};"));
+            completed.supply(TOP_LEVEL, &format!("package {package};"));
         }
         self.copy_top_level(&mut completed, |part| part.kind == PartKind::Package);
         self.copy_top_level(&mut completed, |part| part.kind == PartKind::Import);
@@ -80,10 +104,10 @@ impl Listing<'_> {
         if lacks_imports {
             let supplied = context.members.iter().flat_map(|member| words(member));
             let names = outline.mentioned.iter().copied().chain(supplied).collect();
-            completed.add(0, self.imports(names, &context.preferred).trim_end());
+            completed.supply(TOP_LEVEL, self.imports(names, &context.preferred).trim_end());
         }
 
-        completed.separate();
+        completed.add_blank_line();
         if context.is_fragment {
             self.add_class(&mut completed, &class, context);
         } else {
@@ -128,6 +152,7 @@ impl Listing<'_> {
 
     /// The import line for the class `name`, if that is a known class which the listing cannot see yet.
     fn missing_import(&self, name: &str, preferred: &[&str]) -> Option<String> {
+        // A class of one of the listings takes precedence over the library's.
         let declaring = self
             .outlines
             .iter()
@@ -181,35 +206,27 @@ impl Listing<'_> {
 
     /// Writes the supplied class. The statements are in an instance method, so that they can use members of both kinds.
     fn add_class(&self, file: &mut Completed, name: &str, context: &Context) {
-        file.add(0, &format!("public class {name} {{"));
+        file.supply(TOP_LEVEL, &format!("public class {name} {{"));
         for member in &context.members {
-            file.add(1, member);
-            file.separate();
+            file.supply(MEMBER_DEPTH, member);
+            file.add_blank_line();
         }
         for (index, part) in self.outline.parts.iter().enumerate() {
             if (part.kind == PartKind::Member || part.class().is_some()) && !context.replaced.contains(&index) {
-                file.copy(1, part);
+                file.copy(MEMBER_DEPTH, part);
             }
         }
 
         let has_statements = self.outline.parts.iter().any(Part::is_statement) || !context.inserted.is_empty();
         if has_statements || self.outline.main_class().is_some() {
-            file.separate();
-            file.add(1, "void runFragment() throws Exception {");
+            file.add_blank_line();
+            file.supply(MEMBER_DEPTH, "void runFragment() throws Exception {");
             self.add_statements(file, context);
-            file.add(1, "}\n\npublic static void main(String[] args) throws Exception {");
-            if context.has_arguments {
-                file.add(2, &format!("{name}.args = args;"));
-            }
-            if context.resources.is_empty() {
-                file.add(2, &format!("new {name}().runFragment();"));
-            } else {
-                let resources = context.resources.join("; ");
-                file.add(2, &format!("try ({resources}) {{\n{INDENT}new {name}().runFragment();\n}}"));
-            }
-            file.add(1, "}");
+            file.supply(MEMBER_DEPTH, "}");
+            file.supply(MEMBER_DEPTH, "\n");
+            add_main(file, name, context);
         }
-        file.add(0, "}");
+        file.supply(TOP_LEVEL, "}");
     }
 
     /// Writes the statements, and then a call of the listing's own `main` if it has one, so that set-up precedes it.
@@ -218,14 +235,14 @@ impl Listing<'_> {
         let mut depth = STATEMENT_DEPTH;
         // The extra last index is for the code that is inserted after all parts.
         for index in 0..=parts.len() {
-            for (before, inserted) in &context.inserted {
-                if parts.len().min(*before) != index {
+            for (before_part, inserted) in &context.inserted {
+                if parts.len().min(*before_part) != index {
                     continue;
                 }
                 match inserted {
-                    Inserted::Statements(code) => file.add(depth, code),
+                    Inserted::Statements(code) => file.supply(depth, code),
                     Inserted::Resource(declaration) => {
-                        file.add(depth, &format!("try ({declaration}) {{"));
+                        file.supply(depth, &format!("try ({declaration}) {{"));
                         depth += 1;
                     }
                 }
@@ -240,23 +257,39 @@ impl Listing<'_> {
 
         if let Some(class) = self.outline.main_class() {
             let arguments = if context.has_arguments { "args" } else { "new String[0]" };
-            file.add(depth, &format!("{class}.main({arguments});"));
+            file.supply(depth, &format!("{class}.main({arguments});"));
         }
 
         // Each resource has opened a `try`.
         for depth in (STATEMENT_DEPTH..depth).rev() {
-            file.add(depth, "}");
+            file.supply(depth, "}");
         }
     }
 
     /// Appends the wanted parts of the listing to `file`, without indentation.
     fn copy_top_level(&self, file: &mut Completed, is_wanted: fn(&Part<'_>) -> bool) {
         for part in self.outline.parts.iter().filter(|part| is_wanted(part)) {
-            file.copy(0, part);
+            file.copy(TOP_LEVEL, part);
         }
     }
 }
 
+/// Writes the `main` of the supplied class `name`, which runs the fragment and then closes its resources.
+fn add_main(file: &mut Completed, name: &str, context: &Context) {
+    file.supply(MEMBER_DEPTH, "public static void main(String[] args) throws Exception {");
+    if context.has_arguments {
+        file.supply(STATEMENT_DEPTH, &format!("{name}.args = args;"));
+    }
+    if context.resources.is_empty() {
+        file.supply(STATEMENT_DEPTH, &format!("new {name}().runFragment();"));
+    } else {
+        let resources = context.resources.join("; ");
+        file.supply(STATEMENT_DEPTH, &format!("try ({resources}) {{\n{INDENT}new {name}().runFragment();\n}}"));
+    }
+    file.supply(MEMBER_DEPTH, "}");
+}
+
+/// The name of the class that a part declares, if that is public. `head` is the part's text before the keyword.
 fn public_class<'a>(part: &Part<'a>) -> Option<&'a str> {
     match part.kind {
         PartKind::Class { head, .. } if head.contains("public ") => part.class(),
@@ -272,6 +305,7 @@ pub(super) fn split_public_classes(name: String, text: &str) -> Vec<Source> {
         .parts
         .iter()
         .filter_map(|part| Some((public_class(part)?, part)));
+    // The first public class stays where it is. Each other one gets a copy of the package and the imports.
     for (class, part) in public_classes.skip(1) {
         files[0].text = files[0].text.replacen(part.text, "", 1);
         let head = &text[..outline.head_length()];
@@ -295,11 +329,11 @@ impl Completed {
     fn copy(&mut self, depth: usize, Part { kind, text, at, ending, .. }: &Part<'_>) {
         let text = match *kind {
             // A class must be static for Kafka to create it by its name.
-            PartKind::Class { head, lacks_static: true, .. } if depth > 0 => {
+            PartKind::Class { head, lacks_static: true, .. } if depth > TOP_LEVEL => {
                 format!("{head}static {}", &text[head.len()..])
             }
             // A top-level class can be neither static nor private.
-            PartKind::Class { head, .. } if depth == 0 => {
+            PartKind::Class { head, .. } if depth == TOP_LEVEL => {
                 head.replace("static ", "").replace("private ", "") + &text[head.len()..]
             }
             // The method has been taken out of its class, so it overrides nothing. Spaces keep the columns.
@@ -307,25 +341,27 @@ impl Completed {
             _ => text.to_string(),
         };
 
-        for (index, text) in (0..).zip(text.split('\n')) {
-            if index == 0 && text.trim().is_empty() {
+        for (index, line) in (0..).zip(text.split('\n')) {
+            // A part's text begins where the previous part ends, so its first line is often a blank remainder.
+            if index == 0 && line.trim().is_empty() {
                 continue;
             }
 
             // `shift` converts a column in the file back to the column in the listing.
-            let indent = INDENT.repeat(if text.is_empty() { 0 } else { depth });
+            let indent = INDENT.repeat(if line.is_empty() { 0 } else { depth });
             let start_column = if index == 0 { at.column as i32 - 1 } else { 0 };
             let shift = start_column - indent.len() as i32;
             self.origins
                 .push(LineOrigin { line: at.line + index, shift: Some(shift) });
-            self.file.text.extend([&indent, text, "\n"]);
+            self.file.text.extend([&indent, line, "\n"]);
         }
 
-        self.add(depth, ending);
+        // `ending` has the semicolon and braces that a listing lacks at its end.
+        self.supply(depth, ending);
     }
 
     /// Appends supplied lines. In errors, each has the number of the last listing line before it.
-    fn add(&mut self, depth: usize, lines: &str) {
+    fn supply(&mut self, depth: usize, lines: &str) {
         for text in lines.split_inclusive('\n').map(str::trim_end) {
             let line = self.origins.last().map_or(1, |last| last.line);
             self.origins.push(LineOrigin { line, shift: None });
@@ -336,9 +372,9 @@ impl Completed {
     }
 
     /// Appends a blank line, unless the file is empty, or ends with one or with an opening brace.
-    fn separate(&mut self) {
+    fn add_blank_line(&mut self) {
         if !(self.file.text.is_empty() || self.file.text.ends_with("\n\n") || self.file.text.ends_with("{\n")) {
-            self.add(0, "\n");
+            self.supply(TOP_LEVEL, "\n");
         }
     }
 }

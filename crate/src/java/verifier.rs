@@ -1,5 +1,8 @@
 //! Checks the structure of compiled code, in builds with debug assertions.
 //!
+//! Each table index and operand must be in range. Then every path through each function is followed: all paths must
+//! reach an instruction with the same depth of the operand stack, and inside the same `try`.
+//!
 //! A defect is a bug in the compiler, whatever the program. Types are not checked: inference is lenient, so a program
 //! that javac refuses may misuse a value, and the machine stops it then.
 
@@ -90,7 +93,7 @@ pub(super) fn verify(code: &Bytecode) -> Result<(), Rejection> {
 
 struct Verifier<'a> {
     code: &'a Bytecode,
-    /// The number of parameters of each selector so far.
+    /// The number of parameters of each selector so far. A selector is the number of a virtual method.
     arities: BTreeMap<u32, u16>,
 }
 
@@ -176,6 +179,7 @@ impl Verifier<'_> {
                 require(initializer.initializes == Some(class), Defect::NoInitializer)
             }
             Op::NewArray { class, dimensions } => {
+                // Each dimension needs one more level of array type.
                 let mut element = Some(Element::Class(class));
                 for _ in 0..dimensions {
                     let Some(Element::Class(array)) = element else { return Err(Defect::WrongDimensions) };
@@ -227,7 +231,9 @@ fn stack_effect(code: &Bytecode, op: Op) -> (usize, usize) {
 
 /// Visits each reachable instruction of a function once.
 struct Paths {
+    /// The state before each instruction that has been reached.
     states: Vec<Option<State>>,
+    /// The instructions that have been reached and not yet checked, with their states.
     pending: Vec<(usize, State)>,
 }
 
@@ -275,7 +281,7 @@ mod tests {
     use super::Defect::*;
     use super::Op::*;
     use super::*;
-    use crate::java::bytecode::{DebugVariable, Known, Line, Origin, Primitive};
+    use crate::java::bytecode::{DebugVariable, Line, Origin, Primitive, WellKnown};
 
     const NULL: Op = Push(Value::Null);
 
@@ -288,7 +294,7 @@ mod tests {
             strings: Vec::new(),
             statics: Vec::new(),
             host_methods: Vec::new(),
-            known: Known::default(),
+            well_known: WellKnown::default(),
             start: 0,
         }
     }

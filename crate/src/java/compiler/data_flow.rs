@@ -1,12 +1,18 @@
 //! A graph of where a program's values come from. It tells which members can influence a branch, and which constants
 //! can reach a call.
 //!
-//! A vertex is a variable or the value of an expression, and an edge leads from a value's source to its user. The
-//! compiler builds the graph with a stack of operands: each expression pushes the vertices that it reads, and the code
-//! that uses the expression takes them off and links them.
+//! A vertex is a variable or the value of an expression, and an edge leads from a value's source to its user.
+//!
+//! The compiler builds the graph with a stack of operands. Each expression pushes the vertices that it reads, and the
+//! code that uses the expression takes them off and links them. For `int sum = a + b`, the compiler:
+//!
+//! 1. notes `first_operand`, the index that the next operand will have;
+//! 2. pushes the vertices of `a` and `b`;
+//! 3. merges the operands from `first_operand` on into one vertex for `a + b`;
+//! 4. takes that vertex off the stack, and links it to the vertex of `sum`.
 //!
 //! The graph ignores the order of statements, and treats all methods of the same name as one. So it may report a flow
-//! that cannot happen.
+//! that cannot happen. Line numbers are recorded only for the program's first file, and are `None` elsewhere.
 
 use serde::Serialize;
 
@@ -15,7 +21,7 @@ use crate::java::syntax::tree::Name;
 use crate::ordered::BTreeMap;
 
 /// The index of a vertex. It is always 0 while no graph is recorded.
-pub type Node = usize;
+pub type VertexId = usize;
 
 /// Something in the program that holds a value.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,9 +30,11 @@ pub enum Holder {
     Field(FieldId),
     /// A parameter, identified by the name of its method (or of its constructor's class) and by its index.
     Parameter(Name, usize),
+    /// The result of the methods of this name.
     Result(Name),
 }
 
+/// What is known about the value of a vertex.
 #[derive(Debug, Default)]
 pub(super) enum Value {
     /// The value of one of the vertex's sources, or a collection of those values.
@@ -51,14 +59,15 @@ pub(crate) struct Constants {
 
 #[derive(Debug, Default)]
 struct Vertex {
-    sources: Vec<Node>,
-    users: Vec<Node>,
+    sources: Vec<VertexId>,
+    users: Vec<VertexId>,
     /// The values that are stored into the object that this vertex refers to, as by `list.add(value)`.
-    contents: Vec<Node>,
+    contents: Vec<VertexId>,
+    /// Whether nothing can be stored into the value, as for a string or a primitive.
     is_immutable: bool,
     is_read: bool,
     value: Value,
-    /// The line of the member that this vertex defines, if the member is in the first file.
+    /// The line of the field or method that this vertex defines.
     line: Option<u32>,
 }
 
@@ -75,11 +84,11 @@ enum Relation {
 #[derive(Debug, Default)]
 pub(crate) struct DataFlow {
     vertices: Vec<Vertex>,
-    holders: BTreeMap<Holder, Node>,
+    holders: BTreeMap<Holder, VertexId>,
     /// What the expressions that are being compiled have read.
-    operands: Vec<Node>,
-    /// The values that select a branch, each with its line if that is in the first file.
-    conditions: Vec<(Node, Option<u32>)>,
+    operands: Vec<VertexId>,
+    /// The values that select a branch, each with its line.
+    conditions: Vec<(VertexId, Option<u32>)>,
 }
 
 impl DataFlow {
@@ -92,83 +101,90 @@ impl DataFlow {
         !self.vertices.is_empty()
     }
 
-    pub(super) fn add_node(&mut self) -> Node {
-        let node = self.vertices.len();
+    pub(super) fn add_vertex(&mut self) -> VertexId {
+        let id = self.vertices.len();
         if self.is_recording() {
             self.vertices.push(Vertex::default());
         }
-        node
+        id
     }
 
-    pub(super) fn node_of(&mut self, holder: Holder) -> Node {
+    pub(super) fn vertex_of(&mut self, holder: Holder) -> VertexId {
         if !self.is_recording() {
             return 0;
         }
-        if let Some(node) = self.holders.get(&holder) {
-            return *node;
+        if let Some(id) = self.holders.get(&holder) {
+            return *id;
         }
 
-        let node = self.add_node();
-        self.holders.insert(holder, node);
-        node
+        let id = self.add_vertex();
+        self.holders.insert(holder, id);
+        id
     }
 
-    pub(super) fn link(&mut self, source: Node, user: Node) {
+    pub(super) fn link(&mut self, source: VertexId, user: VertexId) {
         if self.is_recording() {
             self.vertices[user].sources.push(source);
             self.vertices[source].users.push(user);
         }
     }
 
-    /// The current height of the operand stack. Pass it to another method to refer to the operands pushed since.
-    pub(super) fn mark(&self) -> usize {
+    /// The index that the next operand will have. Other methods take it as `first_operand`, and then act on the
+    /// operands from that index on.
+    pub(super) fn next_operand(&self) -> usize {
         self.operands.len()
     }
 
-    pub(super) fn push(&mut self, node: Node) {
+    pub(super) fn push(&mut self, id: VertexId) {
         if self.is_recording() {
-            self.operands.push(node);
+            self.operands.push(id);
         }
     }
 
-    pub(super) fn take(&mut self, mark: usize) -> Vec<Node> {
-        self.operands.split_off(mark.min(self.operands.len()))
+    /// Removes the operands from `first_operand` on, and returns them.
+    pub(super) fn take(&mut self, first_operand: usize) -> Vec<VertexId> {
+        self.operands.split_off(first_operand.min(self.operands.len()))
     }
 
-    /// Replaces the operands since `mark` with one that comes from them all.
-    pub(super) fn merge(&mut self, mark: usize) -> Node {
-        let node = self.add_node();
-        self.move_to(mark, node);
-        self.push(node);
-        node
+    /// Drops the operands from `first_operand` on, because their values are not used.
+    pub(super) fn discard(&mut self, first_operand: usize) {
+        self.operands.truncate(first_operand);
     }
 
-    /// Merges the operands since `mark` into a value that is not just passed on, such as a constant.
-    pub(super) fn merge_as(&mut self, mark: usize, value: Value) {
-        let node = self.merge(mark);
-        if let Some(vertex) = self.vertices.get_mut(node) {
+    /// Replaces the operands from `first_operand` on with one new vertex, which has them as its sources.
+    pub(super) fn merge(&mut self, first_operand: usize) -> VertexId {
+        let id = self.add_vertex();
+        self.move_to(first_operand, id);
+        self.push(id);
+        id
+    }
+
+    /// Merges the operands into a vertex that has a value of its own, such as a constant.
+    pub(super) fn merge_as(&mut self, first_operand: usize, value: Value) {
+        let id = self.merge(first_operand);
+        if let Some(vertex) = self.vertices.get_mut(id) {
             vertex.value = value;
         }
     }
 
     /// The last `count` operands.
-    pub(super) fn latest(&self, count: usize) -> Vec<Node> {
+    pub(super) fn last_operands(&self, count: usize) -> Vec<VertexId> {
         self.operands[self.operands.len().saturating_sub(count)..].to_vec()
     }
 
-    /// The constants that can reach `node` without being computed on.
-    pub fn constants(&self, node: Node) -> Constants {
+    /// The constants that can reach the vertex `id` unchanged.
+    pub fn constants(&self, id: VertexId) -> Constants {
         let mut constants = Constants::default();
         let mut is_visited = vec![false; self.vertices.len()];
-        let mut pending = vec![node];
+        let mut pending = vec![id];
 
-        while let Some(node) = pending.pop() {
-            if is_visited[node] {
+        while let Some(id) = pending.pop() {
+            if is_visited[id] {
                 continue;
             }
-            is_visited[node] = true;
+            is_visited[id] = true;
 
-            let vertex = &self.vertices[node];
+            let vertex = &self.vertices[id];
             match &vertex.value {
                 Value::Passed => pending.extend(vertex.sources.iter().chain(&vertex.contents).rev()),
                 Value::String(text) => constants.strings.push(text.clone()),
@@ -179,84 +195,83 @@ impl DataFlow {
         constants
     }
 
-    /// Removes the operands since `mark`, and makes them sources of `user`.
-    pub(super) fn move_to(&mut self, mark: usize, user: Node) {
-        for source in self.take(mark) {
+    /// Removes the operands from `first_operand` on, and makes them sources of `user`.
+    pub(super) fn move_to(&mut self, first_operand: usize, user: VertexId) {
+        for source in self.take(first_operand) {
             self.link(source, user);
         }
     }
 
     /// Records that an expression reads `holder`, and pushes it as an operand.
     pub(super) fn read(&mut self, holder: Holder, is_immutable: bool) {
-        let node = self.node_of(holder);
-        self.push(node);
+        let id = self.vertex_of(holder);
+        self.push(id);
 
-        if let Some(vertex) = self.vertices.get_mut(node) {
+        if let Some(vertex) = self.vertices.get_mut(id) {
             vertex.is_read = true;
             vertex.is_immutable = is_immutable;
         }
     }
 
     pub(super) fn is_read(&self, holder: &Holder) -> bool {
-        self.holders
-            .get(holder)
-            .is_some_and(|node| self.vertices[*node].is_read)
+        self.holders.get(holder).is_some_and(|id| self.vertices[*id].is_read)
     }
 
-    pub(super) fn assign(&mut self, holder: Holder, value: Node) {
-        let node = self.node_of(holder);
-        self.link(value, node);
+    pub(super) fn assign(&mut self, holder: Holder, value: VertexId) {
+        let id = self.vertex_of(holder);
+        self.link(value, id);
     }
 
-    /// Assigns the operands since `mark` to `holder`, as its definition in `line`.
-    pub(super) fn define(&mut self, holder: Holder, mark: usize, line: Option<u32>) {
-        let node = self.add_node();
-        self.move_to(mark, node);
-        self.assign(holder, node);
+    /// Removes the operands from `first_operand` on, and assigns them to `holder` as its definition on `line`.
+    pub(super) fn define(&mut self, holder: Holder, first_operand: usize, line: Option<u32>) {
+        let id = self.add_vertex();
+        self.move_to(first_operand, id);
+        self.assign(holder, id);
 
-        if let Some(vertex) = self.vertices.get_mut(node) {
+        if let Some(vertex) = self.vertices.get_mut(id) {
             vertex.line = line;
         }
     }
 
-    pub(super) fn store(&mut self, object: Node, value: Node) {
+    /// Records that `value` is stored into `object`, as by `object.add(value)` or `object[i] = value`.
+    pub(super) fn store(&mut self, object: VertexId, value: VertexId) {
         if let Some(vertex) = self.vertices.get_mut(object) {
             vertex.contents.push(value);
         }
     }
 
-    /// Records that the operands since `mark` select a branch.
-    pub(super) fn decide(&mut self, mark: usize, line: Option<u32>) {
-        let operands = self.take(mark);
-        self.conditions.extend(operands.into_iter().map(|node| (node, line)));
+    /// Removes the operands from `first_operand` on, and records that they select a branch on `line`.
+    pub(super) fn decide(&mut self, first_operand: usize, line: Option<u32>) {
+        let operands = self.take(first_operand);
+        self.conditions.extend(operands.into_iter().map(|id| (id, line)));
     }
 
-    /// The lines that define a value which can influence a branch, in the program's first file.
+    /// The lines that define a value which can influence a branch.
     ///
     /// It searches backwards from every condition, except those on a line for which `is_ignored` is true.
     pub fn deciding_lines(&self, is_ignored: &dyn Fn(u32) -> bool) -> Vec<u32> {
         let mut pending = Vec::new();
-        for (node, line) in &self.conditions {
+        for (id, line) in &self.conditions {
             if !line.is_some_and(is_ignored) {
-                pending.push((*node, Relation::Decides));
+                pending.push((*id, Relation::Decides));
             }
         }
 
         // Each vertex is visited at most once for each of the two relations.
         let mut is_visited = vec![[false; 2]; self.vertices.len()];
         let mut lines = Vec::new();
-        while let Some((node, relation)) = pending.pop() {
-            if is_visited[node][relation as usize] {
+        while let Some((id, relation)) = pending.pop() {
+            if is_visited[id][relation as usize] {
                 continue;
             }
-            is_visited[node][relation as usize] = true;
+            is_visited[id][relation as usize] = true;
 
-            let vertex = &self.vertices[node];
+            let vertex = &self.vertices[id];
             match relation {
                 Relation::Decides => {
                     lines.extend(vertex.line);
                     pending.extend(vertex.sources.iter().map(|source| (*source, Relation::Decides)));
-                    pending.push((node, Relation::Alias));
+                    pending.push((id, Relation::Alias));
                 }
                 Relation::Alias if vertex.is_immutable => {}
                 Relation::Alias => {

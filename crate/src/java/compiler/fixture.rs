@@ -50,6 +50,6 @@ impl Fixture<'_> {
     }
 
     pub fn methods(&self, name: &str) -> Vec<MethodId> {
-        self.symbols.find_methods(&self.type_of("Test"), name, &|_, _| true)
+        self.symbols.all_methods(&self.type_of("Test"), name)
     }
 }

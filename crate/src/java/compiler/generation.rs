@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use super::{Checked, Compiler, Declarations, Error, Scope, translate};
 use crate::java::Source;
-use crate::java::bytecode::{Bytecode, Known};
+use crate::java::bytecode::{Bytecode, WellKnown};
 use crate::java::syntax::tree::Unit;
 
 self_cell::self_cell!(
@@ -47,7 +47,7 @@ self_cell::self_cell!(
 /// A compilation in progress.
 pub(crate) struct Generation {
     compiler: OwningCompiler,
-    known: Known,
+    well_known: WellKnown,
     start: Option<u32>,
     is_complete: bool,
 }
@@ -60,10 +60,10 @@ impl Generation {
         })?;
 
         let arguments = files.first().map_or(&[][..], |file| &file.arguments);
-        let (known, start) = compiler
+        let (well_known, start) = compiler
             .with_dependent_mut(|_, compiler| translate::entry_points(&mut compiler.translator(), arguments))
             .map_err(|error| vec![error])?;
-        Ok(Generation { compiler, known, start, is_complete: false })
+        Ok(Generation { compiler, well_known, start, is_complete: false })
     }
 
     /// Compiles one function. Returns false once nothing is left.
@@ -87,7 +87,7 @@ impl Generation {
             let emitter = std::mem::take(&mut compiler.emitter);
             Ok(self
                 .start
-                .map(|start| emitter.finish(&compiler.symbols, self.known, start)))
+                .map(|start| emitter.finish(&compiler.symbols, self.well_known, start)))
         })
     }
 }

@@ -11,6 +11,11 @@
 //!
 //! [`Compiler`] holds the state that is shared between functions. An error ends the compilation of its function, and
 //! the other functions are still checked.
+//!
+//! A unit is a parsed file. Units are numbered, with those of the library first and those of the program after them.
+//!
+//! The compiler counts its own work, so that no input makes it run for long. Past a limit, a program is refused as too
+//! complex.
 
 mod data_flow;
 mod emitter;
@@ -32,7 +37,7 @@ use self::data_flow::DataFlow;
 use self::emitter::Emitter;
 use self::symbols::Symbols;
 use self::translate::{Findings, Translator};
-use self::typing::{CLASS_STEPS, Inference, Variables};
+use self::typing::{CLASS_WORK, Inference, Variables};
 use super::Source;
 use super::completion::Completion;
 use super::syntax::tree::{ClassDeclaration, Name, Position, Unit};
@@ -69,7 +74,7 @@ pub(super) fn check(
 ) -> Result<(), Vec<Error>> {
     let mut compiler = Compiler::new(library, units, files)?;
     compiler.findings.flow = DataFlow::recording();
-    while compiler.compile_next(Scope::Program) {}
+    compiler.compile_program_only();
 
     let symbols = &compiler.symbols;
     let mut references = std::mem::take(&mut compiler.findings.references);
@@ -87,7 +92,7 @@ pub(super) fn check(
     compiler.report()
 }
 
-/// What can stand where the code calls [`super::completion::CURSOR`].
+/// The names that can stand at the editor's cursor, which is a call of [`super::completion::CURSOR`] in the code.
 pub(super) fn complete(
     library: &Declarations,
     units: &[Unit],
@@ -95,7 +100,7 @@ pub(super) fn complete(
 ) -> Result<Vec<Completion>, Vec<Error>> {
     let mut compiler = Compiler::new(library, units, files)?;
     compiler.findings.completions = Some(Vec::new());
-    while compiler.compile_next(Scope::Program) {}
+    compiler.compile_program_only();
     Ok(compiler.findings.completions.unwrap_or_default())
 }
 
@@ -106,6 +111,7 @@ pub(super) struct Error {
     pub message: Message,
     /// The call that replaces a call of a removed method, with `$1` for the first argument.
     pub replacement: Option<Name>,
+    /// How the name is used, if the error is about a name that nothing declares.
     pub unresolved: Option<Box<Unresolved>>,
 }
 
@@ -121,7 +127,7 @@ impl Error {
     }
 }
 
-/// Whose functions are compiled.
+/// Which of the reachable functions are compiled.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Scope {
     Program,
@@ -165,7 +171,8 @@ impl<'a> Compiler<'a> {
     fn with_program(mut self, units: &'a [Unit], files: &[Source]) -> Result<Self, Vec<Error>> {
         self.symbols.add_program(units).map_err(|error| vec![error])?;
 
-        // Normally only the program's classes are checked. Without any files, as in a test, the whole library is.
+        // A local class is checked once the code that declares it is compiled. The library's classes are checked only
+        // if there are no files, which is how a test checks the whole library.
         let mut unchecked = Vec::new();
         for class in self.symbols.class_ids() {
             let is_in_scope = files.is_empty() || !self.symbols.is_library_class(class);
@@ -188,7 +195,7 @@ impl<'a> Compiler<'a> {
         let mut errors = std::mem::take(&mut self.findings.errors);
         errors.extend(self.variables.capture_errors());
 
-        // A function with an error has not been read to its end, so it may yet assign a field.
+        // A function with an error has not been read to its end, so an assignment to a field may have been missed.
         if errors.is_empty() {
             errors.extend(self.variables.check_final_fields(&self.symbols).err());
         }
@@ -196,7 +203,11 @@ impl<'a> Compiler<'a> {
         if errors.is_empty() { Ok(()) } else { Err(errors) }
     }
 
-    /// Compiles one reachable function. Returns whether to continue.
+    fn compile_program_only(&mut self) {
+        while self.compile_next(Scope::Program) {}
+    }
+
+    /// Checks any new classes, and then compiles one reachable function. Returns whether to continue.
     fn compile_next(&mut self, scope: Scope) -> bool {
         while let Some(class) = self.findings.unchecked.pop() {
             self.findings.errors.extend(typing::check_class(&self.symbols, class));
@@ -212,7 +223,7 @@ impl<'a> Compiler<'a> {
             Ok(function) => self.emitter.define(number, function),
             Err(error) => {
                 // An error counts against the limit on work, because finding a suggestion for it takes long.
-                let is_over_limit = self.inference.spend(CLASS_STEPS);
+                let is_over_limit = self.inference.add_work(CLASS_WORK);
                 if is_over_limit {
                     self.report_too_complex(&error);
                     return false;

@@ -1,7 +1,9 @@
 //! What the check of a program reports besides errors: the classes that it declares, the members that it refers to, and
 //! how it uses each name that nothing declares.
+//!
+//! The first file is the listing that is run. Supplied code is what was generated around a fragment to make it a file.
 
-use super::data_flow::{DataFlow, Node};
+use super::data_flow::{DataFlow, VertexId};
 use super::symbols::{ClassId, Symbols, Type};
 use crate::java::syntax::tree::{CONSTRUCTOR, Modifiers, Position};
 
@@ -34,8 +36,8 @@ pub(crate) struct Reference {
     pub receiver: Option<String>,
     /// The text of each argument of a call, if the argument is a constant.
     pub arguments: Vec<Option<String>>,
-    /// The node of each argument of a call in the data flow.
-    pub inputs: Vec<Node>,
+    /// The vertex of each argument of a call in the data flow.
+    pub inputs: Vec<VertexId>,
     /// Whether the use is in a loop that runs until something happens, and not a given number of times.
     pub is_in_open_loop: bool,
     /// Whether the use is in a loop with neither a comparison nor a `break`, such as `while (running)`.
@@ -59,9 +61,9 @@ impl Reference {
         self.name == CONSTRUCTOR
     }
 
-    /// Whether the member is one that a fragment's [`crate::java::Context`] supplies. Supplied code has column 0.
+    /// Whether the member is one that a fragment's [`crate::java::Context`] supplies.
     pub fn is_to_context(&self) -> bool {
-        self.declared_at.is_some_and(|at| at.column == 0)
+        self.declared_at.is_some_and(Position::is_supplied)
     }
 }
 

@@ -1,10 +1,15 @@
-//! Describes the threads and their variables. Java code such as `toString` runs on a clone of the machine.
+//! Describes the threads and their variables. Java code such as `toString` runs on a clone of the machine, so that it
+//! cannot change the program.
+//!
+//! A visible line is one of the listing, and not of the library or of hidden set-up. A stop is a pause before a
+//! statement on such a line.
 
 use serde::Serialize;
 
+use super::heap::Content;
 use super::interpreter::Slice;
 use super::{Caller, Clock, Data, Host, Location, Machine, STOPS_MAX, Stream, Thread};
-use crate::java::bytecode::{Address, DebugVariable, Element, Primitive, Value};
+use crate::java::bytecode::{Address, DebugVariable, Element, Line, Origin, Primitive, Value};
 
 const VALUE_CHARS_MAX: usize = 200;
 /// How deeply nested arrays and fields are shown.
@@ -25,7 +30,7 @@ pub(crate) struct ThreadState {
     /// The innermost visible line.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<Location>,
-    /// Whether the thread made the last stop.
+    /// Whether the last stop was in this thread.
     pub is_current: bool,
     /// Whether the thread has made `STOPS_MAX` stops, so that it does not stop at lines until it next waits.
     pub skips_lines: bool,
@@ -106,7 +111,7 @@ impl Machine {
                 number: number as u32,
                 name,
                 line: thread.location(&self.code),
-                is_current: self.current == Some(number),
+                is_current: self.last_stopped_thread == Some(number),
                 skips_lines: thread.stops == STOPS_MAX,
                 wait: thread.is_parked.then(|| self.blocked_call(thread)),
                 variables: inspector.variables(thread).unwrap_or_default(),
@@ -124,6 +129,7 @@ impl Machine {
             .iter()
             .rev()
             .filter_map(|frame| self.code.functions.get(frame.function as usize));
+        // The library's functions have no origin. They are on top of the stack, and the program called the outermost.
         let called = functions
             .take_while(|function| function.origin.is_none())
             .filter_map(|function| function.name.as_ref())
@@ -139,7 +145,7 @@ impl Inspector<'_> {
     /// The name of a thread. Only the main thread has a name without a `java.lang.Thread`.
     fn thread_name(&mut self, thread: &Thread) -> Option<String> {
         match thread.object {
-            Some(object) => self.call(self.machine.code.known.thread_name, object),
+            Some(object) => self.call(self.machine.code.well_known.thread_name, object),
             None if self.thread_number == 0 => Some("main".to_string()),
             None => None,
         }
@@ -151,14 +157,7 @@ impl Inspector<'_> {
         let (frame, function) = thread.visible_frame(code)?;
         let origin = function.origin.as_ref()?;
 
-        // The locals in scope form a linked list, from the newest to the oldest.
-        let mut declared = Vec::new();
-        let mut next = frame.line.variable;
-        while let Some(local) = next.and_then(|index| origin.variables.get(usize::from(index))) {
-            next = if let Address::Local { previous, .. } = local.address { previous } else { None };
-            declared.push(local);
-        }
-
+        let mut declared = locals_in_scope(origin, frame.line);
         let local_count = declared.len();
         declared.extend(&code.classes.get(origin.class as usize)?.variables);
 
@@ -170,73 +169,81 @@ impl Inspector<'_> {
                 // While a static initializer runs, a field that still has its default value has probably not been
                 // initialized yet, so it is not shown.
                 let value = statics.get(index as usize)?;
-                let is_unreached = function.initializes.is_some() && code.statics.get(index as usize) == Some(value);
-                if is_unreached { None } else { Some(*value) }
+                let is_uninitialized =
+                    function.initializes.is_some() && code.statics.get(index as usize) == Some(value);
+                if is_uninitialized { None } else { Some(*value) }
             }
         };
 
         let mut variables = Vec::new();
         for (index, DebugVariable { name, primitive, address }) in declared.iter().enumerate() {
             let Some(value) = value_at(*address) else { continue };
+            // A variable without a name is the compiler's own.
             if value == Value::Unset || name.is_empty() {
                 continue;
             }
 
             let is_field = index >= local_count;
-            let is_hidden = is_field && declared[..local_count].iter().any(|local| local.name == *name);
+            let is_shadowed = is_field && declared[..local_count].iter().any(|local| local.name == *name);
             variables.push(Variable {
-                name: if is_hidden { format!("this.{name}") } else { name.clone() },
+                name: if is_shadowed { format!("this.{name}") } else { name.clone() },
                 value: shortened(self.show(value, *primitive, 0)),
             });
         }
         Some(variables)
     }
 
+    /// The text of a value. `primitive` is its declared type, which tells a `boolean` or `char` from an `int`. `depth`
+    /// is the number of arrays and objects around it.
     fn show(&mut self, value: Value, primitive: Option<Primitive>, depth: usize) -> String {
-        match (value, primitive) {
-            (Value::Int(number), Some(Primitive::Boolean)) => (number != 0).to_string(),
-            (Value::Int(unit), Some(Primitive::Char)) => quoted('\'', &[unit as u16]),
-            (Value::Int(number), _) => number.to_string(),
-            (Value::Long(number), _) => number.to_string(),
-            (Value::Null | Value::Unset, _) => "null".into(),
-            _ => self.show_in_java(value, depth).unwrap_or_else(|| ELLIPSIS.into()),
-        }
+        let well_known = &self.machine.code.well_known;
+        let text = match (value, primitive) {
+            (Value::Int(number), Some(Primitive::Boolean)) => Some((number != 0).to_string()),
+            (Value::Int(unit), Some(Primitive::Char)) => Some(quoted('\'', &[unit as u16])),
+            (Value::Int(number), _) => Some(number.to_string()),
+            (Value::Long(number), _) => Some(number.to_string()),
+            (Value::Null | Value::Unset, _) => Some("null".into()),
+            // Only the library can format a floating-point number as Java does.
+            (Value::Float(_), _) => self.call(well_known.float_text, value),
+            (Value::Double(_), _) => self.call(well_known.double_text, value),
+            (Value::Object(_), _) => self.show_object(value, depth),
+        };
+        text.unwrap_or_else(|| ELLIPSIS.into())
     }
 
-    /// The text of an object or a floating-point number, which may need a call into the library.
-    fn show_in_java(&mut self, value: Value, depth: usize) -> Option<String> {
+    /// The text of an object: `"a string"`, `[1, 2]`, the result of its own `toString`, or `Point{x=1, y=2}`.
+    fn show_object(&mut self, value: Value, depth: usize) -> Option<String> {
         let Machine { code, heap, .. } = self.machine;
-        let object = match value {
-            Value::Float(_) => return self.call(code.known.float_text, value),
-            Value::Double(_) => return self.call(code.known.double_text, value),
-            _ => heap.get(value).ok()?,
-        };
-
+        let object = heap.get(value).ok()?;
         let class = code.classes.get(object.class as usize)?;
-        if object.class == code.known.string {
+        if object.class == code.well_known.string {
             return Some(quoted('"', heap.chars(value).ok()?));
         }
 
         let mut items = Vec::new();
-        let (open, close) = if let Some(element) = class.element {
+        if let Some(element) = class.element {
             let primitive = if let Element::Primitive(primitive) = element { Some(primitive) } else { None };
             for index in 0..object.content.len().min(VALUE_CHARS_MAX) {
                 items.push(Item { prefix: String::new(), index, primitive });
             }
-            ("[".to_string(), "]")
-        } else if let Some(label) = &class.label {
-            for DebugVariable { name, primitive, address } in &class.variables {
-                if let Address::Field(slot) = address {
-                    items.push(Item { prefix: format!("{name}="), index: usize::from(*slot), primitive: *primitive });
-                }
-            }
-            if items.is_empty() { (label.clone(), "") } else { (format!("{label}{{"), "}") }
-        } else {
-            // A class without a label has a `toString` of its own.
-            return self.call(code.known.object_text, value);
-        };
+            return Some(self.append_items("[".into(), &object.content, items, depth)? + "]");
+        }
 
-        let mut text = open;
+        // A class without a label has a `toString` of its own.
+        let Some(label) = &class.label else { return self.call(code.well_known.object_text, value) };
+        for DebugVariable { name, primitive, address } in &class.variables {
+            if let Address::Field(slot) = address {
+                items.push(Item { prefix: format!("{name}="), index: usize::from(*slot), primitive: *primitive });
+            }
+        }
+        if items.is_empty() {
+            return Some(label.clone());
+        }
+        Some(self.append_items(format!("{label}{{"), &object.content, items, depth)? + "}")
+    }
+
+    /// Appends `items` of an object's `content` to `text`, with commas. Past a limit, an ellipsis replaces the rest.
+    fn append_items(&mut self, mut text: String, content: &Content, items: Vec<Item>, depth: usize) -> Option<String> {
         for (position, Item { prefix, index, primitive }) in items.into_iter().enumerate() {
             if position > 0 {
                 text += ", ";
@@ -245,9 +252,9 @@ impl Inspector<'_> {
                 text += ELLIPSIS;
                 break;
             }
-            text.extend([prefix, self.show(object.content.get(index)?, primitive, depth + 1)]);
+            text.extend([prefix, self.show(content.get(index)?, primitive, depth + 1)]);
         }
-        Some(text + close)
+        Some(text)
     }
 
     /// Calls a function of `steplog.Debugger` on the clone, and returns the string that it returns.
@@ -264,13 +271,14 @@ impl Inspector<'_> {
         self.clone.heap.keep_garbage();
 
         while !thread.frames.is_empty() {
-            // Only `object_text` is limited, since it runs the program's `toString` methods.
-            let is_over_limit = self.instructions >= limit && function == code.known.object_text;
             if thread.is_parked {
                 return None;
             }
+
             // The exit is cleared, so that later calls can still run on the clone.
             let has_exited = self.clone.exit.take().is_some();
+            // Only `object_text` is limited, since it runs the program's `toString` methods.
+            let is_over_limit = self.instructions >= limit && function == code.well_known.object_text;
             if has_exited || is_over_limit {
                 return None;
             }
@@ -287,8 +295,21 @@ impl Inspector<'_> {
     }
 }
 
+/// The local variables that are in scope on a line, newest first. Each links to the one declared before it.
+fn locals_in_scope(origin: &Origin, line: Line) -> Vec<&DebugVariable> {
+    let mut locals = Vec::new();
+    let mut next = line.variable;
+    while let Some(local) = next.and_then(|index| origin.variables.get(usize::from(index))) {
+        next = if let Address::Local { previous, .. } = local.address { previous } else { None };
+        locals.push(local);
+    }
+    locals
+}
+
+/// UTF-16 text as a Java literal. Text that is too long to be shown anyway is left out.
 fn quoted(quote: char, units: &[u16]) -> String {
     let mut text = String::from(quote);
+    // A character has at most two units.
     for c in char::decode_utf16(units.iter().copied().take(2 * VALUE_CHARS_MAX)) {
         match c.unwrap_or(char::REPLACEMENT_CHARACTER) {
             '\n' => text += "\\n",

@@ -99,7 +99,9 @@ impl Content {
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Heap {
+    /// The objects, by the index in their [`Value::Object`].
     objects: Vec<Option<Object>>,
+    /// The indexes of the empty entries of `objects`.
     free: Vec<u32>,
     /// The size of all objects, including garbage.
     bytes: usize,
@@ -162,10 +164,22 @@ impl Heap {
         self.bytes > self.live_bytes + self.live_bytes.max(COLLECTION_BYTES_MIN)
     }
 
-    /// Frees every object that the roots in `pending` do not reach. It fails if the live objects exceed the limit.
-    pub fn collect(&mut self, mut pending: Vec<Value>) -> Outcome<()> {
+    /// Frees every object that the roots do not reach. It fails if the live objects exceed the limit.
+    pub fn collect(&mut self, roots: Vec<Value>) -> Outcome<()> {
+        let allocated = self.bytes;
+        let marked = self.mark(roots)?;
+        debug_assert!(self.bytes <= allocated, "an object has grown since its allocation");
+        self.sweep(&marked);
+
+        self.live_bytes = self.bytes;
+        if self.bytes > HEAP_BYTES_MAX { Err(Fault::OutOfMemory) } else { Ok(()) }
+    }
+
+    /// Returns for each object whether the roots reach it, and sets `bytes` to the size of those objects.
+    fn mark(&mut self, roots: Vec<Value>) -> Outcome<Vec<bool>> {
         let mut marked = vec![false; self.objects.len()];
-        let allocated = std::mem::take(&mut self.bytes);
+        let mut pending = roots;
+        self.bytes = 0;
         while let Some(value) = pending.pop() {
             let Value::Object(index) = value else { continue };
             let is_marked = marked.get_mut(index as usize).or_invalid()?;
@@ -180,8 +194,11 @@ impl Heap {
             }
             self.bytes += content.bytes();
         }
+        Ok(marked)
+    }
 
-        debug_assert!(self.bytes <= allocated, "an object has grown since its allocation");
+    /// Frees the objects that are not marked.
+    fn sweep(&mut self, marked: &[bool]) {
         let live_length = marked.iter().rposition(|is_live| *is_live).map_or(0, |last| last + 1);
         self.objects.truncate(live_length);
         self.free.clear();
@@ -192,9 +209,6 @@ impl Heap {
                 self.free.push(index as u32);
             }
         }
-
-        self.live_bytes = self.bytes;
-        if self.bytes > HEAP_BYTES_MAX { Err(Fault::OutOfMemory) } else { Ok(()) }
     }
 }
 

@@ -69,7 +69,7 @@ impl Slice<'_> {
             .map(|value| self.export(value, 0))
             .collect::<Outcome<_>>()?;
 
-        let caller = Caller { thread: self.number, line: self.thread.location(self.code) };
+        let caller = Caller { thread: self.thread_number, line: self.thread.location(self.code) };
         let method = self.code.host_methods.get(method as usize).or_invalid()?;
         let result = self.host.call(method, arguments, caller);
         Ok(self.import(result))
@@ -84,15 +84,15 @@ impl Slice<'_> {
             _ => return Ok(Data::Null),
         };
 
-        let known = &self.code.known;
+        let well_known = &self.code.well_known;
         let class = object.class;
         let object_bytes = object.content.bytes();
         // A box has its value in its first field.
         let data = match (&object.content, object.content.get(0)) {
-            _ if class == known.string => Data::Text(self.machine.heap.text(value)?),
+            _ if class == well_known.string => Data::Text(self.machine.heap.text(value)?),
             (Content::Bytes(bytes), _) => Data::Bytes(bytes.clone()),
-            (_, Some(inner)) if class == known.boolean => Data::Bool(inner != Value::Int(0)),
-            (_, Some(inner)) if class == known.integer || class == known.long => self.export(inner, depth)?,
+            (_, Some(inner)) if class == well_known.boolean => Data::Bool(inner != Value::Int(0)),
+            (_, Some(inner)) if class == well_known.integer || class == well_known.long => self.export(inner, depth)?,
             (Content::Values(items), _) if matches!(self.class(class)?.element, Some(Element::Class(_))) => Data::List(
                 items
                     .clone()
@@ -109,17 +109,17 @@ impl Slice<'_> {
 
     /// Copies the host's data into the heap.
     fn import(&mut self, data: Data) -> Value {
-        let known = &self.code.known;
+        let well_known = &self.code.well_known;
         let (class, value) = match data {
             Data::Null => return Value::Null,
-            Data::Bool(value) => (known.boolean, value.into()),
-            Data::Int(value) => (known.integer, Value::Int(value)),
-            Data::Long(value) => (known.long, Value::Long(value)),
+            Data::Bool(value) => (well_known.boolean, value.into()),
+            Data::Int(value) => (well_known.integer, Value::Int(value)),
+            Data::Long(value) => (well_known.long, Value::Long(value)),
             Data::Text(text) => return self.string(&text),
-            Data::Bytes(bytes) => return self.allocate(known.byte_array, Content::Bytes(bytes)),
+            Data::Bytes(bytes) => return self.allocate(well_known.byte_array, Content::Bytes(bytes)),
             Data::List(items) => {
                 let items = items.into_iter().map(|item| self.import(item)).collect();
-                return self.allocate(known.object_array, Content::Values(items));
+                return self.allocate(well_known.object_array, Content::Values(items));
             }
         };
         self.allocate(class, Content::Values(vec![value]))

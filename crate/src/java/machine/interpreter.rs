@@ -2,9 +2,16 @@
 //!
 //! Time is virtual: each instruction counts as `INSTRUCTION_NS` of work. The library can mark a thread as hot, to model
 //! code that a JVM has compiled. The same work then takes less elapsed time.
+//!
+//! A slice ends when its work is used up, when the thread parks or ends, when the program exits, or at a stop: a pause
+//! for a debugger before a statement. To keep the loop fast, these conditions are not tested after each instruction.
+//! An instruction that may have caused one calls [`Slice::request_check`].
+//!
+//! A Java exception is created by the library. To throw one, the machine calls a library function that does so.
 
 use super::heap::{Content, HEAP_BYTES_MAX};
-use super::{Clock, Fault, Frame, Handler, Host, Initialization, Machine, OrInvalid, Outcome, STOPS_MAX, Thread};
+use super::{Clock, Fault, Frame, Handler, Host, Initialization, Machine, OrInvalid, Outcome, Thread};
+use super::{NO_LINE, STOPS_MAX};
 use crate::java::arithmetic;
 use crate::java::bytecode::{Bytecode, Class, Element, Line, Op, Value};
 use crate::message::message;
@@ -35,19 +42,18 @@ pub(super) struct Slice<'a> {
     pub machine: &'a mut Machine,
     pub code: &'a Bytecode,
     pub thread: &'a mut Thread,
-    /// The thread's number.
-    pub number: u32,
+    pub thread_number: u32,
     pub host: &'a mut dyn Host,
     /// When the slice began.
     pub start: Clock,
+    /// The number of instructions so far. Work on a long array or string counts as several.
     pub instructions: u64,
     /// Work that was added without executing instructions, such as a system call.
     added_work_ns: u64,
     /// The progress at the last change of speed.
     speed_changed_at: Progress,
-    /// The instruction count at which [`Slice::may_continue`] is called next. Setting it to 0 forces that call after
-    /// the current instruction.
-    pub checks_at: u64,
+    /// The instruction count at which [`Slice::may_continue`] is called next.
+    next_check: u64,
     /// Whether the thread has reached a line at which the slice ends.
     pub is_at_stop: bool,
 }
@@ -57,7 +63,7 @@ impl<'a> Slice<'a> {
         machine: &'a mut Machine,
         code: &'a Bytecode,
         thread: &'a mut Thread,
-        number: u32,
+        thread_number: u32,
         start: Clock,
         host: &'a mut dyn Host,
     ) -> Slice<'a> {
@@ -65,15 +71,21 @@ impl<'a> Slice<'a> {
             machine,
             code,
             thread,
-            number,
+            thread_number,
             host,
             start,
             instructions: 0,
             added_work_ns: 0,
             speed_changed_at: Progress { work_ns: 0, elapsed_ns: 0 },
-            checks_at: 0,
+            next_check: 0,
             is_at_stop: false,
         }
+    }
+
+    /// Makes the slice check whether it may continue, right after the current instruction.
+    #[inline(always)]
+    pub fn request_check(&mut self) {
+        self.next_check = 0;
     }
 
     /// The time that the slice would have taken at normal speed.
@@ -100,9 +112,10 @@ impl<'a> Slice<'a> {
         self.set_hot(was_hot);
     }
 
+    /// Adds work that takes `ns` at normal speed, and less in a hot thread.
     pub fn add_work(&mut self, ns: u64) {
         self.added_work_ns += ns;
-        self.checks_at = 0;
+        self.request_check();
     }
 
     pub fn end_us(&self) -> u64 {
@@ -116,12 +129,14 @@ impl<'a> Slice<'a> {
             .frames
             .iter()
             .filter_map(|frame| self.code.functions.get(frame.function as usize));
+        // Only the program's functions have an origin.
         let is_in_library = functions.clone().next_back().is_some_and(|top| top.origin.is_none());
         is_in_library || functions.any(|function| function.initializes.is_some())
     }
 
+    /// Executes instructions until the slice ends. An error is a fault that ends the program.
     pub fn run(&mut self) -> Outcome<()> {
-        while self.instructions < self.checks_at || self.may_continue()? {
+        while self.instructions < self.next_check || self.may_continue()? {
             self.instructions += 1;
             match self.step() {
                 Ok(()) => {}
@@ -129,7 +144,7 @@ impl<'a> Slice<'a> {
                     let message = self
                         .null_message()
                         .map_or(Value::Null, |message| self.string(message));
-                    self.raise(self.code.known.null_pointer, &[message])?;
+                    self.raise(self.code.well_known.null_pointer, &[message])?;
                 }
                 Err(Fault::Raise(function, arguments)) => self.raise(function, &arguments)?,
                 Err(fault) => return Err(fault),
@@ -140,7 +155,7 @@ impl<'a> Slice<'a> {
 
     /// Whether the slice continues.
     ///
-    /// Between two instructions every reference is in a root, so this is also where garbage is collected.
+    /// Between two instructions every reference is in a root of the collector, so garbage is collected here too.
     fn may_continue(&mut self) -> Outcome<bool> {
         if self.machine.heap.needs_collection() {
             self.machine.collect_garbage(self.thread)?;
@@ -151,10 +166,10 @@ impl<'a> Slice<'a> {
         }
 
         let used = self.work_ns() / INSTRUCTION_NS;
-        self.checks_at = self.instructions + SLICE_INSTRUCTIONS.saturating_sub(used);
+        self.next_check = self.instructions + SLICE_INSTRUCTIONS.saturating_sub(used);
 
-        // Inside the library a slice may run twice as long, in order to end in the program's code. A thread that stops
-        // in the library must run again next, so a loop that is mostly there would starve the other threads.
+        // Inside the library a slice may run twice as long, in order to end in the program's code. If a slice ends in
+        // the library, its thread must run again next, so a loop that is mostly there would starve the other threads.
         let function = self
             .code
             .functions
@@ -184,17 +199,17 @@ impl<'a> Slice<'a> {
     #[inline(always)]
     fn step(&mut self) -> Outcome<()> {
         let code = self.code;
-        let known = &self.code.known;
+        let well_known = &self.code.well_known;
         let frame = self.frame()?;
         let function = frame.function;
-        let index = frame.next;
+        let op_index = frame.next;
         let base = frame.base as usize;
         frame.next += 1;
 
         let op = code
             .functions
             .get(function as usize)
-            .and_then(|function| function.code.get(index as usize));
+            .and_then(|function| function.code.get(op_index as usize));
 
         let result = match *op.or_invalid()? {
             Op::Push(value) => value,
@@ -251,7 +266,7 @@ impl<'a> Slice<'a> {
                 let right = self.pop()?;
                 let left = self.pop()?;
                 arithmetic::apply(operator, left, right)
-                    .ok_or_else(|| Fault::Raise(known.division_by_zero, Vec::new()))?
+                    .ok_or_else(|| Fault::Raise(well_known.division_by_zero, Vec::new()))?
             }
             Op::Not => Value::from(self.pop()? == false.into()),
             Op::Convert(to) => arithmetic::convert(self.pop()?, to),
@@ -261,7 +276,7 @@ impl<'a> Slice<'a> {
             }
             Op::Cast(class) => {
                 let Some(actual) = self.class_unless_assignable(self.peek(1)?, class)? else { return Ok(()) };
-                return Err(Fault::Raise(known.class_cast, vec![actual, Value::Int(class as i32)]));
+                return Err(Fault::Raise(well_known.class_cast, vec![actual, Value::Int(class as i32)]));
             }
             Op::Call(function) => return self.call(function),
             Op::CallOn(function) => {
@@ -286,9 +301,11 @@ impl<'a> Slice<'a> {
             Op::Try(offset) => {
                 let frames = self.thread.frames.len() as u32;
                 let stack = self.thread.stack.len() as u32;
-                self.thread
-                    .handlers
-                    .push(Handler { frames, stack, target: (index + 1).wrapping_add_signed(offset) });
+                self.thread.handlers.push(Handler {
+                    frames,
+                    stack,
+                    target: (op_index + 1).wrapping_add_signed(offset),
+                });
                 return Ok(());
             }
             Op::EndTry => return self.thread.handlers.pop().map(drop).or_invalid(),
@@ -299,7 +316,7 @@ impl<'a> Slice<'a> {
             }
             Op::Line(line) => return self.enter_line(line),
             Op::EndIteration => {
-                self.frame()?.stopped_on = 0;
+                self.frame()?.stopped_on = NO_LINE;
                 return Ok(());
             }
         };
@@ -321,7 +338,7 @@ impl<'a> Slice<'a> {
         if may_stop {
             self.thread.stops += 1;
             self.is_at_stop = true;
-            self.checks_at = 0;
+            self.request_check();
         }
         Ok(())
     }
@@ -358,7 +375,7 @@ impl<'a> Slice<'a> {
     pub fn call(&mut self, function: u32) -> Outcome<()> {
         // This tests for equality, because the code that creates the StackOverflowError runs above the limit.
         if self.thread.frames.len() == FRAMES_MAX {
-            return Err(Fault::Raise(self.code.known.stack_overflow, Vec::new()));
+            return Err(Fault::Raise(self.code.well_known.stack_overflow, Vec::new()));
         }
         if self.thread.stack.len() > HEAP_BYTES_MAX / size_of::<Value>() {
             return Err(Fault::OutOfMemory);
@@ -367,6 +384,7 @@ impl<'a> Slice<'a> {
         self.thread.enter(self.code, function)
     }
 
+    /// Returns from the current function, with the value on top of the stack.
     fn leave(&mut self) -> Outcome<()> {
         let result = self.pop()?;
         let frame = self.thread.frames.pop().or_invalid()?;
@@ -390,7 +408,7 @@ impl<'a> Slice<'a> {
             self.thread.stack.push(result);
         }
         if self.thread.frames.is_empty() {
-            self.checks_at = 0;
+            self.request_check();
         }
         Ok(())
     }
@@ -423,17 +441,17 @@ impl<'a> Slice<'a> {
         match *self.machine.initializations.get(class as usize).or_invalid()? {
             Initialization::Pending => {
                 self.call(self.class(class)?.initializer.or_invalid()?)?;
-                self.machine.initializations[class as usize] = Initialization::Running(self.number);
+                self.machine.initializations[class as usize] = Initialization::Running(self.thread_number);
             }
-            Initialization::Running(thread) if thread != self.number => {
+            Initialization::Running(thread) if thread != self.thread_number => {
                 // The thread repeats this instruction when it wakes.
                 self.frame()?.next -= 1;
                 self.thread.runs_at_us = Some(self.end_us() + INITIALIZER_POLL_US);
                 self.thread.is_parked = true;
-                self.checks_at = 0;
+                self.request_check();
             }
             Initialization::Failed => {
-                return Err(Fault::Stop(message!("java-failed-class", name = self.class(class)?.name)));
+                return Err(Fault::Abort(message!("java-failed-class", name = self.class(class)?.name)));
             }
             Initialization::Running(_) | Initialization::Done => {}
         }
@@ -452,7 +470,7 @@ impl<'a> Slice<'a> {
         };
 
         debug_assert!(
-            matches!(*state, Initialization::Running(thread) if thread == self.number),
+            matches!(*state, Initialization::Running(thread) if thread == self.thread_number),
             "a class is initialized once"
         );
         *state = outcome;
@@ -463,11 +481,12 @@ impl<'a> Slice<'a> {
         self.code.classes.get(class as usize).or_invalid()
     }
 
-    pub fn is_subtype(&self, class: u32, of: u32) -> Outcome<bool> {
-        Ok(self.class(class)?.supertypes.binary_search(&of).is_ok())
+    pub fn is_subtype(&self, class: u32, supertype: u32) -> Outcome<bool> {
+        Ok(self.class(class)?.supertypes.binary_search(&supertype).is_ok())
     }
 
-    /// Checks that a value can be assigned to the class `to`. If it cannot, returns the number of its actual class.
+    /// Checks that a value can be assigned to the class `to`. If it cannot, returns the number of its actual class as
+    /// an `int`, which is the argument of the library function that throws.
     pub fn class_unless_assignable(&self, value: Value, to: u32) -> Outcome<Option<Value>> {
         let Value::Object(_) = value else { return Ok(None) };
         let class = self.machine.heap.get(value)?.class;
@@ -483,7 +502,7 @@ impl<'a> Slice<'a> {
         self.charge(content.bytes());
         let object = self.machine.heap.allocate(class, content);
         if self.machine.heap.needs_collection() {
-            self.checks_at = 0;
+            self.request_check();
         }
         object
     }
@@ -497,10 +516,11 @@ impl<'a> Slice<'a> {
         self.machine.literals.get(index).copied().or_invalid()
     }
 
+    /// Creates an array of the array type `class`, with one length for each dimension that is allocated.
     pub fn new_array(&mut self, class: u32, lengths: &[Value]) -> Outcome<Value> {
         // Every length is checked first, so `new int[0][-1]` throws (JLS 15.10.2).
         if let Some(negative) = lengths.iter().find(|length| matches!(length, Value::Int(..0))) {
-            return Err(Fault::Raise(self.code.known.negative_size, vec![*negative]));
+            return Err(Fault::Raise(self.code.well_known.negative_size, vec![*negative]));
         }
 
         let (Some(element), [Value::Int(length), row_lengths @ ..]) = (self.class(class)?.element, lengths) else {
@@ -527,7 +547,7 @@ impl<'a> Slice<'a> {
     fn checked_index(&self, array: Value, index: Value) -> Outcome<usize> {
         let length = self.machine.heap.get(array)?.content.len();
         let Value::Int(at) = index else { return Err(Fault::Invalid) };
-        let outside = || Fault::Raise(self.code.known.index_out_of_bounds, vec![index, Value::Int(length as i32)]);
+        let outside = || Fault::Raise(self.code.well_known.index_out_of_bounds, vec![index, Value::Int(length as i32)]);
         usize::try_from(at).ok().filter(|at| *at < length).ok_or_else(outside)
     }
 
@@ -541,7 +561,7 @@ impl<'a> Slice<'a> {
         if let Some(Element::Class(element)) = self.class(self.machine.heap.get(array)?.class)?.element
             && let Some(actual) = self.class_unless_assignable(value, element)?
         {
-            return Err(Fault::Raise(self.code.known.array_store, vec![actual]));
+            return Err(Fault::Raise(self.code.well_known.array_store, vec![actual]));
         }
 
         self.machine

@@ -2,6 +2,12 @@
 //!
 //! Each call of [`Machine::run`] executes one time slice of one thread. All state is plain data, so that the simulator
 //! can clone the machine for a keyframe.
+//!
+//! The thread is chosen at random among those that are due. The library and static initializers are atomic: if a slice
+//! ends in one and the thread has not parked, the same thread runs next.
+//!
+//! For a debugger, a slice can also end at a stop, which is a pause before a statement on a visible line. A line is
+//! visible if it is in the listing, and not in the library or in hidden set-up.
 
 mod debugger;
 mod heap;
@@ -26,16 +32,18 @@ use crate::ordered::BTreeMap;
 
 /// The most instructions that a program may execute without ever waiting. They take a few seconds.
 const BUSY_INSTRUCTIONS_MAX: u64 = 200_000_000;
-/// After this many such instructions, a notice says that the program is busy, since the page is slow to reach the
-/// limit.
+/// After this many instructions without waiting, a notice says that the program is busy, since the page is slow to
+/// reach the limit.
 const BUSY_INSTRUCTIONS_NOTICED: u64 = 10_000_000;
 const THREADS_MAX: usize = 1_000;
 /// The most times that a thread stops at a line without waiting in between. Each stop is an event in the trace.
 const STOPS_MAX: u32 = 1_000;
-/// The longest random delay of a thread that has just started or waited.
+/// The longest random delay after a thread's first stop since it started or waited.
 const WAKE_DELAY_US_MAX: u64 = 20_000;
-/// The longest random delay of any other thread.
+/// The longest random delay after any other stop.
 const LINE_DELAY_US_MAX: u64 = 2_000;
+/// A line number that no line has.
+const NO_LINE: u32 = 0;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Machine {
@@ -59,10 +67,13 @@ pub(crate) struct Machine {
     /// The instructions since every thread was last waiting.
     busy_instructions: u64,
     exit: Option<Exit>,
+    /// Whether slices end at stops.
     stops_at_lines: bool,
-    /// The thread that last stopped at a line.
-    current: Option<usize>,
+    /// The thread of the last stop, until that thread ends.
+    last_stopped_thread: Option<usize>,
+    /// Whether a thread other than `main` has been on a visible line.
     is_threaded: bool,
+    /// Whether the program's own code has asked for the time.
     has_read_clock: bool,
 }
 
@@ -113,8 +124,8 @@ struct Frame {
     /// Where its locals begin in the stack.
     base: u32,
     line: Line,
-    /// The line on which the frame last stopped, so that it does not stop there twice. It is 0 before the first stop,
-    /// and after each iteration of a loop.
+    /// The line on which the frame last stopped, so that it does not stop there twice. It is `NO_LINE` before the first
+    /// stop, and after each iteration of a loop.
     stopped_on: u32,
 }
 
@@ -134,10 +145,11 @@ struct Handler {
 enum Fault {
     /// Becomes a NullPointerException.
     Null,
-    /// Calls a function of the library that throws an exception.
+    /// Calls the library's function with this number and these arguments, which throws an exception.
     Raise(u32, Vec<Value>),
     OutOfMemory,
-    Stop(Message),
+    /// Ends the program, because of a limit or of something that is not supported.
+    Abort(Message),
     /// The compiler has accepted code that misuses a value.
     Invalid,
 }
@@ -169,6 +181,7 @@ impl Thread {
         Some(Location { source: function.origin.as_ref()?.source, line: frame.line.number })
     }
 
+    /// Makes a parked thread due at once. Like `LockSupport.unpark`, it gives any other thread a permit.
     fn unpark(&mut self) {
         if self.is_parked {
             self.is_parked = false;
@@ -184,7 +197,7 @@ impl Thread {
         let base = self.stack.len().checked_sub(entered.parameters.into()).or_invalid()?;
         self.stack.resize(base + usize::from(entered.locals), Value::Unset);
         self.frames
-            .push(Frame { function, next: 0, base: base as u32, line: Line::default(), stopped_on: 0 });
+            .push(Frame { function, next: 0, base: base as u32, line: Line::default(), stopped_on: NO_LINE });
         Ok(())
     }
 }
@@ -205,7 +218,7 @@ impl Machine {
             busy_instructions: 0,
             exit: None,
             stops_at_lines,
-            current: None,
+            last_stopped_thread: None,
             is_threaded: false,
             has_read_clock: false,
             code,
@@ -245,22 +258,24 @@ impl Machine {
         let stop_line = if slice.is_at_stop { thread.location(&code) } else { None };
 
         if stop_line.is_some() {
-            self.current = Some(number);
-        } else if thread.frames.is_empty() && self.current == Some(number) {
-            self.current = None;
+            self.last_stopped_thread = Some(number);
+        } else if thread.frames.is_empty() && self.last_stopped_thread == Some(number) {
+            self.last_stopped_thread = None;
         }
+        // Thread 0 is `main`.
         self.is_threaded |= number > 0 && thread.location(&code).is_some();
-        self.pinned = (!thread.is_parked && is_atomic).then_some(number);
+        self.pinned = if is_atomic && !thread.is_parked { Some(number) } else { None };
         self.busy_until_us = end_us;
         self.busy_instructions += instructions;
 
         if self.busy_instructions > BUSY_INSTRUCTIONS_MAX {
-            outcome = Err(Fault::Stop(message!("java-busy-loop", millions = BUSY_INSTRUCTIONS_MAX / 1_000_000)));
+            outcome = Err(Fault::Abort(message!("java-busy-loop", millions = BUSY_INSTRUCTIONS_MAX / 1_000_000)));
         }
         if let Err(fault) = outcome {
             self.abort(fault, thread.location(&code));
         }
 
+        // A thread that has ended leaves its slot empty, so that it is never due.
         self.threads[number] = if thread.frames.is_empty() { Thread::default() } else { thread };
         let is_waiting = |thread: &Thread| thread.runs_at_us.is_none_or(|us| us > end_us);
         if self.threads.iter().all(is_waiting) {
@@ -271,7 +286,12 @@ impl Machine {
 
     /// Keeps the thread that has just stopped at a line from running for a random time.
     pub fn delay_current_thread(&mut self) {
-        let Some(thread) = self.current.and_then(|number| self.threads.get_mut(number)) else { return };
+        let Some(thread) = self
+            .last_stopped_thread
+            .and_then(|number| self.threads.get_mut(number))
+        else {
+            return;
+        };
         // `stops` is reset when a thread waits, so 1 means the first stop since it started or woke up.
         let delay_us_max = if thread.stops == 1 { WAKE_DELAY_US_MAX } else { LINE_DELAY_US_MAX };
         thread.runs_at_us = Some(self.busy_until_us + self.rng.below(delay_us_max));
@@ -314,7 +334,7 @@ impl Machine {
 
     /// Ctrl-C: runs the shutdown hooks, and then exits with 130.
     pub fn signal(&mut self) {
-        self.start(self.code.known.on_signal);
+        self.start(self.code.well_known.on_signal);
     }
 
     pub fn exit(&self) -> Option<&Exit> {
@@ -331,13 +351,14 @@ impl Machine {
         self.heap.bytes() + (values + self.statics.len() + self.literals.len()) * size_of::<Value>()
     }
 
+    /// Starts a thread that has no `java.lang.Thread`, or ends the program if that fails.
     fn start(&mut self, function: u32) {
         if let Err(fault) = self.spawn(function, None, None) {
             self.abort(fault, None);
         }
     }
 
-    /// Starts a thread, and returns its number.
+    /// Starts a thread, and returns its number. `object` is its `java.lang.Thread`, and the argument of `function`.
     ///
     /// `running` is the thread whose slice is in progress. Its slot is empty meanwhile, but must not be reused.
     fn spawn(&mut self, function: u32, object: Option<Value>, running: Option<usize>) -> Outcome<usize> {
@@ -348,7 +369,7 @@ impl Machine {
         let is_free = |number: &usize| self.threads[*number].frames.is_empty() && Some(*number) != running;
         let number = (0..self.threads.len()).find(is_free).unwrap_or(self.threads.len());
         if number >= THREADS_MAX {
-            return Err(Fault::Stop(message!("java-too-many-threads", limit = THREADS_MAX)));
+            return Err(Fault::Abort(message!("java-too-many-threads", limit = THREADS_MAX)));
         }
 
         self.threads
@@ -360,13 +381,14 @@ impl Machine {
     /// Ends the program because of a fault, unless it has already exited.
     fn abort(&mut self, fault: Fault, at: Option<Location>) {
         let why = match fault {
-            Fault::Stop(why) => why,
+            Fault::Abort(why) => why,
             Fault::OutOfMemory => message!("java-out-of-memory", mebibytes = HEAP_BYTES_MAX >> 20),
             Fault::Null | Fault::Raise(..) | Fault::Invalid => message!("java-invalid-code"),
         };
         self.exit.get_or_insert(Exit::Stopped { why, at });
     }
 
+    /// Collects garbage during a slice. `running` is that slice's thread, which is not in `threads` meanwhile.
     fn collect_garbage(&mut self, running: &Thread) -> Outcome<()> {
         let of_threads = self
             .threads

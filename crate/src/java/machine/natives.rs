@@ -1,4 +1,6 @@
-//! The methods of `steplog.Vm`, apart from those on text.
+//! The methods of `steplog.Vm`, apart from those on text. `steplog/Vm.java` documents each of them.
+//!
+//! The library refers to a class or a thread by its number, as an `int`.
 
 use super::heap::Content;
 use super::interpreter::Slice;
@@ -33,6 +35,7 @@ impl Slice<'_> {
         Ok(())
     }
 
+    /// Runs a native method, and returns its result, which is null for a `void` one. Unused `arguments` are null.
     fn evaluate(&mut self, native: Native, arguments: [Value; ARGUMENTS_MAX]) -> Outcome<Value> {
         use Value::{Double, Float, Int, Long};
         // The library expects -1 for "none".
@@ -41,7 +44,9 @@ impl Slice<'_> {
             (Native::ClassOf, [object, ..]) => number(Some(self.machine.heap.get(object)?.class)),
             (Native::ClassName, [Int(class), ..]) => self.string(&self.class(class as u32)?.name),
             (Native::SimpleName, [Int(class), ..]) => self.string(&self.class(class as u32)?.simple_name),
-            (Native::IsSubtype, [Int(class), Int(of), ..]) => self.is_subtype(class as u32, of as u32)?.into(),
+            (Native::IsSubtype, [Int(class), Int(supertype), ..]) => {
+                self.is_subtype(class as u32, supertype as u32)?.into()
+            }
             (Native::Superclass, [Int(class), ..]) => number(self.class(class as u32)?.superclass),
             (Native::FindPlugin, [name, ..]) => {
                 let name = self.machine.heap.text(name)?;
@@ -66,14 +71,15 @@ impl Slice<'_> {
             }
             (Native::ArrayLength, [array, ..]) => {
                 let array = self.machine.heap.get(array)?;
+                // An object that is no array has no element type, and gives -1.
                 number(self.class(array.class)?.element.map(|_| array.content.len() as u32))
             }
             (Native::NewArrayLike, [array, length, ..]) => {
                 self.new_array(self.machine.heap.get(array)?.class, &[length])?
             }
-            (Native::ArrayCopy, [from, Int(start), to, Int(at), Int(length)]) => {
-                self.copy_elements(from, start, to, at, length)?.into()
-            }
+            (Native::ArrayCopy, [from, Int(source_start), to, Int(target_start), Int(length)]) => self
+                .copy_elements(from, source_start, to, target_start, length)?
+                .into(),
             (Native::DoubleBits, [Double(bits), ..]) => Long(bits.cast_signed()),
             (Native::BitsDouble, [Long(bits), ..]) => Double(bits.cast_unsigned()),
             (Native::FloatBits, [Float(bits), ..]) => Int(bits.cast_signed()),
@@ -95,16 +101,17 @@ impl Slice<'_> {
             (Native::CurrentTimeMillis, _) => Long(self.start.epoch_ms + (self.read_clock() / 1_000_000).cast_signed()),
             (Native::Random, _) => Long(self.machine.rng.next_u64().cast_signed()),
             (Native::Spawn, [thread, ..]) => {
-                let running = Some(self.number as usize);
+                let running = Some(self.thread_number as usize);
                 Int(self
                     .machine
-                    .spawn(self.code.known.run_thread, Some(thread), running)? as i32)
+                    .spawn(self.code.well_known.run_thread, Some(thread), running)? as i32)
             }
             (Native::CurrentThread, _) => self.thread.object.unwrap_or(Value::Null),
             (Native::SetCurrentThread, [thread, ..]) => *self.thread.object.insert(thread),
             (Native::Park, [Long(nanos), ..]) => self.park(nanos),
             (Native::Unpark, [Int(thread), ..]) => {
-                if thread as u32 == self.number {
+                // The running thread is not in the machine's list during its slice.
+                if thread as u32 == self.thread_number {
                     self.thread.unpark()
                 } else {
                     self.machine.wake(thread as u32)
@@ -116,18 +123,19 @@ impl Slice<'_> {
                 self.spend(ns.unsigned_abs().into());
                 Value::Null
             }
+            // A fast path of the library takes the time of the instructions that it has skipped.
             (Native::Skipped, [Int(ns), ..]) => {
                 self.add_work(ns.unsigned_abs().into());
                 Value::Null
             }
             (Native::Halt, [Int(code), ..]) => {
                 self.machine.exit = Some(Exit::Code(code));
-                self.checks_at = 0;
+                self.request_check();
                 Value::Null
             }
             (Native::StackTrace, _) => self.stack_trace()?,
             (Native::Unsupported, [what, ..]) => {
-                return Err(Fault::Stop(message!("java-unsupported", what = self.machine.heap.text(what)?)));
+                return Err(Fault::Abort(message!("java-unsupported", what = self.machine.heap.text(what)?)));
             }
             _ => self.evaluate_on_text(native, arguments)?,
         })
@@ -150,6 +158,7 @@ impl Slice<'_> {
     /// Parks the thread for `nanos`, or without a timeout if that is negative. With 0 it only lets other threads run.
     fn park(&mut self, nanos: i64) -> Value {
         let waits = nanos != 0;
+        // An earlier `unpark` has left a permit, which ends this wait at once.
         if waits && self.thread.has_permit {
             self.thread.has_permit = false;
             return Value::Null;
@@ -160,33 +169,50 @@ impl Slice<'_> {
         self.thread.runs_at_us = timeout_us.map(|us| self.end_us() + us);
         self.thread.is_parked = true;
         if waits {
+            // The limit on a debugger's stops counts from the thread's last wait.
             self.thread.stops = 0;
         }
         Value::Null
     }
 
     /// Copies elements between arrays. Returns false, and copies nothing, if a range or a type does not fit.
-    fn copy_elements(&mut self, from: Value, start: i32, to: Value, at: i32, length: i32) -> Outcome<bool> {
+    fn copy_elements(
+        &mut self,
+        from: Value,
+        source_start: i32,
+        to: Value,
+        target_start: i32,
+        length: i32,
+    ) -> Outcome<bool> {
         let source = self.machine.heap.get(from)?;
         let target = self.machine.heap.get(to)?;
         let source_element = self.class(source.class)?.element;
         let target_element = self.class(target.class)?.element;
-        let [Ok(start), Ok(at), Ok(length)] = [start, at, length].map(usize::try_from) else { return Ok(false) };
-        let Some(part) = source.content.slice(start..start + length) else { return Ok(false) };
+        let [Ok(source_start), Ok(target_start), Ok(length)] =
+            [source_start, target_start, length].map(usize::try_from)
+        else {
+            return Ok(false);
+        };
+        let Some(elements) = source.content.slice(source_start..source_start + length) else { return Ok(false) };
 
-        let is_assignable = match (source_element, target_element, &part) {
+        let is_assignable = match (source_element, target_element, &elements) {
             (Some(Element::Class(_)), Some(Element::Class(class)), Content::Values(values)) => values
                 .iter()
                 .all(|value| matches!(self.class_unless_assignable(*value, class), Ok(None))),
             _ => source_element.is_some() && source_element == target_element,
         };
 
-        self.charge(part.bytes());
+        self.charge(elements.bytes());
         if !is_assignable {
             return Ok(false);
         }
 
-        let copied = self.machine.heap.get_mut(to)?.content.overwrite(at, &part);
+        let copied = self
+            .machine
+            .heap
+            .get_mut(to)?
+            .content
+            .overwrite(target_start, &elements);
         Ok(copied.is_some())
     }
 
@@ -200,7 +226,7 @@ impl Slice<'_> {
             let texts = [&self.class(origin.class)?.name, &origin.method, &origin.file, &frame.line.number.to_string()];
             parts.extend(texts.map(|text| self.string(text)));
         }
-        Ok(self.allocate(code.known.string_array, Content::Values(parts)))
+        Ok(self.allocate(code.well_known.string_array, Content::Values(parts)))
     }
 }
 

@@ -19,7 +19,7 @@ impl Slice<'_> {
     }
 
     pub(super) fn string_of(&mut self, chars: Vec<u16>) -> Value {
-        self.allocate(self.code.known.string, Content::Chars(chars))
+        self.allocate(self.code.well_known.string, Content::Chars(chars))
     }
 
     pub(super) fn intern(&mut self, string: Value) -> Outcome<Value> {
@@ -27,10 +27,11 @@ impl Slice<'_> {
         Ok(*self.machine.interned.entry(chars).or_insert(string))
     }
 
-    fn part(&self, of: Value, range: Range<i32>) -> Outcome<Content> {
+    /// A copy of a range of a string or array.
+    fn part(&self, object: Value, range: Range<i32>) -> Outcome<Content> {
         self.machine
             .heap
-            .get(of)?
+            .get(object)?
             .content
             .slice(range.start as usize..range.end as usize)
             .or_invalid()
@@ -38,20 +39,20 @@ impl Slice<'_> {
 
     /// Runs a native method on strings.
     ///
-    /// Allocations count as work by themselves. A method that reads text charges for that too.
+    /// Each method takes virtual time. An allocation counts as work by itself, and reading text is charged here.
     pub(super) fn evaluate_on_text<const N: usize>(&mut self, native: Native, arguments: [Value; N]) -> Outcome<Value> {
         use Value::Int;
         let heap = &self.machine.heap;
-        let known = &self.code.known;
+        let well_known = &self.code.well_known;
 
         Ok(match (native, arguments.as_slice()) {
             (Native::Length, &[text, ..]) => Int(heap.chars(text)?.len() as i32),
             (Native::CharAt, &[text, Int(index), ..]) => heap.get(text)?.content.get(index as usize).or_invalid()?,
             (Native::FromChars, &[chars, Int(offset), Int(count), ..]) => {
-                self.allocate(known.string, self.part(chars, offset..offset.saturating_add(count))?)
+                self.allocate(well_known.string, self.part(chars, offset..offset.saturating_add(count))?)
             }
             (Native::Substring, &[text, Int(begin), Int(end), ..]) => {
-                self.allocate(known.string, self.part(text, begin..end)?)
+                self.allocate(well_known.string, self.part(text, begin..end)?)
             }
             (Native::GetChars, &[text, Int(begin), Int(end), to, Int(at)]) => {
                 let part = self.part(text, begin..end)?;
@@ -110,7 +111,7 @@ impl Slice<'_> {
                 self.string(&decode_utf8(&bytes))
             }
             (Native::EncodeUtf8, &[text, ..]) => {
-                self.allocate(known.byte_array, Content::Bytes(heap.text(text)?.into_bytes()))
+                self.allocate(well_known.byte_array, Content::Bytes(heap.text(text)?.into_bytes()))
             }
             (Native::Find, &[pattern, text, Int(from), ..]) => self.find_match(pattern, text, from as usize)?,
             (Native::ParseDouble, &[text, ..]) => heap.text(text)?.parse::<f64>().map_err(|_| Fault::Invalid)?.into(),
@@ -135,7 +136,7 @@ impl Slice<'_> {
         // Compiling and matching cost far more than copying.
         self.charge_units(units_converted + MATCH_COST * (bytes_read.unwrap_or(0) + PATTERN_COST * pattern.len()));
         Ok(match groups {
-            Some(groups) => self.allocate(self.code.known.int_array, Content::Values(groups)),
+            Some(groups) => self.allocate(self.code.well_known.int_array, Content::Values(groups)),
             None => Value::Null,
         })
     }
@@ -158,6 +159,7 @@ fn properties(c: char) -> i32 {
 /// Changes a string to upper or lower case. Lone surrogates stay as they are.
 fn change_case(chars: &[u16], upper: bool) -> Vec<u16> {
     let mut changed = Vec::new();
+    // The characters since the last lone surrogate. They are converted together, because case can depend on context.
     let mut run = String::new();
     let mut flush = |run: &mut String, surrogate: Option<u16>| {
         let text = if upper { run.to_uppercase() } else { run.to_lowercase() };

@@ -22,7 +22,9 @@ const QUOTES: [(&str, &[&str]); 7] = [
 pub(in crate::java) fn for_javac(text: &str) -> String {
     let mut plain = text.to_owned();
     let mut ignored = Vec::new();
+    // After a syntax error, what was ignored before it is still replaced.
     split(text, 1, &mut ignored).ok();
+    // The last range comes first, so that the offsets of the others stay valid.
     for Ignored { bytes, is_ellipsis, .. } in ignored.into_iter().rev() {
         let spaces = " ".repeat(text[bytes.clone()].chars().count());
         plain.replace_range(bytes, if is_ellipsis { "/* ... */" } else { &spaces });

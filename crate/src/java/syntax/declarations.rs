@@ -1,4 +1,8 @@
 //! Parses files, classes and their members.
+//!
+//! The parser's `next` is the index of the next token, and `peek(n)` is the text of the token `n` places after that.
+//!
+//! When a listing is outlined, the parser also records each variable and method as an [`super::Item`], with its text.
 
 use std::mem::take;
 
@@ -12,7 +16,7 @@ const MEMBERS_MAX: usize = 2_000;
 impl Parser<'_> {
     pub(super) fn unit(&mut self) -> Parsed<Unit> {
         let mut unit = Unit::default();
-        while !self.peek(0).is_empty() {
+        while !self.is_at_end() {
             if self.peek(0) == "package" && self.next == 0 {
                 unit.package = self.package()?;
             } else if self.peek(0) == "import" {
@@ -52,6 +56,7 @@ impl Parser<'_> {
 
     /// Parses a class, interface, enum or record. An annotation type is read as an interface.
     pub(super) fn class(&mut self, modifiers: Modifiers) -> Parsed<ClassDeclaration> {
+        // The keyword of an annotation type is `@interface`.
         self.eat("@");
         let kind = match self.peek(0) {
             "interface" => ClassKind::Interface,
@@ -65,6 +70,7 @@ impl Parser<'_> {
         class.type_parameters = self.type_parameters()?;
         let (components, is_variadic) =
             if kind == ClassKind::Record { self.parameters()? } else { (Vec::new(), false) };
+        // A record's implied methods, such as `equals`, have an expression that is one level deeper for each component.
         if components.len() > DEPTH_MAX {
             return Err(self.error(message!("java-too-complex")));
         }
@@ -75,6 +81,7 @@ impl Parser<'_> {
         if self.eat(if kind == ClassKind::Interface { "extends" } else { "implements" }) {
             class.interfaces = self.separated(",", Self::type_name)?;
         }
+        // The permitted subclasses of a sealed class are not checked.
         if self.eat("permits") {
             self.separated(",", Self::type_name)?;
         }
@@ -100,8 +107,10 @@ impl Parser<'_> {
         ClassDeclaration { number: self.local_classes.iter().filter(|name| **name == class.name).count(), ..class }
     }
 
+    /// Parses the braces and members of a class. `components` are those of a record.
     fn class_body(&mut self, class: &mut ClassDeclaration, components: &[Variable]) -> Parsed<()> {
         let start = self.next;
+        // The class may be inside a method. Its own `return` statements and local classes must not count for that one.
         let outer_returns = take(&mut self.returns);
         let outer_local_classes = take(&mut self.local_classes);
 
@@ -111,7 +120,7 @@ impl Parser<'_> {
         }
 
         while !self.eat("}") {
-            if self.peek(0).is_empty() {
+            if self.is_at_end() {
                 return self.expect("}");
             }
             if !self.eat(";") {
@@ -134,6 +143,7 @@ impl Parser<'_> {
 
     fn enum_constants(&mut self, class: &mut ClassDeclaration) -> Parsed<()> {
         while !matches!(self.peek(0), ";" | "}") {
+            // A constant's annotations are ignored.
             self.modifiers()?;
             let at = self.at();
             let name = self.name()?;
@@ -177,23 +187,26 @@ impl Parser<'_> {
     /// Parses a method, a constructor, or a declaration of fields, after its modifiers.
     fn method_or_fields(&mut self, class: &mut ClassDeclaration, mut modifiers: Modifiers) -> Parsed<()> {
         let in_interface = class.kind == ClassKind::Interface;
-        let first = self.next;
+        let first_token = self.next;
         let type_parameters = self.type_parameters()?;
         let is_constructor = self.peek(0) == &*class.name && self.peek(1) == "(";
         let result = if is_constructor { None } else { Some(self.type_name()?) };
 
+        // A member at the top level of a listing is parsed at depth 0, and its item has depth 1.
+        let item_depth = self.depth + 1;
+        // The next token is the member's name. A parenthesis after it begins the parameters of a method.
         if self.peek(1) == "(" {
             let method = MethodDeclaration { at: self.at(), modifiers, type_parameters, result, ..Default::default() };
             let name_index = self.next;
             class.members.push(Member::Method(self.method(method, in_interface)?));
-            self.add_item(first, name_index, ItemKind::Method, self.depth + 1);
+            self.add_item(first_token, name_index, ItemKind::Method, item_depth);
             return Ok(());
         }
 
         // An interface's fields are implicitly static and final (JLS 9.3).
         modifiers.is_static |= in_interface;
         modifiers.is_final |= in_interface;
-        let fields = self.declarators(&modifiers, result, first, Some(self.depth + 1))?;
+        let fields = self.declarators(&modifiers, result, first_token, Some(item_depth))?;
         class.members.extend(fields.into_iter().map(Member::Field));
         self.expect(";")
     }
@@ -248,7 +261,7 @@ impl Parser<'_> {
         self.variable(&modifiers, Some(declared))
     }
 
-    /// A name, and the brackets that may follow it.
+    /// Parses a variable's name, and the brackets that may follow it. The type `var` counts as no declared type.
     pub(super) fn variable(&mut self, modifiers: &Modifiers, declared: Option<TypeName>) -> Parsed<Variable> {
         let at = self.at();
         let name = self.name()?;
@@ -281,6 +294,7 @@ impl Parser<'_> {
             let variable = self.variable(modifiers, declared.clone())?;
             let value = if self.eat("=") { Some(self.variable_value()?) } else { None };
 
+            // For an item, `= null` counts as no value.
             let has_value = value
                 .as_ref()
                 .is_some_and(|value| !matches!(value.kind, ExpressionKind::Null));

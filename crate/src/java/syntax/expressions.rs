@@ -1,4 +1,10 @@
-//! Parses expressions.
+//! Parses expressions, from the lowest precedence to the highest: assignments and conditionals, binary operators,
+//! prefix operators and casts, postfix operators and selections, and primaries.
+//!
+//! The parser's `next` is the index of the next token, and `peek(n)` is the text of the token `n` places after that.
+//!
+//! The depth of the tree is limited. `nested` counts one level of recursion. A loop that builds `a + b + c` or `a.b.c`
+//! deepens the tree without recursion, so it runs in `chain`, and calls `extend_chain` for each node that it adds.
 
 use super::lexer::TokenKind;
 use super::statements::SwitchKind;
@@ -32,6 +38,7 @@ impl Parser<'_> {
     /// The lexer makes each `>` a token of its own. So `>=`, `>>`, `>>=`, `>>>` and `>>>=` are joined here, from tokens
     /// with no space between them.
     fn operator(&self) -> (&str, usize) {
+        // Each `>` is one byte long, so a token is adjacent if its offset has grown by as much as its index.
         let is_adjacent = |ahead: usize| self.token(self.next + ahead).start == self.token(self.next).start + ahead;
         let angles = (0..3)
             .take_while(|ahead| self.peek(*ahead) == ">" && is_adjacent(*ahead))
@@ -48,24 +55,22 @@ impl Parser<'_> {
     fn assignment(&mut self) -> Parsed<Expression> {
         let left = self.binary(NO_PRECEDENCE)?;
         let at = self.at();
-        let (text, length) = self.operator();
-        let kind = if text == "?" {
+        let (symbol, token_count) = self.operator();
+        let kind = if symbol == "?" {
             self.next += 1;
             let then = self.expression()?;
             self.expect(":")?;
             Kind::Conditional([left, then, self.expression()?].into())
-        } else if let Some(operator) = text.strip_suffix('=') {
-            // `+=` has the operator `+`, and a plain `=` has none.
-            let operator = OPERATORS
-                .iter()
-                .find(|(_, text, _)| *text == operator)
-                .map(|(operator, ..)| *operator);
-            self.next += length;
+        } else if let Some(before_equals) = symbol.strip_suffix('=') {
+            // This is no comparison such as `<=`, because `binary` has consumed those. `+=` has the operator `+`, and a
+            // plain `=` has none.
+            let operator = binary_operator(before_equals).map(|found| found.operator);
+            self.next += token_count;
             Kind::Assign { operator, target: left.into(), value: self.expression()?.into(), yields_old: false }
         } else {
             return Ok(left);
         };
-        self.link()?;
+        self.extend_chain()?;
         Ok(Expression { at, kind })
     }
 
@@ -75,21 +80,21 @@ impl Parser<'_> {
             let mut left = parser.unary()?;
             loop {
                 let at = parser.at();
-                let (text, length) = parser.operator();
-                let found = OPERATORS.iter().find(|(_, known, _)| *known == text);
-                let precedence = match text {
+                let (symbol, token_count) = parser.operator();
+                let found = binary_operator(symbol);
+                let precedence = match symbol {
                     "||" => OR_PRECEDENCE,
                     "&&" => AND_PRECEDENCE,
                     "instanceof" => INSTANCEOF_PRECEDENCE,
-                    _ => found.map_or(NO_PRECEDENCE, |(.., precedence)| *precedence),
+                    _ => found.map_or(NO_PRECEDENCE, |found| found.precedence),
                 };
                 if precedence <= lowest {
                     return Ok(left);
                 }
 
-                parser.next += length;
-                let kind = if let Some((operator, ..)) = found {
-                    Kind::Binary(*operator, left.into(), parser.binary(precedence)?.into())
+                parser.next += token_count;
+                let kind = if let Some(found) = found {
+                    Kind::Binary(found.operator, left.into(), parser.binary(precedence)?.into())
                 } else if precedence == INSTANCEOF_PRECEDENCE {
                     parser.instance_of(left)?
                 } else {
@@ -100,7 +105,7 @@ impl Parser<'_> {
                     }
                 };
                 left = Expression { at, kind };
-                parser.link()?;
+                parser.extend_chain()?;
             }
         })
     }
@@ -112,6 +117,7 @@ impl Parser<'_> {
         if self.peek(0) == "(" {
             return Err(self.error(message!("java-newer", what = "instanceof Type(…)", release = 21)));
         }
+        // A name follows only in a pattern.
         Ok(Kind::InstanceOf(operand.into(), tested, self.name().ok()))
     }
 
@@ -151,6 +157,7 @@ impl Parser<'_> {
         }
         let Some(end) = self.after_type(self.next + 1) else { return false };
 
+        // `end` should be the closing parenthesis, and the token after it should be able to begin an operand.
         let operand = self.token(end + 1);
         let is_operand = matches!(operand.text, "(" | "!" | "~")
             || (operand.kind != TokenKind::Symbol && operand.text != "instanceof");
@@ -176,7 +183,7 @@ impl Parser<'_> {
                 return Ok(inner);
             };
             inner = Expression { at, kind };
-            self.link()?;
+            self.extend_chain()?;
         }
     }
 
@@ -224,6 +231,7 @@ impl Parser<'_> {
             return Ok(Expression { at, kind });
         }
 
+        // The token is consumed first. So in the arms, `peek(0)` is the token after `text`.
         self.next += 1;
         let kind = match (text, &self.token(self.next - 1).kind) {
             (_, TokenKind::Constant(constant)) => Kind::Constant(constant.clone()),
@@ -260,20 +268,21 @@ impl Parser<'_> {
             return Ok(Kind::New(Creation { outer, class, arguments, body, constant: None }.into()));
         }
 
+        // In `new int[2][3][]`, the brackets with a length come first. Each pair adds a dimension to the type.
         let mut lengths = Vec::new();
         while self.peek(1) != "]" && self.eat("[") {
             lengths.push(self.expression()?);
             self.expect("]")?;
-            self.link()?;
+            self.extend_chain()?;
             class = TypeName::Array(class.into());
         }
 
-        let of = self.dimensions(class)?;
-        Ok(if lengths.is_empty() { self.elements(Some(of))?.kind } else { Kind::NewArray { of, lengths } })
+        let ty = self.dimensions(class)?;
+        Ok(if lengths.is_empty() { self.elements(Some(ty))?.kind } else { Kind::NewArray { ty, lengths } })
     }
 
     /// Parses an array initializer such as `{ 1, 2 }`, which may end with a comma.
-    fn elements(&mut self, of: Option<TypeName>) -> Parsed<Expression> {
+    fn elements(&mut self, ty: Option<TypeName>) -> Parsed<Expression> {
         let at = self.at();
         let mut items = Vec::new();
         self.expect("{")?;
@@ -281,7 +290,7 @@ impl Parser<'_> {
             items.push(self.nested(Self::variable_value)?);
         }
         self.expect("}")?;
-        Ok(Expression { at, kind: Kind::Elements { of, items } })
+        Ok(Expression { at, kind: Kind::Elements { ty, items } })
     }
 
     fn begins_lambda(&self) -> bool {
@@ -291,6 +300,7 @@ impl Parser<'_> {
 
     fn lambda(&mut self) -> Parsed<Expression> {
         let at = self.at();
+        // A parameter that is a single token has no type.
         let parameter = |parser: &mut Self| match parser.peek(1) {
             "," | ")" | "->" => parser.variable(&Modifiers::default(), None),
             _ => parser.parameter(),
@@ -325,6 +335,10 @@ impl Parser<'_> {
             is_void: !returns.with_value,
         })
     }
+}
+
+fn binary_operator(symbol: &str) -> Option<&'static BinaryOperator> {
+    OPERATORS.iter().find(|known| known.symbol == symbol)
 }
 
 /// Whether a statement cannot complete normally. It recognizes only `throw` and endless loops.

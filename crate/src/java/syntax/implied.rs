@@ -9,6 +9,7 @@ use crate::java::bytecode::{Operator, Primitive, Value};
 pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable], is_variadic: bool) {
     let build = Builder { at: class.at };
     let this_type = TypeName::simple(class.at, &[&class.name]);
+    // These methods are added at the end, unless the class declares them.
     let mut methods = Vec::new();
     match class.kind {
         ClassKind::Interface => return,
@@ -35,6 +36,7 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
 
     // A record's declared canonical constructor is variadic if the record is. A compact one cannot say so itself.
     let is_record = class.kind == ClassKind::Record;
+    // The canonical constructor is the one whose parameters are the record's components.
     let is_canonical = |method: &MethodDeclaration| have_same_types(&method.parameters, components);
     for member in &mut class.members {
         if let Member::Method(method) = member
@@ -94,9 +96,9 @@ pub(super) fn canonical_constructor(
 ) -> MethodDeclaration {
     let build = Builder { at };
     body.extend(components.iter().map(|Variable { name, .. }| {
-        let target = build.field(build.of(ExpressionKind::This(None)), name).into();
+        let target = build.field(build.expression(ExpressionKind::This(None)), name).into();
         let value = build.name(name).into();
-        let assignment = build.of(ExpressionKind::Assign { operator: None, target, value, yields_old: false });
+        let assignment = build.expression(ExpressionKind::Assign { operator: None, target, value, yields_old: false });
         Statement { at, kind: StatementKind::Expression(assignment) }
     }));
     let parameters = components.iter().map(plain_copy).collect();
@@ -112,8 +114,8 @@ fn declared_methods<'a>(class: &'a ClassDeclaration, name: &'a str) -> impl Iter
 
 /// Whether two lists of variables have the same erased types, by their simple names.
 fn have_same_types(first: &[Variable], second: &[Variable]) -> bool {
-    fn erased(of: &TypeName) -> String {
-        match of {
+    fn erased(ty: &TypeName) -> String {
+        match ty {
             TypeName::Named { path, .. } => path.last().map(Name::to_string).unwrap_or_default(),
             TypeName::Array(element) => erased(element) + "[]",
             TypeName::Wildcard { .. } => String::new(),
@@ -146,11 +148,12 @@ impl Builder {
             _ => None,
         });
         let array = TypeName::Array(this_type.clone().into());
-        let values = self.of(ExpressionKind::Elements { of: Some(array.clone()), items: constants.collect() });
+        let values = self.expression(ExpressionKind::Elements { ty: Some(array.clone()), items: constants.collect() });
 
-        // `valueOf(String $)` returns `find(values(), $, E.class.getName().replace("$", "."))`.
+        // `valueOf(String $)` returns `find(values(), $, E.class.getName().replace("$", "."))`. The method `find` is
+        // inherited from `Enum`.
         let binary_name =
-            self.call(Some(self.of(ExpressionKind::ClassLiteral(this_type.clone()))), "getName", Vec::new());
+            self.call(Some(self.expression(ExpressionKind::ClassLiteral(this_type.clone()))), "getName", Vec::new());
         let dotted = self.call(Some(binary_name), "replace", vec![self.text("$"), self.text(".")]);
         let found = self.call(None, "find", vec![self.call(None, "values", Vec::new()), self.name("$"), dotted]);
 
@@ -164,11 +167,13 @@ impl Builder {
 
     /// An accessor for each component, and `toString`, `hashCode` and `equals`.
     fn record_methods(self, record_name: &str, components: &[Variable], this_type: TypeName) -> Vec<MethodDeclaration> {
-        let objects = || Some(self.of(ExpressionKind::Type(TypeName::simple(self.at, &["java", "util", "Objects"]))));
+        let objects =
+            || Some(self.expression(ExpressionKind::Type(TypeName::simple(self.at, &["java", "util", "Objects"]))));
         let add = |left: Expression, right: Expression| {
-            self.of(ExpressionKind::Binary(Operator::Add, left.into(), right.into()))
+            self.expression(ExpressionKind::Binary(Operator::Add, left.into(), right.into()))
         };
-        let number = |number| self.of(ExpressionKind::Constant(Constant::Number(Primitive::Int, Value::Int(number))));
+        let number =
+            |number| self.expression(ExpressionKind::Constant(Constant::Number(Primitive::Int, Value::Int(number))));
 
         // The loop extends these expressions by each component. For `record R(int x)` they become:
         //   toString: "R[" + ("x=" + x)
@@ -176,7 +181,8 @@ impl Builder {
         //   equals:   $ instanceof R $other && Objects.equals(x, $other.x)
         let mut text = self.text(&format!("{record_name}["));
         let mut hash = number(0);
-        let mut is_equal = self.of(ExpressionKind::InstanceOf(self.name("$").into(), this_type, Some("$other".into())));
+        let mut is_equal =
+            self.expression(ExpressionKind::InstanceOf(self.name("$").into(), this_type, Some("$other".into())));
         let mut methods = Vec::new();
         for (index, Variable { name, declared, .. }) in components.iter().enumerate() {
             if let Some(declared) = declared {
@@ -187,13 +193,13 @@ impl Builder {
             text = add(text, add(self.text(&format!("{separator}{name}=")), self.name(name)));
 
             // Java leaves a record's hash unspecified. This is OpenJDK's, on which the order of a `HashMap` depends.
-            let scaled = self.of(ExpressionKind::Binary(Operator::Multiply, hash.into(), number(31).into()));
+            let scaled = self.expression(ExpressionKind::Binary(Operator::Multiply, hash.into(), number(31).into()));
             hash = add(scaled, self.call(objects(), "hashCode", vec![self.name(name)]));
 
             let right = self
                 .call(objects(), "equals", vec![self.name(name), self.field(self.name("$other"), name)])
                 .into();
-            is_equal = self.of(ExpressionKind::ShortCircuit { ends_with: false, left: is_equal.into(), right });
+            is_equal = self.expression(ExpressionKind::ShortCircuit { ends_with: false, left: is_equal.into(), right });
         }
 
         methods.push(self.method(self.lang("String"), "toString", None, add(text, self.text("]"))));
@@ -229,24 +235,24 @@ impl Builder {
         TypeName::simple(self.at, &["java", "lang", class])
     }
 
-    fn of(self, kind: ExpressionKind) -> Expression {
+    fn expression(self, kind: ExpressionKind) -> Expression {
         Expression { at: self.at, kind }
     }
 
     fn name(self, name: &str) -> Expression {
-        self.of(ExpressionKind::Name(name.into()))
+        self.expression(ExpressionKind::Name(name.into()))
     }
 
     fn text(self, text: &str) -> Expression {
-        self.of(ExpressionKind::Constant(Constant::Text(text.encode_utf16().collect())))
+        self.expression(ExpressionKind::Constant(Constant::Text(text.encode_utf16().collect())))
     }
 
-    fn field(self, of: Expression, name: &str) -> Expression {
-        self.of(ExpressionKind::Field(of.into(), name.into()))
+    fn field(self, object: Expression, name: &str) -> Expression {
+        self.expression(ExpressionKind::Field(object.into(), name.into()))
     }
 
     fn call(self, receiver: Option<Expression>, name: &str, arguments: Vec<Expression>) -> Expression {
-        self.of(ExpressionKind::Call {
+        self.expression(ExpressionKind::Call {
             receiver: receiver.map(Box::new),
             type_arguments: Vec::new(),
             name: name.into(),

@@ -1,4 +1,7 @@
 //! Splits Java source into tokens.
+//!
+//! Listings in tutorials have some text that javac rejects, and that is skipped here: unusual spaces, and an ellipsis
+//! in place of omitted code. An offset counts bytes, and a [`Position`] counts characters.
 
 use std::ops::Range;
 
@@ -58,25 +61,20 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
             return Ok(tokens);
         }
 
+        // An elided value, as in `Properties props = ...;`.
         if rest.starts_with("...;") && tokens.last().is_some_and(|last| last.text == "=") {
             ignore_declaration(&mut tokens, ignored, start + "...;".len());
             lexer.advance("...;".len());
             continue;
         }
 
-        // Skip dots that stand for omitted statements, or else unusual spaces.
+        // Dots stand for omitted code only where a statement or member can begin. Elsewhere they may be varargs.
         let is_ellipsis = begins_ellipsis(rest) && tokens.last().is_none_or(ends_statement);
-        let is_ignored = |c: char| {
-            if is_ellipsis {
-                ".。…⋯·".contains(c)
-            } else {
-                !c.is_ascii() && (c.is_whitespace() || is_invisible(c))
-            }
-        };
-        let length = rest.len() - rest.trim_start_matches(is_ignored).len();
-        if length > 0 {
-            ignored.push(Ignored { at, bytes: start..start + length, is_ellipsis });
-            lexer.advance(length);
+        let is_ignored = if is_ellipsis { is_dot } else { is_unusual_space };
+        let ignored_length = rest.len() - rest.trim_start_matches(is_ignored).len();
+        if ignored_length > 0 {
+            ignored.push(Ignored { at, bytes: start..start + ignored_length, is_ellipsis });
+            lexer.advance(ignored_length);
             continue;
         }
 
@@ -85,6 +83,14 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
         lexer.advance(length);
         tokens.push(Token { at, start, text: &rest[..length], kind });
     }
+}
+
+fn is_dot(c: char) -> bool {
+    ".。…⋯·".contains(c)
+}
+
+fn is_unusual_space(c: char) -> bool {
+    !c.is_ascii() && (c.is_whitespace() || is_invisible(c))
 }
 
 fn ends_statement(token: &Token<'_>) -> bool {
@@ -134,13 +140,14 @@ impl Lexer<'_> {
         self.rest = &self.rest[length..];
     }
 
+    /// Skips ASCII white space and comments.
     fn skip_blanks(&mut self) -> Parsed<()> {
         loop {
             let unclosed = || SyntaxError { at: self.at, message: message!("java-unclosed", what = "/*") };
             let length = match self.rest.as_bytes() {
                 [b' ' | b'\t' | b'\n' | b'\r' | 0x0c, ..] => 1,
                 [b'/', b'/', ..] => self.rest.find(['\n', '\r']).unwrap_or(self.rest.len()),
-                [b'/', b'*', ..] => self.rest[2..].find("*/").ok_or_else(unclosed)? + 4,
+                [b'/', b'*', ..] => self.rest["/*".len()..].find("*/").ok_or_else(unclosed)? + "/**/".len(),
                 _ => return Ok(()),
             };
             self.advance(length);
@@ -158,7 +165,7 @@ pub fn is_word(c: char) -> bool {
     c.is_alphanumeric() || c == '_' || c == '$'
 }
 
-/// The length and kind of the token with which `rest` begins.
+/// The length and kind of the token with which `rest` begins. `is_negated` tells whether a minus sign precedes it.
 fn next_token(rest: &str, is_negated: bool) -> Result<(usize, TokenKind), Message> {
     let first = rest.chars().next().unwrap_or_default();
     let (length, constant) = match rest.as_bytes() {
@@ -184,11 +191,11 @@ fn next_token(rest: &str, is_negated: bool) -> Result<(usize, TokenKind), Messag
 fn number(rest: &str, is_negated: bool) -> Result<(usize, Constant), Message> {
     let is_hex = rest.starts_with("0x") || rest.starts_with("0X");
     // The sign of an exponent, as in `1e-3`, belongs to the number.
-    let is_sign = |at: usize, c| matches!(c, '+' | '-') && !is_hex && rest[..at].ends_with(['e', 'E']);
+    let is_sign = |offset: usize, c| matches!(c, '+' | '-') && !is_hex && rest[..offset].ends_with(['e', 'E']);
     let end = rest
         .char_indices()
-        .find(|&(at, c)| !(c.is_ascii_alphanumeric() || "_.".contains(c) || is_sign(at, c)));
-    let written = &rest[..end.map_or(rest.len(), |(at, _)| at)];
+        .find(|&(offset, c)| !(c.is_ascii_alphanumeric() || "_.".contains(c) || is_sign(offset, c)));
+    let written = &rest[..end.map_or(rest.len(), |(offset, _)| offset)];
 
     let text = written.replace('_', "").to_ascii_lowercase();
     let is_floating = !is_hex && text.contains(['.', 'e', 'f', 'd']);
@@ -241,9 +248,13 @@ fn integer(text: &str, is_negated: bool) -> Option<Constant> {
 /// Where a delimiter first stands in `text` without a backslash before it.
 pub fn closing(text: &str, delimiters: &[&str]) -> Option<usize> {
     let mut is_escaped = false;
-    for (at, c) in text.char_indices() {
-        if !is_escaped && delimiters.iter().any(|delimiter| text[at..].starts_with(delimiter)) {
-            return Some(at);
+    for (offset, c) in text.char_indices() {
+        if !is_escaped
+            && delimiters
+                .iter()
+                .any(|delimiter| text[offset..].starts_with(delimiter))
+        {
+            return Some(offset);
         }
         is_escaped = !is_escaped && c == '\\';
     }
@@ -298,6 +309,7 @@ fn text_block(rest: &str) -> Result<(usize, Constant), Message> {
     Ok((end + 2 * QUOTES.len(), Constant::Text(unescape(&lines.join("\n"))?)))
 }
 
+/// Decodes the escape sequences of a literal, and returns its text in UTF-16.
 fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {
     let mut units = Vec::new();
     while let Some((before, escape)) = text.split_once('\\') {
@@ -305,10 +317,12 @@ fn unescape(mut text: &str) -> Result<Vec<u16>, Message> {
         let first = escape.chars().next().unwrap_or(' ');
         let invalid = || message!("java-invalid-escape", found = first);
 
+        // `length` is that of the escape sequence after its backslash.
         let (length, unit) = match first {
             // A backslash at the end of a line joins it to the next.
             '\n' => (1, None),
             'u' => {
+                // Java allows any number of `u`s before the four digits. `from_str_radix` would also accept a sign.
                 let start = escape.len() - escape.trim_start_matches('u').len();
                 let digits = escape.get(start..start + 4).filter(|digits| !digits.starts_with('+'));
                 let unit = digits

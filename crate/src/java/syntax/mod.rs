@@ -1,4 +1,10 @@
 //! Parses Java 17 by recursive descent. It stops at the first error, and limits the depth of the tree.
+//!
+//! This file has the entry points, and the [`Parser`] with its basic operations. The grammar is in the submodules.
+//!
+//! The parser has two uses. It parses a whole file to a syntax tree. It also makes an [`Outline`] of a listing, which
+//! may be a fragment without a class. It then records the listing's declarations and simple statements as [`Item`]s.
+//! Code that is generated around a fragment, to complete it to a file, is called supplied.
 
 mod copied;
 mod declarations;
@@ -58,6 +64,7 @@ pub(super) struct LineOrigin {
 pub(super) fn parse(source: &str, origins: &[LineOrigin]) -> Parsed<Unit> {
     let mut parser = Parser::new(source, 1)?;
     for Token { at, .. } in &mut parser.tokens {
+        // The token for the end of the source is after the last line, and takes that line's origin.
         if let Some(LineOrigin { line, shift }) = origins.get(at.line as usize - 1).or(origins.last()) {
             let column = match shift {
                 Some(shift) => at.column.saturating_add_signed(*shift).max(1),
@@ -77,13 +84,14 @@ pub(super) type Argument<'a> = (Expression, &'a str);
 pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<Argument<'_>>)> {
     let mut parser = Parser::new(source, 1).ok()?;
     parser.next = parser.tokens.iter().position(|token| token.at == at)?;
+    // The position of a call with a receiver is that of its dot.
     parser.eat(".");
     let start = parser.token(parser.next).start;
     parser.name().ok()?;
 
     let argument = |parser: &mut Parser<'_>| {
-        let start = parser.token(parser.next).start;
-        Ok((parser.expression()?, start..parser.end()))
+        let argument_start = parser.token(parser.next).start;
+        Ok((parser.expression()?, argument_start..parser.end()))
     };
     let arguments = parser.enclosed("(", ")", argument).ok()?;
     let arguments = arguments.into_iter().map(|(value, bytes)| (value, &source[bytes]));
@@ -126,10 +134,11 @@ pub(super) fn closers(source: &str, required: &str) -> Option<String> {
 
 struct Parser<'a> {
     source: &'a str,
+    /// The text that the lexer has skipped, although javac would reject it.
     ignored: Vec<Ignored>,
-    /// The items so far, which are recorded only for an outline.
+    /// The items so far. This is `Some` only while an outline is made.
     items: Option<Vec<Item<'a>>>,
-    /// The semicolon and braces that have been supplied at the end of an outline.
+    /// The semicolon and braces that a listing lacks at its end. An outline tolerates that.
     ending: String,
     /// All tokens, of which the last one is the end of the source.
     tokens: Vec<Token<'a>>,
@@ -137,6 +146,7 @@ struct Parser<'a> {
     is_name: Vec<bool>,
     /// The index of the next token.
     next: usize,
+    /// The depth in the tree of the node that is being parsed.
     depth: usize,
     /// The depth of the deepest node in the expression that is being parsed.
     deepest: usize,
@@ -177,15 +187,21 @@ impl<'a> Parser<'a> {
         })
     }
 
+    /// The token at `index`. Any index past the last token gives the end of the source.
     fn token(&self, index: usize) -> &Token<'a> {
         &self.tokens[index.min(self.tokens.len() - 1)]
     }
 
-    /// The text of the token that is `ahead` of the next one.
+    /// The text of the token that is `ahead` places after the next one. It is empty at the end of the source.
     fn peek(&self, ahead: usize) -> &'a str {
         self.token(self.next + ahead).text
     }
 
+    fn is_at_end(&self) -> bool {
+        self.token(self.next).text.is_empty()
+    }
+
+    /// The position of the next token.
     fn at(&self) -> Position {
         self.token(self.next).at
     }
@@ -218,7 +234,8 @@ impl<'a> Parser<'a> {
         let error = self.expected(Message::verbatim(format!("`{text}`")));
         let before = self.token(self.next.max(1) - 1);
         let end = Position { column: before.at.column + before.text.chars().count() as u32, ..before.at };
-        // The end of a text block is on a later line than its position, and an ellipsis is itself the mistake.
+        // That end is not used after a text block, which ends on a later line than its position. Nor is it used before
+        // an ellipsis, which is itself the mistake.
         let at = if before.text.contains('\n') || self.is_at_ellipsis() { error.at } else { end };
         Err(SyntaxError { at, ..error })
     }
@@ -289,9 +306,10 @@ impl<'a> Parser<'a> {
         parsed
     }
 
-    /// Parses a chain such as `a + b + c`, in which each link pushes the earlier ones deeper into the tree.
+    /// Parses a chain such as `a + b + c`. Its tree is `(a + b) + c`, so each operator pushes all that came before it
+    /// one level deeper, without any recursion in the parser.
     ///
-    /// `parse` must call [`Parser::link`] for each link.
+    /// `parse` must call [`Parser::extend_chain`] for each such operator.
     fn chain<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
         let outer = std::mem::replace(&mut self.deepest, self.depth);
         let parsed = parse(self);
@@ -300,7 +318,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Records that the current chain has become one level deeper.
-    fn link(&mut self) -> Parsed<()> {
+    fn extend_chain(&mut self) -> Parsed<()> {
         self.reach(self.deepest + 1)
     }
 

@@ -1,4 +1,9 @@
 //! Parses statements.
+//!
+//! The parser's `next` is the index of the next token, and `peek(n)` is the text of the token `n` places after that.
+//!
+//! When a listing is outlined, the parser also records [`super::Item`]s: variables, simple calls and assignments, and
+//! flags, which are variables that a condition tests.
 
 use super::expressions::NO_PRECEDENCE;
 use super::tree::{StatementKind as Kind, *};
@@ -26,7 +31,7 @@ impl Parser<'_> {
 
     fn statements_until(&mut self, ends: &[&str]) -> Parsed<Vec<Statement>> {
         let mut statements = Vec::new();
-        while !self.peek(0).is_empty() && !ends.contains(&self.peek(0)) {
+        while !self.is_at_end() && !ends.contains(&self.peek(0)) {
             statements.push(self.statement()?);
         }
         Ok(statements)
@@ -53,8 +58,9 @@ impl Parser<'_> {
             return self.statements().map(Kind::Block);
         }
 
+        // The first token is consumed here, on the assumption that it is a keyword. The last arm puts it back.
         let word = self.peek(0);
-        let next = self.peek(1);
+        let following = self.peek(1);
         self.next += 1;
         // An arm returns early if its statement does not end with a semicolon. The others share the `expect` below.
         let kind = match word {
@@ -74,7 +80,7 @@ impl Parser<'_> {
             "try" => return self.try_statement(),
             "switch" => return self.switch(SwitchKind::Statement).map(Kind::Switch),
             "synchronized" => return Ok(Kind::Synchronized(self.parenthesized()?, self.block()?.into())),
-            _ if next == ":" && self.is_name_at(self.next - 1) => {
+            _ if following == ":" && self.is_name_at(self.next - 1) => {
                 self.next += 1;
                 return Ok(Kind::Labeled(word.into(), self.body()?));
             }
@@ -86,7 +92,7 @@ impl Parser<'_> {
             }
             "break" => Kind::Break(self.name().ok()),
             "continue" => Kind::Continue(self.name().ok()),
-            "return" if next == ";" => {
+            "return" if following == ";" => {
                 self.returns.without_value = true;
                 Kind::Return(None)
             }
@@ -97,7 +103,7 @@ impl Parser<'_> {
             "throw" => Kind::Throw(self.expression()?),
             "assert" => Kind::Assert(self.separated(":", Self::expression)?),
             // `yield` is not reserved, so it may also be the name of a variable.
-            "yield" if !matches!(next, "=" | "." | "[" | "+=" | "-=") => Kind::Yield(self.expression()?),
+            "yield" if !matches!(following, "=" | "." | "[" | "+=" | "-=") => Kind::Yield(self.expression()?),
             _ => {
                 self.next -= 1;
                 match self.simple_statement()?.kind {
@@ -133,6 +139,7 @@ impl Parser<'_> {
         } else if has_modifiers || self.begins_variable() {
             let type_start = self.next;
             let declared = self.type_name()?;
+            // A variable directly after a parenthesis is in the header of a `for`.
             let is_in_header = first > 0 && self.token(first - 1).text == "(";
             let depth = if is_in_header { None } else { Some(self.depth) };
             Kind::Variables(self.declarators(&modifiers, Some(declared), type_start, depth)?)
@@ -163,9 +170,9 @@ impl Parser<'_> {
             && matches!(variables[..], [Variable { value: None, .. }])
             && self.eat(":")
         {
-            let of = self.expression()?;
+            let iterable = self.expression()?;
             self.expect(")")?;
-            return Ok(Kind::ForEach { variable: variables.remove(0).into(), of, body: self.body()? });
+            return Ok(Kind::ForEach { variable: variables.remove(0).into(), iterable, body: self.body()? });
         }
 
         self.expect(";")?;
@@ -181,7 +188,8 @@ impl Parser<'_> {
         if self.eat("(") {
             while resources.is_empty() || (self.eat(";") && self.peek(0) != ")") {
                 resources.push(self.resource()?);
-                self.link()?;
+                // Each resource is compiled as one more `try` around the body, which counts against the limit on depth.
+                self.extend_chain()?;
             }
             self.expect(")")?;
         }
@@ -211,7 +219,8 @@ impl Parser<'_> {
             Variable { at: self.at(), modifiers: Modifiers::default(), declared: None, name: "".into(), value: None };
         if self.begins_variable() {
             variable = self.parameter()?;
-            self.add_item(self.next - 1, self.next - 1, ItemKind::HeaderVariable, self.depth);
+            let name_index = self.next - 1;
+            self.add_item(name_index, name_index, ItemKind::HeaderVariable, self.depth);
             self.expect("=")?;
         }
         variable.modifiers.is_final = true;
@@ -232,7 +241,7 @@ impl Parser<'_> {
 
     /// Parses what follows the keyword `switch`.
     pub(super) fn switch(&mut self, kind: SwitchKind) -> Parsed<Switch> {
-        let on = self.parenthesized()?.into();
+        let selector = self.parenthesized()?.into();
         let mut cases = Vec::new();
         self.expect("{")?;
         while !self.eat("}") {
@@ -243,6 +252,7 @@ impl Parser<'_> {
                 self.expect(":")?;
                 self.statements_until(&["case", "default", "}"])?
             } else if kind == SwitchKind::Expression && !matches!(self.peek(0), "{" | "throw") {
+                // `case 1 -> value;` stands for `case 1 -> yield value;`.
                 let value = self.expression()?;
                 self.expect(";")?;
                 vec![Statement { at, kind: Kind::Yield(value) }]
@@ -251,7 +261,7 @@ impl Parser<'_> {
             };
             cases.push(Case { labels, body, falls_through });
         }
-        Ok(Switch { on, cases })
+        Ok(Switch { selector, cases })
     }
 
     /// Parses `case` and its labels, or `default`, which has none.

@@ -6,7 +6,8 @@ use crate::java::bytecode::{Operator, Primitive, Value};
 
 pub type Name = Rc<str>;
 
-/// A line and a column, both counted from 1. The column is 0 in code that was supplied to a fragment.
+/// A line and a column, both counted from 1. Code that was generated around a fragment has column 0, and is called
+/// supplied.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
     pub line: u32,
@@ -106,6 +107,7 @@ pub struct Variable {
     pub value: Option<Expression>,
 }
 
+/// The name of every constructor, as in the JVM.
 pub const CONSTRUCTOR: &str = "<init>";
 
 #[derive(Debug, Default)]
@@ -120,6 +122,7 @@ pub struct MethodDeclaration {
     pub is_variadic: bool,
     pub throws: Vec<TypeName>,
     pub body: Option<Vec<Statement>>,
+    /// The position of the closing brace or the semicolon.
     pub end: Position,
 }
 
@@ -134,6 +137,7 @@ pub enum TypeName {
     Array(Box<TypeName>),
     Wildcard {
         bound: Option<Box<TypeName>>,
+        /// Whether the wildcard is `? super T`.
         is_lower: bool,
     },
 }
@@ -155,7 +159,7 @@ pub enum StatementKind {
         then: Box<Statement>,
         otherwise: Option<Box<Statement>>,
     },
-    /// `for`, `while` and `do`.
+    /// `for (start; condition; steps) body`, and also `while` and `do`. Only a `do` loop does not test first.
     Loop {
         start: Vec<Statement>,
         condition: Option<Expression>,
@@ -165,7 +169,7 @@ pub enum StatementKind {
     },
     ForEach {
         variable: Box<Variable>,
-        of: Expression,
+        iterable: Expression,
         body: Box<Statement>,
     },
     Switch(Switch),
@@ -196,7 +200,8 @@ pub struct Catch {
 
 #[derive(Debug)]
 pub struct Switch {
-    pub on: Box<Expression>,
+    /// The value that is compared with the labels.
+    pub selector: Box<Expression>,
     pub cases: Vec<Case>,
 }
 
@@ -205,6 +210,7 @@ pub struct Case {
     /// The labels, of which `default` has none.
     pub labels: Vec<Expression>,
     pub body: Vec<Statement>,
+    /// Whether the case has a colon, and not an arrow.
     pub falls_through: bool,
 }
 
@@ -252,12 +258,12 @@ pub enum ExpressionKind {
     },
     New(Box<Creation>),
     NewArray {
-        of: TypeName,
+        ty: TypeName,
         lengths: Vec<Expression>,
     },
     /// `{ 1, 2 }`, with the type of a `new` before it.
     Elements {
-        of: Option<TypeName>,
+        ty: Option<TypeName>,
         items: Vec<Expression>,
     },
     Unary(Unary, Box<Expression>),
@@ -275,14 +281,18 @@ pub enum ExpressionKind {
         value: Box<Expression>,
         yields_old: bool,
     },
+    /// The condition and the two branches of `a ? b : c`.
     Conditional(Box<[Expression; 3]>),
     Cast(TypeName, Box<Expression>),
+    /// `value instanceof Type`, with the name of the variable if it is a pattern.
     InstanceOf(Box<Expression>, TypeName, Option<Name>),
     Lambda(Box<Lambda>),
+    /// A method reference, such as `list::add`.
     Reference(Box<Expression>, Name),
     Switch(Switch),
 }
 
+/// A `new` expression for an object, or an enum's constant.
 #[derive(Debug)]
 pub struct Creation {
     /// The `outer` of `outer.new Inner()`.
@@ -315,6 +325,11 @@ pub enum LambdaBody {
 }
 
 impl Position {
+    /// Whether the code was generated around a fragment, and not written by the user.
+    pub fn is_supplied(self) -> bool {
+        self.column == 0
+    }
+
     /// The end of a text that begins here.
     pub fn after(self, text: &str) -> Position {
         text.chars().fold(self, |at, c| match c {
@@ -337,6 +352,7 @@ impl TypeName {
         }
     }
 
+    /// Whether the type has this simple name.
     pub fn is(&self, name: &str) -> bool {
         matches!(self, TypeName::Named { path, .. } if path.last().is_some_and(|last| &**last == name))
     }
@@ -376,23 +392,30 @@ pub fn primitive_named(name: &str) -> Option<Primitive> {
         .map(|(primitive, _)| *primitive)
 }
 
-/// The binary operators, with their symbol and precedence. The highest precedence binds tightest.
-pub const OPERATORS: [(Operator, &str, u8); 17] = [
-    (Operator::Or, "|", 3),
-    (Operator::Xor, "^", 4),
-    (Operator::And, "&", 5),
-    (Operator::Equal, "==", 6),
-    (Operator::NotEqual, "!=", 6),
-    (Operator::Less, "<", 7),
-    (Operator::LessOrEqual, "<=", 7),
-    (Operator::Greater, ">", 7),
-    (Operator::GreaterOrEqual, ">=", 7),
-    (Operator::ShiftLeft, "<<", 8),
-    (Operator::ShiftRight, ">>", 8),
-    (Operator::ShiftRightUnsigned, ">>>", 8),
-    (Operator::Add, "+", 9),
-    (Operator::Subtract, "-", 9),
-    (Operator::Multiply, "*", 10),
-    (Operator::Divide, "/", 10),
-    (Operator::Remainder, "%", 10),
+pub struct BinaryOperator {
+    pub operator: Operator,
+    pub symbol: &'static str,
+    /// The highest precedence binds tightest.
+    pub precedence: u8,
+}
+
+/// The binary operators, apart from `||`, `&&` and `instanceof`.
+pub static OPERATORS: [BinaryOperator; 17] = [
+    BinaryOperator { operator: Operator::Or, symbol: "|", precedence: 3 },
+    BinaryOperator { operator: Operator::Xor, symbol: "^", precedence: 4 },
+    BinaryOperator { operator: Operator::And, symbol: "&", precedence: 5 },
+    BinaryOperator { operator: Operator::Equal, symbol: "==", precedence: 6 },
+    BinaryOperator { operator: Operator::NotEqual, symbol: "!=", precedence: 6 },
+    BinaryOperator { operator: Operator::Less, symbol: "<", precedence: 7 },
+    BinaryOperator { operator: Operator::LessOrEqual, symbol: "<=", precedence: 7 },
+    BinaryOperator { operator: Operator::Greater, symbol: ">", precedence: 7 },
+    BinaryOperator { operator: Operator::GreaterOrEqual, symbol: ">=", precedence: 7 },
+    BinaryOperator { operator: Operator::ShiftLeft, symbol: "<<", precedence: 8 },
+    BinaryOperator { operator: Operator::ShiftRight, symbol: ">>", precedence: 8 },
+    BinaryOperator { operator: Operator::ShiftRightUnsigned, symbol: ">>>", precedence: 8 },
+    BinaryOperator { operator: Operator::Add, symbol: "+", precedence: 9 },
+    BinaryOperator { operator: Operator::Subtract, symbol: "-", precedence: 9 },
+    BinaryOperator { operator: Operator::Multiply, symbol: "*", precedence: 10 },
+    BinaryOperator { operator: Operator::Divide, symbol: "/", precedence: 10 },
+    BinaryOperator { operator: Operator::Remainder, symbol: "%", precedence: 10 },
 ];

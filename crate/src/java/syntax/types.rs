@@ -1,4 +1,6 @@
 //! Parses types and modifiers.
+//!
+//! The parser's `next` is the index of the next token, and `peek(n)` is the text of the token `n` places after that.
 
 use super::tree::{Access, Modifiers, Name, TypeName, TypeParameter, primitive_named};
 use super::{DEPTH_MAX, Parsed, Parser};
@@ -36,6 +38,7 @@ impl Parser<'_> {
         self.token(index).text == "void" || primitive_named(self.token(index).text).is_some()
     }
 
+    /// Parses any pairs of empty brackets, each of which makes an array type of `element`.
     pub(super) fn dimensions(&mut self, element: TypeName) -> Parsed<TypeName> {
         if self.peek(0) != "[" || self.peek(1) != "]" {
             return Ok(element);
@@ -68,7 +71,7 @@ impl Parser<'_> {
         })
     }
 
-    /// The index after the type that begins at `index`, if the tokens can be one.
+    /// The index after the type that begins at `index`, if the tokens can be one. It only looks ahead.
     pub(super) fn after_type(&self, mut index: usize) -> Option<usize> {
         loop {
             if !self.is_type_word(index) {

@@ -1,11 +1,14 @@
 //! Pieces of code while a function is compiled, and their assembly into instructions.
+//!
+//! A [`Code`] is a list of steps. A step is an instruction, a jump to a label that is not bound yet, or an annotation
+//! for the compiler. Until the code is assembled, the distance of a jump counts steps, from the step after the jump.
 
 use crate::java::bytecode::{Function, Op, Value};
 use crate::java::compiler::symbols::{FieldId, Symbols};
 use crate::java::syntax::tree::{Name, Position};
 
-/// Checking one step for this many variables counts as one unit of work.
-const VARIABLES_PER_ANALYSIS_STEP: usize = 8;
+/// Checking one step for this many variables counts as one unit of the compiler's limited work.
+const VARIABLES_PER_WORK_UNIT: usize = 8;
 
 /// The target of jumps whose distance is not known yet. It is unique in its function.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,10 +17,15 @@ pub struct Label(pub(super) usize);
 #[derive(Debug, Clone)]
 pub enum Step {
     Op(Op),
-    /// A jump whose target an enclosing statement knows.
+    /// A jump out of this code, such as a `break`. An enclosing statement binds its label.
     Exit(Exit),
-    /// Marks a read of a variable that was declared without a value: its slot, and its position and name for an error.
-    Use(u16, Position, Name),
+    /// A read of a variable that was declared without a value. The position and name are for the error if the variable
+    /// may still be unassigned there.
+    Use {
+        slot: u16,
+        at: Position,
+        name: Name,
+    },
     /// The message of the NullPointerException, should the next instruction throw one.
     NullMessage(String),
 }
@@ -85,7 +93,7 @@ impl Code {
     /// Appends the reads of a chain of fields, as in `value.a.b`.
     pub fn get_fields(self, symbols: &Symbols<'_>, path: &[FieldId]) -> Code {
         path.iter()
-            .fold(self, |code, field| code.then(Op::GetField(symbols.slot(*field))))
+            .fold(self, |code, field| code.then(Op::GetField(symbols.field_slot(*field))))
     }
 
     /// The two branches of an `if`, which follow the code of its condition.
@@ -97,13 +105,14 @@ impl Code {
         code![Op::JumpIf(false, then.len() + 1), then, Op::Jump(otherwise.len()), otherwise]
     }
 
-    /// Makes the exits to `target` jump to its current end. Returns whether there are any.
-    pub fn link(&mut self, target: Label) -> bool {
-        let to = self.len();
+    /// Binds the label `target` to the current end of the code: the exits to it become jumps there. Returns whether
+    /// there are any such exits.
+    pub fn bind(&mut self, target: Label) -> bool {
+        let end = self.len();
         let mut is_used = false;
         for (index, step) in self.0.iter_mut().enumerate() {
             if matches!(step, Step::Exit(exit) if exit.target == target) {
-                *step = Step::Op(Op::Jump(to - index as i32 - 1));
+                *step = Step::Op(Op::Jump(end - index as i32 - 1));
                 is_used = true;
             }
         }
@@ -113,7 +122,8 @@ impl Code {
     /// Wraps the code as the body of a `try`.
     ///
     /// `on_exit` runs whenever the body is left without an exception, as a `finally` block does. `handler` runs after
-    /// an exception, which is then on the stack. `slot` is a spare local, which holds a result while `on_exit` runs.
+    /// an exception, which is then on the stack. `result_slot` is a spare local, which holds the value of a `return` or
+    /// `yield` while `on_exit` runs.
     ///
     /// Each `return` and exit in the body becomes a jump to a stub, which runs `on_exit` and then leaves. The layout
     /// is:
@@ -121,11 +131,11 @@ impl Code {
     /// ```text
     /// Try(to handler), body, EndTry, on_exit, Jump(to end), stubs, handler
     /// ```
-    pub fn guarded(mut self, on_exit: &Code, handler: Code, slot: u16) -> Code {
+    pub fn guarded(mut self, on_exit: &Code, handler: Code, result_slot: u16) -> Code {
         let mut stubs = Code::default();
-        // Where the stub for each exit starts in `stubs`. `None` stands for `return`.
-        let mut starts = Vec::<(Option<Exit>, i32)>::new();
-        // The stubs follow the code, `EndTry`, `on_exit` and the jump over them.
+        // For each distinct exit, the index in `stubs` at which its stub begins. `None` stands for `return`.
+        let mut stub_offsets = Vec::<(Option<Exit>, i32)>::new();
+        // The stubs follow the body and `on_exit`, and two more instructions: `EndTry` and the jump to the end.
         let stubs_start = self.len() + on_exit.len() + 2;
 
         for (index, step) in self.0.iter_mut().enumerate() {
@@ -135,34 +145,35 @@ impl Code {
                 _ => continue,
             };
 
-            let start = if let Some((_, start)) = starts.iter().find(|(known, _)| *known == exit) {
-                *start
+            let stub_offset = if let Some((_, offset)) = stub_offsets.iter().find(|(known, _)| *known == exit) {
+                *offset
             } else {
-                let start = stubs.len();
+                let offset = stubs.len();
+                // A `return` always has a value, which is null in a `void` method.
                 let has_value = exit.is_none_or(|exit| exit.has_value);
                 // The result is saved while `on_exit` runs, because a `finally` block may itself leave with another
                 // result (JLS 14.20.2).
-                let save = has_value.then_some(Op::Store(slot));
-                let restore = has_value.then_some(Op::Load(slot));
+                let save = has_value.then_some(Op::Store(result_slot));
+                let restore = has_value.then_some(Op::Load(result_slot));
                 stubs.push(code![Op::EndTry, save, on_exit.clone(), restore, step.clone()]);
-                starts.push((exit, start));
-                start
+                stub_offsets.push((exit, offset));
+                offset
             };
-            *step = Step::Op(Op::Jump(stubs_start + start - index as i32 - 1));
+            *step = Step::Op(Op::Jump(stubs_start + stub_offset - index as i32 - 1));
         }
 
-        let skip = Op::Jump(stubs.len() + handler.len());
-        code![Op::Try(stubs_start + stubs.len()), self, Op::EndTry, on_exit.clone(), skip, stubs, handler]
+        let jump_to_end = Op::Jump(stubs.len() + handler.len());
+        code![Op::Try(stubs_start + stubs.len()), self, Op::EndTry, on_exit.clone(), jump_to_end, stubs, handler]
     }
 
     /// An estimate of the work of [`Code::unassigned_use`], which makes one pass for each variable without a value.
-    pub fn analysis_steps(&self) -> usize {
+    pub fn analysis_work(&self) -> usize {
         let unset = self
             .0
             .iter()
             .filter(|step| matches!(step, Step::Op(Op::Unset(_))))
             .count();
-        self.0.len().saturating_mul(1 + unset / VARIABLES_PER_ANALYSIS_STEP)
+        self.0.len().saturating_mul(1 + unset / VARIABLES_PER_WORK_UNIT)
     }
 
     /// The first use of a variable that some path reaches without assigning the variable.
@@ -206,7 +217,7 @@ impl Code {
                 // The path ends here without a use.
                 Step::Op(Op::Store(stored)) if *stored == slot => {}
                 Step::Op(Op::Return | Op::Throw) => {}
-                Step::Use(used, at, name) if *used == slot => {
+                Step::Use { slot: used, at, name } if *used == slot => {
                     let found = (*at, name.clone());
                     if first_use.as_ref().is_none_or(|first| found < *first) {
                         first_use = Some(found);
@@ -236,16 +247,16 @@ impl Code {
 
     /// Appends the instructions to `function`. Other steps are left out, so the distances of jumps are recomputed.
     pub(super) fn assemble(self, function: &mut Function) {
-        debug_assert!(!self.0.iter().any(|step| matches!(step, Step::Exit(_))), "a jump was never linked");
+        debug_assert!(!self.0.iter().any(|step| matches!(step, Step::Exit(_))), "a label was never bound");
 
         // For each step, the number of instructions before it.
-        let mut indexes = vec![0];
+        let mut instruction_indexes = vec![0];
         let mut instructions = 0;
         for step in &self.0 {
             if let Step::Op(_) = step {
                 instructions += 1;
             }
-            indexes.push(instructions);
+            instruction_indexes.push(instructions);
         }
 
         for (index, step) in self.0.into_iter().enumerate() {
@@ -255,12 +266,14 @@ impl Code {
                         &mut op
                     {
                         let target = (index + 1).wrapping_add_signed(*offset as isize);
-                        *offset = indexes[target] - indexes[index + 1];
+                        *offset = instruction_indexes[target] - instruction_indexes[index + 1];
                     }
                     function.code.push(op);
                 }
-                Step::NullMessage(message) => function.null_messages.push((indexes[index] as u32, message)),
-                Step::Exit(_) | Step::Use(..) => {}
+                Step::NullMessage(message) => function
+                    .null_messages
+                    .push((instruction_indexes[index] as u32, message)),
+                Step::Exit(_) | Step::Use { .. } => {}
             }
         }
     }
@@ -273,7 +286,7 @@ mod tests {
     #[test]
     fn a_jump_does_not_count_the_steps_that_are_no_instructions() {
         let mut code = code![Step::exit(Label(1)), Step::NullMessage("null".into()), Op::Throw];
-        assert!(!code.link(Label(2)) && code.link(Label(1)));
+        assert!(!code.bind(Label(2)) && code.bind(Label(1)));
         let mut function = Function::default();
         code.assemble(&mut function);
         assert_eq!(function.code, [Op::Jump(1), Op::Throw]);
@@ -285,7 +298,7 @@ mod tests {
     fn definite_assignment_follows_a_short_circuit() {
         for is_or in [false, true] {
             let condition = code![Op::Load(0), Op::ShortCircuit(is_or, 3), Op::Load(0), Op::Duplicate, Op::Store(1)];
-            let then = Step::Use(1, Position::default(), "x".into()).into();
+            let then = Step::Use { slot: 1, at: Position::default(), name: "x".into() }.into();
             let code = code![Op::Unset(1), condition, Code::branch(then, Code::default())];
             assert_eq!(code.unassigned_use().is_some(), is_or);
         }

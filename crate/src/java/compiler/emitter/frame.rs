@@ -1,4 +1,7 @@
 //! The slots, labels and debugging information of the function that is being compiled.
+//!
+//! A slot holds a parameter, a local variable or a temporary value. Only user code, which is the program's own source,
+//! gets line numbers and the messages of NullPointerExceptions. The library and implied members get neither.
 
 use super::{Code, Emitter, Label, Step};
 use crate::java::INTERNAL_PACKAGE;
@@ -10,14 +13,16 @@ use crate::java::syntax::tree::{CONSTRUCTOR, Name, Position};
 pub struct Frame {
     /// The method's name in stack traces.
     method: Name,
+    /// The slot of `this`.
     this: Option<u16>,
-    /// The last line that the user wrote; later lines are hidden set-up code. `None` if the function has no lines.
+    /// The last visible line of the function's file; later lines are hidden set-up. `None` if this is not user code.
     last_line: Option<u32>,
     /// The number of slots so far. No slot is used twice.
     slots: usize,
+    /// The number of labels so far.
     labels: usize,
     /// The variables that a debugger shows.
-    shown: Vec<DebugVariable>,
+    debug_variables: Vec<DebugVariable>,
 }
 
 impl Frame {
@@ -34,9 +39,15 @@ impl Frame {
     /// The frame of a lambda in this function. Its slots begin with its own object, its parameters and a copy of
     /// `this`.
     pub fn lambda(&self, parameters: usize, has_this: bool) -> Frame {
-        let method = format!("lambda${}", self.method.trim_start_matches("lambda$").replace(CONSTRUCTOR, "new"));
-        let mut frame = Frame { slots: 1 + parameters, ..Frame::new(&method, false, self.last_line) };
-        frame.this = has_this.then(|| frame.slot());
+        // In a stack trace, a lambda in `run` is `lambda$run`, however deeply it is nested.
+        let enclosing_method = self.method.trim_start_matches("lambda$").replace(CONSTRUCTOR, "new");
+        let method = format!("lambda${enclosing_method}");
+
+        let mut frame = Frame { method: method.into(), last_line: self.last_line, ..Frame::default() };
+        frame.slots = 1 + parameters;
+        if has_this {
+            frame.this = Some(frame.new_slot());
+        }
         frame
     }
 
@@ -51,45 +62,44 @@ impl Frame {
         Code::from(self.this.map(Op::Load)).get_fields(symbols, path)
     }
 
-    pub fn has_lines(&self) -> bool {
+    pub fn is_user_code(&self) -> bool {
         self.last_line.is_some()
     }
 
     /// Allocates a slot. If there are too many, [`Frame::finish`] refuses the function.
-    pub fn slot(&mut self) -> u16 {
+    pub fn new_slot(&mut self) -> u16 {
         self.slots += 1;
         (self.slots - 1) as u16
     }
 
-    pub fn label(&mut self) -> Label {
+    pub fn new_label(&mut self) -> Label {
         self.labels += 1;
         Label(self.labels)
     }
 
-    /// Adds a local variable, and returns its slot and its index for a debugger.
+    /// Adds a local variable, and returns its slot and its index in `debug_variables`.
     ///
-    /// `previous` is the debugger's index of the last variable in scope.
-    pub fn add_variable(&mut self, name: &str, of: &Type, previous: Option<u16>) -> (u16, u16) {
-        let slot = self.slot();
-        let shown = self.shown.len() as u16;
+    /// `previous` is that index for the last variable in scope.
+    pub fn add_variable(&mut self, name: &str, ty: &Type, previous: Option<u16>) -> (u16, u16) {
+        let slot = self.new_slot();
+        let debug_index = self.debug_variables.len() as u16;
         let address = Address::Local { slot, previous };
-        self.shown
-            .push(DebugVariable { name: name.into(), primitive: of.primitive(), address });
-        (slot, shown)
+        self.debug_variables
+            .push(DebugVariable { name: name.into(), primitive: ty.primitive(), address });
+        (slot, debug_index)
     }
 
-    /// The instruction that marks the start of code on a line. Returns `None` if the function has no lines.
+    /// The instruction that marks the start of code on a line. Returns `None` if this is not user code.
     pub fn line(&self, at: Position, is_statement: bool, variable: Option<u16>) -> Option<Op> {
-        // The user wrote neither the lines after `last_line`, nor the code that was supplied to complete a fragment,
-        // which has column 0.
-        let is_visible = at.line <= self.last_line? && at.column > 0;
+        let last_line = self.last_line?;
+        let is_visible = at.line <= last_line && !at.is_supplied();
         Some(Op::Line(Line { number: at.line, is_visible, is_statement, variable }))
     }
 
     /// The step with the message of a NullPointerException, in the JVM's form (JEP 358):
-    /// `Cannot ACTION because DESCRIBED is null`. A function without lines gets no messages.
+    /// `Cannot ACTION because DESCRIBED is null`. Returns `None` if this is not user code.
     pub fn because_null(&self, described: &Option<String>, action: impl FnOnce() -> String) -> Option<Step> {
-        if !self.has_lines() {
+        if !self.is_user_code() {
             return None;
         }
 
@@ -117,14 +127,14 @@ impl Frame {
         // its name, so that a debugger can show where a thread waits.
         let Some(class) = class else { return Some(function) };
         match emitter.file_of(symbols, class) {
-            Some(file) if self.has_lines() => {
+            Some(file) if self.is_user_code() => {
                 function.origin = Some(Origin {
                     source: file.source,
                     file: file.name.clone(),
-                    class: emitter.class(symbols, &Type::raw(class)),
+                    class: emitter.class_number(symbols, &Type::raw(class)),
                     method: self.method.to_string(),
                     this: self.this,
-                    variables: self.shown,
+                    variables: self.debug_variables,
                 })
             }
             None if symbols.package_of(class) != INTERNAL_PACKAGE => {

@@ -1,5 +1,10 @@
-//! The tables of the bytecode. A class or function gets its number when code first refers to it, and a function is
-//! compiled later, so the program includes only what it can reach.
+//! Builds the tables of the bytecode, so that a program includes only the code that it can reach.
+//!
+//! A class or function gets its number when code first refers to it. A new function is also queued, and the compiler
+//! takes functions from that queue until it is empty.
+//!
+//! A virtual call names no function, but a selector: the number of the method as it is declared. Whenever the queue is
+//! empty, each class that has instances gets its implementation of each selector, which may queue more functions.
 
 mod code;
 mod frame;
@@ -10,7 +15,7 @@ pub(super) use self::frame::Frame;
 use super::symbols::{ClassId, Field, FieldId, MethodId, Symbols, Type};
 use super::{Checked, Error};
 use crate::java::bytecode::Class;
-use crate::java::bytecode::{Address, Bytecode, DebugVariable, Element, Function, Known, Native, Op, Value};
+use crate::java::bytecode::{Address, Bytecode, DebugVariable, Element, Function, Native, Op, Value, WellKnown};
 use crate::java::syntax::tree::{Access, MethodDeclaration};
 use crate::java::{INTERNAL_PACKAGE, Source};
 use crate::ordered::BTreeMap;
@@ -40,6 +45,7 @@ impl Body {
 /// A file of the program.
 #[derive(Clone)]
 pub struct File {
+    /// The file's index among the program's sources.
     source: usize,
     /// The file's name without its directory, as in a stack trace.
     name: String,
@@ -53,7 +59,7 @@ struct Instantiated {
     class: ClassId,
     /// The function that implements the abstract method, if this is the class of a lambda.
     lambda: Option<u32>,
-    /// How many of the selectors have been considered for the method table.
+    /// How many of [`Emitter::selectors`] have been considered for the method table.
     selectors_done: usize,
 }
 
@@ -63,6 +69,7 @@ pub struct Emitter {
     functions: Vec<Function>,
     /// The functions that have a number and no code yet.
     pending: Vec<(Body, u32)>,
+    /// The number of each body's function.
     bodies: BTreeMap<Body, u32>,
     /// The classes by number, each with its erased type.
     classes: Vec<(Type, Class)>,
@@ -85,8 +92,8 @@ fn index_of<T: PartialEq>(items: &mut Vec<T>, item: T) -> u32 {
     items.len() as u32 - 1
 }
 
-fn initial_value(of: &Type) -> Value {
-    of.primitive().map_or(Value::Null, |primitive| primitive.zero())
+fn initial_value(ty: &Type) -> Value {
+    ty.primitive().map_or(Value::Null, |primitive| primitive.zero())
 }
 
 /// Whether a class declares or inherits a `toString` other than that of `Object`.
@@ -103,22 +110,23 @@ fn overrides_to_string(symbols: &Symbols<'_>, class: ClassId) -> bool {
 
 impl Emitter {
     pub fn set_files(&mut self, sources: &[Source]) {
-        let file = |(source, file): (usize, &Source)| File {
-            source,
-            name: file.name.rsplit(['/', '\\']).next().unwrap_or_default().into(),
-            last_line: file.last_line(),
+        let to_file = |(index, source): (usize, &Source)| File {
+            source: index,
+            name: source.name.rsplit(['/', '\\']).next().unwrap_or_default().into(),
+            last_line: source.last_line(),
         };
-        self.files = sources.iter().enumerate().map(file).collect();
+        self.files = sources.iter().enumerate().map(to_file).collect();
     }
 
     /// The program's file that declares `class`, or `None` for a class of the library.
     pub fn file_of(&self, symbols: &Symbols<'_>, class: ClassId) -> Option<&File> {
-        self.files
-            .get(symbols.class(class).place.unit.checked_sub(symbols.main_unit())?)
+        // The compiler numbers the library's files first, and the program's from `main_unit` on.
+        let source = symbols.class(class).place.unit.checked_sub(symbols.main_unit())?;
+        self.files.get(source)
     }
 
     /// The number of the function for `body`. A new function is queued for compilation.
-    pub fn function(&mut self, body: Body) -> u32 {
+    pub fn function_number(&mut self, body: Body) -> u32 {
         if let Some(number) = self.bodies.get(&body) {
             return *number;
         }
@@ -129,7 +137,7 @@ impl Emitter {
         number
     }
 
-    /// A function that the code so far can reach, and its number for [`Emitter::define`].
+    /// Takes a function from the queue. The caller compiles it, and passes its number to [`Emitter::define`].
     pub fn next_pending(&mut self, symbols: &Symbols<'_>) -> Option<(Body, u32)> {
         if self.pending.is_empty() {
             self.fill_method_tables(symbols);
@@ -147,8 +155,8 @@ impl Emitter {
         self.functions.len() as u32 - 1
     }
 
-    /// Adds a function whose only locals are its parameters.
-    pub fn add_glue(&mut self, parameters: u16, code: Code) -> u32 {
+    /// Adds a function that has no source: it runs `code` and returns. Its only locals are its parameters.
+    pub fn add_synthetic(&mut self, parameters: u16, code: Code) -> u32 {
         let mut function = Function { parameters, locals: parameters, ..Function::default() };
         code.then(Op::Return).assemble(&mut function);
         self.add_function(function)
@@ -167,15 +175,24 @@ impl Emitter {
         index_of(&mut self.host_methods, name.to_string())
     }
 
-    /// The number of a type's erasure.
-    pub fn class(&mut self, symbols: &Symbols<'_>, of: &Type) -> u32 {
-        let erased = symbols.erasure(of);
+    /// The number of the class for a type's erasure. A new class is added to the table.
+    pub fn class_number(&mut self, symbols: &Symbols<'_>, ty: &Type) -> u32 {
+        let erased = symbols.erasure(ty);
         if let Some(number) = self.class_numbers.get(&erased) {
             return *number;
         }
 
-        let mut class = Class { name: symbols.text(&erased), simple_name: symbols.text(&erased), ..Class::default() };
-        match &erased {
+        let class = self.new_class(symbols, &erased);
+        let number = self.classes.len() as u32;
+        self.class_numbers.insert(erased.clone(), number);
+        self.classes.push((erased, class));
+        number
+    }
+
+    /// The table entry for an erased type. Its supertypes, methods and initializer are filled in later.
+    fn new_class(&mut self, symbols: &Symbols<'_>, erased: &Type) -> Class {
+        let mut class = Class { name: symbols.text(erased), simple_name: symbols.text(erased), ..Class::default() };
+        match erased {
             Type::Class(id, _) => {
                 let declared = symbols.class(*id);
                 class.name = declared.name.clone();
@@ -183,10 +200,10 @@ impl Emitter {
                 if let Some(superclass) = declared.supertypes.first()
                     && !declared.is_interface()
                 {
-                    class.superclass = Some(self.class(symbols, superclass));
+                    class.superclass = Some(self.class_number(symbols, superclass));
                 }
                 if !overrides_to_string(symbols, *id) {
-                    class.label = Some(symbols.text(&erased));
+                    class.label = Some(symbols.text(erased));
                 }
                 class.fields = symbols
                     .instance_fields(*id)
@@ -194,19 +211,17 @@ impl Emitter {
                     .collect();
             }
             Type::Array(element) => {
-                class.name = descriptor(symbols, &erased);
-                class.superclass = Some(self.class(symbols, &symbols.object()));
+                class.name = descriptor(symbols, erased);
+                class.superclass = Some(self.class_number(symbols, &symbols.object()));
                 class.element = Some(match element.primitive() {
                     Some(primitive) => Element::Primitive(primitive),
-                    None => Element::Class(self.class(symbols, element)),
+                    None => Element::Class(self.class_number(symbols, element)),
                 });
             }
+            // A primitive type or `void`, as in `int.class`, has only a name.
             _ => {}
         }
-
-        self.class_numbers.insert(erased.clone(), self.classes.len() as u32);
-        self.classes.push((erased, class));
-        self.classes.len() as u32 - 1
+        class
     }
 
     /// Records that `class` has instances, and returns its number.
@@ -217,7 +232,7 @@ impl Emitter {
             self.instantiated
                 .push(Instantiated { class, lambda, selectors_done: 0 });
         }
-        self.class(symbols, &Type::raw(class))
+        self.class_number(symbols, &Type::raw(class))
     }
 
     /// Gives each class that has instances a function for each method that is called on one of its types.
@@ -233,9 +248,10 @@ impl Emitter {
                 }
 
                 let implementation = match symbols.implementation(class, declared) {
-                    Some(method) => Some(self.bridged(symbols, method, declared)),
-                    // A lambda's function implements the abstract method that is left. Several can be left, because
-                    // conflicts between inherited methods are not checked. So the number of parameters must match.
+                    Some(method) => Some(self.function_with_bridge(symbols, method, declared)),
+                    // A lambda's function implements the method that is still abstract. There can be several such
+                    // methods, because conflicts between inherited methods are not checked. So the number of
+                    // parameters must match.
                     None => {
                         let parameters_with_this = symbols.method(declared).signature.parameters.len() as u16 + 1;
                         lambda.filter(|lambda| self.functions[*lambda as usize].parameters == parameters_with_this)
@@ -252,27 +268,29 @@ impl Emitter {
 
     /// The function to run when `method` is called as the method `declared`, which it overrides.
     ///
-    /// A method that overrides a generic one first checks the types of its arguments (JLS 15.12.4.5).
-    fn bridged(&mut self, symbols: &Symbols<'_>, method: MethodId, declared: MethodId) -> u32 {
-        let function = self.function(Body::Method(method));
+    /// If the erased parameters differ, as for `compareTo(String)` and `compareTo(T)`, this is a bridge method, which
+    /// first casts the arguments (JLS 15.12.4.5).
+    fn function_with_bridge(&mut self, symbols: &Symbols<'_>, method: MethodId, declared: MethodId) -> u32 {
+        let function = self.function_number(Body::Method(method));
         let parameters = symbols.erased_parameters(&symbols.method(method).signature);
         let declared_parameters = symbols.erased_parameters(&symbols.method(declared).signature);
         if parameters == declared_parameters {
             return function;
         }
 
+        // Slot 0 is `this`, and the arguments follow it.
         let mut code = code![Op::Load(0)];
         for (slot, (parameter, declared_parameter)) in (1..).zip(parameters.iter().zip(&declared_parameters)) {
             code.push(Op::Load(slot));
             if parameter != declared_parameter {
-                code.push(Op::Cast(self.class(symbols, parameter)));
+                code.push(Op::Cast(self.class_number(symbols, parameter)));
             }
         }
-        self.add_glue(parameters.len() as u16 + 1, code.then(Op::Call(function)))
+        self.add_synthetic(parameters.len() as u16 + 1, code.then(Op::Call(function)))
     }
 
     fn class_mut(&mut self, symbols: &Symbols<'_>, class: ClassId) -> &mut Class {
-        let number = self.class(symbols, &Type::raw(class));
+        let number = self.class_number(symbols, &Type::raw(class));
         &mut self.classes[number as usize].1
     }
 
@@ -281,6 +299,7 @@ impl Emitter {
         let method = symbols.method(id);
         let MethodDeclaration { modifiers, name, parameters, .. } = method.declaration;
         let class = symbols.class(method.owner).declaration;
+        // Each native method of `steplog.Vm` is an instruction of its own.
         if modifiers.is_native && symbols.package_of(method.owner) == INTERNAL_PACKAGE && &*class.name == "Vm" {
             let native = Native::named(name).ok_or_else(|| Error::missing_in_library(name))?;
             debug_assert_eq!(native.arguments(), parameters.len(), "the parameters of Vm.{name}");
@@ -289,11 +308,11 @@ impl Emitter {
 
         let is_final = modifiers.is_final || class.modifiers.is_final || modifiers.access == Access::Private;
         if modifiers.is_static {
-            Ok(Op::Call(self.function(Body::Method(id))))
+            Ok(Op::Call(self.function_number(Body::Method(id))))
         } else if is_virtual && !is_final {
             Ok(Op::Invoke { selector: index_of(&mut self.selectors, id), arguments: parameters.len() as u16 + 1 })
         } else {
-            Ok(Op::CallOn(self.function(Body::Method(id))))
+            Ok(Op::CallOn(self.function_number(Body::Method(id))))
         }
     }
 
@@ -302,19 +321,21 @@ impl Emitter {
     /// Kafka creates plugins from the class names in its configuration, so any of them may be needed at run time.
     pub fn add_plugins(&mut self, symbols: &Symbols<'_>) -> Checked<()> {
         for plugin in symbols.plugins()? {
-            self.class_mut(symbols, plugin).factory = Some(self.function(Body::Factory(plugin)));
+            self.class_mut(symbols, plugin).factory = Some(self.function_number(Body::Factory(plugin)));
         }
         Ok(())
     }
 
     /// The instruction that runs a class's static initializers, the first time.
     pub fn initialize(&mut self, symbols: &Symbols<'_>, class: ClassId) -> Op {
-        self.class_mut(symbols, class).initializer = Some(self.function(Body::Initializers { class, is_static: true }));
-        Op::Initialize(self.class(symbols, &Type::raw(class)))
+        self.class_mut(symbols, class).initializer =
+            Some(self.function_number(Body::Initializers { class, is_static: true }));
+        Op::Initialize(self.class_number(symbols, &Type::raw(class)))
     }
 
+    /// The code that creates an array with the values of `items`.
     pub fn array_of(&mut self, symbols: &Symbols<'_>, element: &Type, items: Vec<Code>) -> Code {
-        let class = self.class(symbols, &Type::Array(element.clone().into()));
+        let class = self.class_number(symbols, &Type::Array(element.clone().into()));
         let mut code = code![Op::Push(Value::Int(items.len() as i32)), Op::NewArray { class, dimensions: 1 }];
         for (index, item) in (0..).zip(items) {
             code.push(code![Op::Duplicate, Op::Push(Value::Int(index)), item, Op::PutElement]);
@@ -347,6 +368,7 @@ impl Emitter {
                 numbers.extend(self.class_numbers.get(&Type::raw(*ancestor)).copied());
             }
         } else {
+            // An array type has no list of ancestors, so it is compared with every class in the table.
             for (other, number) in self.class_numbers.iter() {
                 if other == erased || (erased.is_reference() && symbols.is_erased_subtype(erased, other)) {
                     numbers.push(*number);
@@ -358,8 +380,9 @@ impl Emitter {
         numbers
     }
 
-    pub fn finish(mut self, symbols: &Symbols<'_>, known: Known, start: u32) -> Bytecode {
-        let object = self.class(symbols, &symbols.object());
+    /// Completes the tables, once every function is compiled. `start` is the function of the first thread.
+    pub fn finish(mut self, symbols: &Symbols<'_>, well_known: WellKnown, start: u32) -> Bytecode {
+        let object = self.class_number(symbols, &symbols.object());
 
         let mut classes = Vec::new();
         for (erased, class) in &self.classes {
@@ -388,7 +411,7 @@ impl Emitter {
             strings,
             statics,
             host_methods: self.host_methods,
-            known,
+            well_known,
             start,
         };
 
@@ -399,8 +422,8 @@ impl Emitter {
 }
 
 /// The JVM's descriptor of a type, such as `[Ljava.lang.String;`.
-fn descriptor(symbols: &Symbols<'_>, of: &Type) -> String {
-    match of {
+fn descriptor(symbols: &Symbols<'_>, ty: &Type) -> String {
+    match ty {
         Type::Array(element) => format!("[{}", descriptor(symbols, element)),
         Type::Class(class, _) => format!("L{};", symbols.class(*class).name),
         other => match other.primitive() {

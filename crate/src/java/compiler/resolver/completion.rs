@@ -7,8 +7,10 @@ use crate::java::syntax::tree::{Access, CONSTRUCTOR};
 
 /// Which members of a class are offered.
 #[derive(Clone, Copy)]
-enum Members {
+pub enum Members {
+    /// The members after a class's name, as in `List.`.
     Static,
+    /// The members after a value, as in `list.`.
     Instance,
     All,
 }
@@ -26,19 +28,15 @@ impl Members {
 impl Resolver {
     /// The names that can follow `receiver` and a dot, or all names in scope if there is no receiver.
     ///
-    /// `receiver` is a type and a flag. The flag is true after a class's name, as in `List.`, which offers the static
-    /// members. It is false after a value, which offers the instance members.
-    pub fn names_at_cursor(&self, symbols: &Symbols<'_>, receiver: Option<(&Type, bool)>) -> Vec<Completion> {
+    /// `receiver` has the type before the dot, and which of its members are wanted.
+    pub fn names_at_cursor(&self, symbols: &Symbols<'_>, receiver: Option<(&Type, Members)>) -> Vec<Completion> {
         let mut names = Vec::new();
         let mut add = |label: &str, detail, kind| names.push(Completion { label: label.into(), detail, kind });
         match receiver {
-            Some((of, is_static)) => {
-                let wanted = if is_static { Members::Static } else { Members::Instance };
-                self.add_members(symbols, of, wanted, &mut add);
-            }
+            Some((ty, wanted)) => self.add_members(symbols, ty, wanted, &mut add),
             None => {
                 for local in self.locals.iter().filter(|local| !local.name.is_empty()) {
-                    add(&local.name, symbols.text(&local.of), Kind::Variable);
+                    add(&local.name, symbols.text(&local.ty), Kind::Variable);
                 }
 
                 for (class, instance) in self.enclosing(symbols) {
@@ -59,19 +57,19 @@ impl Resolver {
         names
     }
 
-    /// Calls `add` with the label, detail and kind of each wanted member of `of` that the program may use.
-    fn add_members(&self, symbols: &Symbols<'_>, of: &Type, wanted: Members, add: &mut dyn FnMut(&str, String, Kind)) {
+    /// Calls `add` with the label, detail and kind of each wanted member of `ty` that the program may use.
+    fn add_members(&self, symbols: &Symbols<'_>, ty: &Type, wanted: Members, add: &mut dyn FnMut(&str, String, Kind)) {
         let is_usable = |access: Access, owner: ClassId| {
             let is_protected_in_library = access == Access::Protected && symbols.is_library_class(owner);
             symbols.is_accessible(access, owner, &self.place) && !is_protected_in_library
         };
-        if let Type::Array(_) = of {
+        if let Type::Array(_) = ty {
             add("length", "int".into(), Kind::Field);
         }
 
-        // Constructors are not offered, so their name counts as seen from the start.
-        let mut seen = vec![CONSTRUCTOR];
-        for owner in symbols.owners(of) {
+        // All overloads of a name are added at once. Constructors are not offered, so their name counts as listed.
+        let mut listed_methods = vec![CONSTRUCTOR];
+        for owner in symbols.owners(ty) {
             let class = symbols.class(owner);
             for field in class.fields.iter().map(|field| symbols.field(*field)) {
                 let is_accessible = field
@@ -79,7 +77,7 @@ impl Resolver {
                     .is_none_or(|declaration| is_usable(declaration.modifiers.access, owner));
                 // A field called `this` is the hidden reference to the enclosing instance.
                 if wanted.includes(field.is_static()) && is_accessible && &*field.name != "this" {
-                    add(&field.name, symbols.text(&symbols.member_type(&field.declared, owner, of)), Kind::Field);
+                    add(&field.name, symbols.text(&symbols.member_type(&field.declared, owner, ty)), Kind::Field);
                 }
             }
 
@@ -94,16 +92,16 @@ impl Resolver {
                 .iter()
                 .map(|method| &*symbols.method(*method).declaration.name)
             {
-                if seen.contains(&name) {
+                if listed_methods.contains(&name) {
                     continue;
                 }
-                seen.push(name);
+                listed_methods.push(name);
 
-                for id in symbols.find_methods(of, name, &is_usable) {
+                for id in symbols.find_methods(ty, name, &is_usable) {
                     let method = symbols.method(id);
                     if wanted.includes(method.is_static()) && !method.is_removed() {
-                        let result = symbols.text(&symbols.signature(id, of).result);
-                        add(name, format!("{result} {}", symbols.method_text(id, of)), Kind::Method);
+                        let result = symbols.text(&symbols.signature(id, ty).result);
+                        add(name, format!("{result} {}", symbols.method_text(id, ty)), Kind::Method);
                     }
                 }
             }

@@ -1,8 +1,18 @@
 //! Finds what a name means inside a function. The result is a declaration or an error, and never code.
+//!
+//! A simple name is looked up in this order: the local variables, each enclosing class from the innermost outwards, and
+//! the static imports.
+//!
+//! The compiler gives classes hidden fields. An inner class has one for its enclosing instance, and a local class has
+//! one for each variable that it captures. A `path` of fields is the chain to read, from `this`, to reach such a value.
+//!
+//! If nothing declares a name, its error carries an [`Unresolved`], so that a declaration can be generated for it.
 
 mod completion;
 
 use std::ops::Range;
+
+pub use self::completion::Members;
 
 use super::symbols::{ClassId, FieldId, MethodId, Place, Symbols, Type, VariableId};
 use super::{Checked, Error, Role, Unresolved};
@@ -18,6 +28,7 @@ const CONSTANTS: [&str; 3] = ["LOG", "LOGGER", "TOPIC"];
 /// The names in scope in one function.
 #[derive(Default)]
 pub struct Resolver {
+    /// The file and class that contain the function, and the types that the function has declared so far.
     place: Place,
     context: FunctionContext,
     locals: Vec<Local>,
@@ -35,18 +46,18 @@ pub struct FunctionContext {
 #[derive(Clone)]
 pub struct Local {
     pub name: Name,
-    pub of: Type,
+    pub ty: Type,
     pub slot: u16,
     pub variable: VariableId,
     /// Whether this is a lambda's copy of the variable.
     pub is_captured: bool,
     /// The index among the variables that a debugger shows.
-    pub shown: u16,
+    pub debug_index: u16,
 }
 
-/// How many names were in scope at some point.
+/// How many variables and types were declared when a scope began.
 #[derive(Clone, Copy)]
-pub struct Mark {
+pub struct ScopeStart {
     locals: usize,
     types: usize,
 }
@@ -59,13 +70,21 @@ pub struct Instance {
     pub path: Vec<FieldId>,
 }
 
+impl Instance {
+    /// The path to a field of this instance.
+    fn path_to(mut self, field: FieldId) -> Vec<FieldId> {
+        self.path.push(field);
+        self.path
+    }
+}
+
 /// The variable that a simple name means.
 pub enum Binding {
     Local(Local),
     /// A local class's copy of a local variable. Reading the fields of `path`, starting from `this`, gives its value.
     Captured {
         path: Vec<FieldId>,
-        of: Type,
+        ty: Type,
         variable: VariableId,
     },
     Field(Instance, FieldId),
@@ -95,11 +114,11 @@ pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> V
     }
 }
 
-/// Classifies the error for the unknown class `name` before a dot.
+/// Adds an [`Unresolved`] to the error for the class `name` before a dot, if the program should have declared it.
 ///
-/// A plain "unknown class" means that no library has this or a similar name. The class is then marked as an unresolved
-/// name of the program. Any other error already explains the name, and gets no such mark.
-pub fn as_own_class(error: Error, name: &str) -> Error {
+/// That is the case for a plain "unknown class", which means that no library has this or a similar name. Any other
+/// error already explains the name, for example by a missing import, and gets no `Unresolved`.
+pub fn with_unresolved_class(error: Error, name: &str) -> Error {
     if error.message != message!("java-unknown-class", name) {
         return Error { unresolved: None, ..error };
     }
@@ -120,13 +139,6 @@ enum NameKind {
     Method,
 }
 
-impl Instance {
-    fn path_to(mut self, field: FieldId) -> Vec<FieldId> {
-        self.path.push(field);
-        self.path
-    }
-}
-
 impl Resolver {
     pub fn new(place: Place, context: FunctionContext) -> Resolver {
         Resolver { place, context, locals: Vec::new() }
@@ -138,15 +150,15 @@ impl Resolver {
 
     // --- declarations in code ---
 
-    pub fn mark(&self) -> Mark {
-        Mark { locals: self.locals.len(), types: self.place.types.len() }
+    pub fn begin_scope(&self) -> ScopeStart {
+        ScopeStart { locals: self.locals.len(), types: self.place.types.len() }
     }
 
-    /// Ends the scope of what was declared since `mark`.
-    pub fn restore(&mut self, mark: Mark) {
-        debug_assert!(mark.locals <= self.locals.len() && mark.types <= self.place.types.len(), "scopes nest");
-        self.locals.truncate(mark.locals);
-        self.place.types.truncate(mark.types);
+    /// Forgets the variables and types that were declared since `start`.
+    pub fn end_scope(&mut self, start: ScopeStart) {
+        debug_assert!(start.locals <= self.locals.len() && start.types <= self.place.types.len(), "scopes nest");
+        self.locals.truncate(start.locals);
+        self.place.types.truncate(start.types);
     }
 
     /// The local variables in scope, in the order of their declaration.
@@ -170,17 +182,19 @@ impl Resolver {
         declaration: &'a ClassDeclaration,
         base: Option<Type>,
     ) -> Checked<Range<ClassId>> {
-        // The scope of a local class includes its own declaration (JLS 6.3).
+        // The scope of a local class includes its own declaration (JLS 6.3). So its name is added first, with the id
+        // that the class is about to get.
         let id = symbols.class_ids().end;
-        if base.is_none() {
+        let is_anonymous = base.is_some();
+        if !is_anonymous {
             self.place.types.push((declaration.name.clone(), Type::raw(id)));
         }
         let classes = symbols.add_local_class(declaration, base, self.place.clone(), self.context.has_instance)?;
 
         // Local records, enums and interfaces are static, and capture nothing (JLS 14.3).
         if declaration.kind == ClassKind::Class {
-            for Local { name, of, variable, .. } in self.captured_locals(symbols, &declaration.mentioned) {
-                symbols.add_capture(id, name, of, variable);
+            for Local { name, ty, variable, .. } in self.captured_locals(symbols, &declaration.mentioned) {
+                symbols.add_capture(id, name, ty, variable);
             }
         }
 
@@ -194,9 +208,9 @@ impl Resolver {
     pub fn captured_locals(&self, symbols: &Symbols<'_>, mentioned: &[Name]) -> Vec<Local> {
         let has_cursor = mentioned.iter().any(|name| &**name == CURSOR);
         let mut captured_by_classes: Vec<VariableId> = Vec::new();
-        for (name, of) in &self.place.types {
+        for (name, ty) in &self.place.types {
             if mentioned.contains(name)
-                && let Some(class) = of.class()
+                && let Some(class) = ty.class()
             {
                 for ancestor in &symbols.class(class).ancestors {
                     captured_by_classes.extend(
@@ -219,8 +233,8 @@ impl Resolver {
             .collect()
     }
 
-    /// The fields that lead from `this` to the nearest class's copy of a local variable.
-    pub fn copy_of(&self, symbols: &Symbols<'_>, variable: VariableId) -> Option<Vec<FieldId>> {
+    /// The path to the copy of a local variable, in the innermost class that has captured it.
+    pub fn path_to_captured(&self, symbols: &Symbols<'_>, variable: VariableId) -> Option<Vec<FieldId>> {
         self.enclosing(symbols).into_iter().find_map(|(class, instance)| {
             let (field, _) = symbols
                 .class(class)
@@ -237,30 +251,30 @@ impl Resolver {
         symbols.resolve(name, &self.place)
     }
 
-    /// The type that the names before a dot mean, or `None` if they are an expression.
-    pub fn qualifying_type(&self, symbols: &Symbols<'_>, at: Position, path: &[Name]) -> Checked<Option<Type>> {
+    /// The type that the dotted `names` before a dot mean, or `None` if they are an expression.
+    pub fn qualifying_type(&self, symbols: &Symbols<'_>, at: Position, names: &[Name]) -> Checked<Option<Type>> {
         // A variable obscures a type or a package of its name (JLS 6.4.2).
-        if self.find_variable(symbols, at, &path[0])?.is_some() {
+        if self.find_variable(symbols, at, &names[0])?.is_some() {
             return Ok(None);
         }
 
-        let found = symbols.find_type(path, &self.place);
+        let found = symbols.find_type(names, &self.place);
         if found.is_some() {
             return Ok(found);
         }
 
-        // The path is no type. By convention, its first capitalized part is a class unless it looks like a constant.
+        // The names are no type. By convention, the first capitalized one is a class unless it looks like a constant.
         // If that class exists, the rest selects its fields, as in `System.out`. Otherwise the class is reported.
-        let Some(class_index) = path.iter().position(|part| part.starts_with(char::is_uppercase)) else {
+        let Some(class_index) = names.iter().position(|name| name.starts_with(char::is_uppercase)) else {
             return Ok(None);
         };
-        let class = &path[..=class_index];
+        let class = &names[..=class_index];
         let is_constant = matches!(class, [name] if is_constant_name(name));
         if symbols.find_type(class, &self.place).is_some() || is_constant {
             return Ok(None);
         }
 
-        Err(as_own_class(symbols.unknown_class(at, class, &self.place), &class[0]))
+        Err(with_unresolved_class(symbols.unknown_class(at, class, &self.place), &class[0]))
     }
 
     /// The current class and its enclosing classes, the innermost first, each with its instance if there is one.
@@ -296,8 +310,8 @@ impl Resolver {
         let outer_class = if interface.is_some() { None } else { class };
         let this = self.this(symbols, at, outer_class)?;
         let supertype = interface.or_else(|| symbols.class(this.class).superclass());
-        let of = supertype.and_then(|class| symbols.as_ancestor(&symbols.own_type(this.class), class));
-        Ok((this, of.ok_or_else(|| self.place.error(at, message!("java-not-a-value")))?))
+        let ty = supertype.and_then(|class| symbols.as_ancestor(&symbols.own_type(this.class), class));
+        Ok((this, ty.ok_or_else(|| self.place.error(at, message!("java-not-a-value")))?))
     }
 
     // --- variables ---
@@ -310,13 +324,14 @@ impl Resolver {
         })
     }
 
-    /// The error for a name that has not resolved. It has `message`, unless the name belongs to an API that we lack.
+    /// The error for a name that has not resolved. It has `message`, unless the name belongs to a real API that our
+    /// library lacks.
     fn unresolved(&self, symbols: &Symbols<'_>, at: Position, name: &str, kind: NameKind, message: Message) -> Error {
-        let inherited = self
+        let absent_from_superclass = self
             .enclosing(symbols)
             .into_iter()
             .find_map(|(class, _)| symbols.absent_member(&Type::raw(class), name));
-        if let Some(message) = inherited.or_else(|| symbols.missing_library(name, &self.place)) {
+        if let Some(message) = absent_from_superclass.or_else(|| symbols.missing_library(name, &self.place)) {
             return self.place.error(at, message);
         }
 
@@ -332,12 +347,12 @@ impl Resolver {
         if kind == NameKind::Variable {
             known.extend(self.locals.iter().map(|local| &local.name));
         }
-        // Members at column 0 were supplied to a fragment. The user has not written them, so they are not suggested.
+        // The user has not written the members that were supplied to a fragment, so they are not suggested.
         for (class, _) in self.enclosing(symbols) {
             for member in &symbols.class(class).declaration.members {
                 match (member, kind) {
-                    (Member::Field(field), NameKind::Variable) if field.at.column > 0 => known.push(&field.name),
-                    (Member::Method(method), NameKind::Method) if method.at.column > 0 => known.push(&method.name),
+                    (Member::Field(field), NameKind::Variable) if !field.at.is_supplied() => known.push(&field.name),
+                    (Member::Method(method), NameKind::Method) if !method.at.is_supplied() => known.push(&method.name),
                     _ => {}
                 }
             }
@@ -355,6 +370,7 @@ impl Resolver {
             return Ok(Some(Binding::Local(local.clone())));
         }
 
+        // Without an instance, only a static field can be used.
         let bind = |field, instance: Option<Instance>| match instance {
             Some(instance) if !symbols.field(field).is_static() => Ok(Binding::Field(instance, field)),
             _ => self.check_static(symbols, at, field).map(|()| Binding::Static(field)),
@@ -372,8 +388,8 @@ impl Resolver {
                 .iter()
                 .rfind(|(field, _)| symbols.field(*field).name == *name);
             if let Some((instance, &(field, variable))) = instance.zip(captured) {
-                let of = symbols.field(field).declared.clone();
-                return Ok(Some(Binding::Captured { path: instance.path_to(field), of, variable }));
+                let ty = symbols.field(field).declared.clone();
+                return Ok(Some(Binding::Captured { path: instance.path_to(field), ty, variable }));
             }
         }
 
@@ -383,14 +399,14 @@ impl Resolver {
         field.map(|field| bind(field, None)).transpose()
     }
 
-    pub fn field(&self, symbols: &Symbols<'_>, at: Position, of: &Type, name: &Name) -> Checked<FieldId> {
+    pub fn field(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &Name) -> Checked<FieldId> {
         let place = &self.place;
-        let found = symbols.find_field(of, name, &|access, owner| symbols.is_accessible(access, owner, place));
-        found.ok_or_else(|| place.error(at, symbols.unknown_member(of, name, place)))
+        let found = symbols.find_field(ty, name, &|access, owner| symbols.is_accessible(access, owner, place));
+        found.ok_or_else(|| place.error(at, symbols.unknown_member(ty, name, place)))
     }
 
-    pub fn static_field(&self, symbols: &Symbols<'_>, at: Position, of: &Type, name: &Name) -> Checked<FieldId> {
-        let field = self.field(symbols, at, of, name)?;
+    pub fn static_field(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &Name) -> Checked<FieldId> {
+        let field = self.field(symbols, at, ty, name)?;
         self.check_static(symbols, at, field).map(|()| field)
     }
 
@@ -407,8 +423,8 @@ impl Resolver {
 
     /// The receiver of a call without a qualifier.
     ///
-    /// It is the innermost class with a method of this name, even if only an outer one's fits the arguments
-    /// (JLS 15.12.1).
+    /// It is the innermost class that has a method of this name, even if only the method of an outer class fits the
+    /// arguments (JLS 15.12.1).
     pub fn implicit_receiver(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Receiver> {
         let has_method = |class: ClassId, accepts: &dyn Fn(Access, ClassId) -> bool| {
             !symbols.find_methods(&Type::raw(class), name, accepts).is_empty()
@@ -442,24 +458,24 @@ impl Resolver {
         !self.context.is_user_code && access > Access::Private
     }
 
-    pub fn accessible_methods(&self, symbols: &Symbols<'_>, of: &Type, name: &str) -> Vec<MethodId> {
-        symbols.find_methods(of, name, &|access, owner| {
+    pub fn accessible_methods(&self, symbols: &Symbols<'_>, ty: &Type, name: &str) -> Vec<MethodId> {
+        symbols.find_methods(ty, name, &|access, owner| {
             // A private method is no member of a subclass, even where it is accessible (JLS 8.2).
-            let is_member = access > Access::Private || symbols.is_library_class(owner) || of.class() == Some(owner);
+            let is_member = access > Access::Private || symbols.is_library_class(owner) || ty.class() == Some(owner);
             self.skips_access_check(access) || (is_member && symbols.is_accessible(access, owner, &self.place))
         })
     }
 
     /// The accessible methods of this name. It is an error if there are none.
-    pub fn methods(&self, symbols: &Symbols<'_>, at: Position, of: &Type, name: &str) -> Checked<Vec<MethodId>> {
-        let methods = self.accessible_methods(symbols, of, name);
+    pub fn methods(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &str) -> Checked<Vec<MethodId>> {
+        let methods = self.accessible_methods(symbols, ty, name);
         if !methods.is_empty() {
             return Ok(methods);
         }
 
         Err(self
             .place
-            .error(at, symbols.unknown_member(of, &name.into(), &self.place)))
+            .error(at, symbols.unknown_member(ty, &name.into(), &self.place)))
     }
 }
 

@@ -1,8 +1,16 @@
 //! Explains names that real Java or Kafka has, or once had, but that our class library lacks.
 //!
-//! The library's `steplog/absent.txt` lists such names, and describes its own format. With it, an error can say
-//! "removed in Kafka 4.0" or "not available here", and not blame the user for a typo. The file is searched as text, and
-//! only after a name or a call has failed to resolve.
+//! The library's `steplog/absent.txt` lists such names. With it, an error can say "removed in Kafka 4.0" or "not
+//! available here", and not blame the user for a typo. The file is searched as text, and only after a name or a call
+//! has failed to resolve.
+//!
+//! Each row is `OWNER|ENTRIES[|RELEASE[|SUCCESSOR]]`. For example, we lack all classes of `java.awt`, and our
+//! `DataInputStream` lacks a supertype and two methods:
+//!
+//! ```text
+//! java.awt|*
+//! java.io.DataInputStream|:DataInput readChar readFully(byte[],int,int)
+//! ```
 
 use super::foreign::foreign_name;
 use super::newer::{newer, newer_class};
@@ -49,10 +57,10 @@ impl<'a> Row<'a> {
         self.entries().any(|entry| entry.split('(').next() == Some(name))
     }
 
-    /// The error for a use of `name`, which this row lists. `others` are the overloads that our library has.
-    fn refusal(self, name: &str, others: Option<Message>) -> Message {
+    /// The error for a use of `name`, which this row lists. `available_overloads` are those that our library has.
+    fn error(self, name: &str, available_overloads: Option<Message>) -> Message {
         let successor = self.successor.map(|code| Message::verbatim(format!("`{code}`")));
-        let alternative = successor.or(others);
+        let alternative = successor.or(available_overloads);
         let removal = self.release.map(|release| message!("java-removed", release, name));
         match (removal, alternative) {
             (Some(message), Some(instead)) => message!("java-use-instead", message, instead),
@@ -81,12 +89,12 @@ impl<'a> Symbols<'a> {
     }
 
     /// The rows that may list this member of a type.
-    fn rows_of(&self, of: &Type, member: &str) -> Vec<Row<'a>> {
-        let mut owners = self.owners(of);
+    fn rows_for_member(&self, ty: &Type, member: &str) -> Vec<Row<'a>> {
+        let mut owners = self.owners(ty);
         // While an `extends` clause is resolved, `owners` is still empty, so the class itself is added.
-        owners.extend(of.class());
+        owners.extend(ty.class());
         if member == CONSTRUCTOR {
-            // Constructors are not inherited.
+            // Constructors are not inherited, so only the class itself counts, which is the first owner.
             owners.truncate(1);
         }
         owners.retain(|class| self.is_library_class(*class));
@@ -94,46 +102,48 @@ impl<'a> Symbols<'a> {
         self.rows(&|owner| owners.iter().any(|class| self.classes[*class].name == owner))
     }
 
-    fn member_text(&self, of: &Type, name: &str) -> String {
-        let owner = self.text(&self.erasure(of));
+    fn member_text(&self, ty: &Type, name: &str) -> String {
+        let owner = self.text(&self.erasure(ty));
         if name == CONSTRUCTOR { format!("new {owner}") } else { format!("{owner}.{name}") }
     }
 
     /// The error for a field, method or nested class, if the real class has or had one of this name.
-    pub fn absent_member(&self, of: &Type, name: &str) -> Option<Message> {
-        let row = self.rows_of(of, name).into_iter().find(|row| row.has(name))?;
-        Some(row.refusal(&self.member_text(of, name), None))
+    pub fn absent_member(&self, ty: &Type, name: &str) -> Option<Message> {
+        let row = self.rows_for_member(ty, name).into_iter().find(|row| row.has(name))?;
+        Some(row.error(&self.member_text(ty, name), None))
     }
 
     /// The error for a call, if the real class has or had a method that takes these arguments.
     ///
-    /// `others` are the overloads that our library has.
+    /// `available_overloads` are those that our library has.
     pub fn absent_call(
         &self,
-        of: &Type,
+        ty: &Type,
         name: &str,
         passed: &[Passed<'_>],
-        others: Option<Message>,
+        available_overloads: Option<Message>,
     ) -> Option<Message> {
+        // These two overloads were added in Java 19, and our library is that of Java 17.
         if let ("sleep" | "join", [argument]) = (name, passed)
-            && self.is_real_subtype(of, "Thread")
+            && self.is_real_subtype(ty, "Thread")
             && self.fits(argument, "Duration")
         {
             return Some(newer(&format!("Thread.{name}(Duration)"), 19));
         }
 
-        let (row, parameters) = self.absent_overload(of, name, passed)?;
-        Some(row.refusal(&format!("{}({})", self.member_text(of, name), parameters.join(", ")), others))
+        let (row, parameters) = self.absent_overload(ty, name, passed)?;
+        Some(row.error(&format!("{}({})", self.member_text(ty, name), parameters.join(", ")), available_overloads))
     }
 
     /// The release that removed the method of this call.
-    pub fn removed_in(&self, of: &Type, name: &str, passed: &[Passed<'_>]) -> Option<&'a str> {
-        self.absent_overload(of, name, passed)?.0.release
+    pub fn removed_in(&self, ty: &Type, name: &str, passed: &[Passed<'_>]) -> Option<&'a str> {
+        let (row, _) = self.absent_overload(ty, name, passed)?;
+        row.release
     }
 
     /// The first listed overload that takes these arguments, as its row and the types of its parameters.
-    fn absent_overload(&self, of: &Type, name: &str, passed: &[Passed<'_>]) -> Option<(Row<'a>, Vec<&'a str>)> {
-        for row in self.rows_of(of, name) {
+    fn absent_overload(&self, ty: &Type, name: &str, passed: &[Passed<'_>]) -> Option<(Row<'a>, Vec<&'a str>)> {
+        for row in self.rows_for_member(ty, name) {
             if let Some(parameters) = row
                 .entries()
                 .find_map(|entry| self.fitting_parameters(entry, name, passed))
@@ -173,38 +183,44 @@ impl<'a> Symbols<'a> {
     ///
     /// A functional interface is listed with its number of parameters, as in `Function/1`.
     fn fits(&self, passed: &Passed<'_>, parameter: &str) -> bool {
-        let (name, arity) = parameter.split_once('/').unwrap_or((parameter, ""));
-        match (passed, primitive_named(name)) {
+        let (type_name, arity) = parameter.split_once('/').unwrap_or((parameter, ""));
+        match (passed, primitive_named(type_name)) {
+            // A lambda fits only a functional interface. Any other parameter has an empty arity, which does not parse.
             (Passed::Function(arities), _) => arity
                 .parse()
                 .is_ok_and(|arity| arities.is_empty() || arities.contains(&arity)),
+            // A type that is still being inferred fits anything, and `null` fits any reference type.
             (Passed::Value(Type::Unknown(_)), _) | (Passed::Value(Type::Null), None) => true,
-            (Passed::Value(of), Some(wanted)) => self
-                .unboxed(of)
+            (Passed::Value(ty), Some(wanted)) => self
+                .unboxed(ty)
                 .is_some_and(|found| self.is_erased_subtype(&Type::Primitive(found), &Type::Primitive(wanted))),
-            (Passed::Value(of), None) => self.is_real_subtype(&self.boxed(of), name),
+            (Passed::Value(ty), None) => self.is_real_subtype(&self.boxed(ty), type_name),
         }
     }
 
-    /// Whether `of` has a supertype of this simple name on a real JVM, even if it lacks that supertype in our library.
-    pub(super) fn is_real_subtype(&self, of: &Type, name: &str) -> bool {
+    /// Whether `ty` has a supertype of this simple name on a real JVM, even if it lacks that supertype in our library.
+    pub(super) fn is_real_subtype(&self, ty: &Type, name: &str) -> bool {
         let is_named = |class: &ClassId| &*self.classes[*class].declaration.name == name;
-        let entry = format!(":{name}");
-        match (of, name.strip_suffix("[]")) {
-            (Type::Array(element), Some(name)) => self.is_real_subtype(element, name),
-            (Type::Primitive(_), _) => self.text(of) == name,
-            _ => self.owners(of).iter().any(is_named) || self.absent_member(of, &entry).is_some(),
+        match (ty, name.strip_suffix("[]")) {
+            (Type::Array(element), Some(element_name)) => self.is_real_subtype(element, element_name),
+            (Type::Primitive(_), _) => self.text(ty) == name,
+            _ => self.owners(ty).iter().any(is_named) || self.lacks_supertype(ty, name),
         }
+    }
+
+    /// Whether the real class has a supertype of this simple name that ours lacks.
+    fn lacks_supertype(&self, ty: &Type, name: &str) -> bool {
+        self.absent_member(ty, &format!(":{name}")).is_some()
     }
 
     /// The error for a value that cannot be converted.
-    pub fn incompatible(&self, of: &Type, to: &Type) -> Message {
-        let found = self.text(of);
+    pub fn incompatible(&self, from: &Type, to: &Type) -> Message {
+        let found = self.text(from);
         let wanted = self.text(to);
-        // The conversion may fail only because our class lacks a supertype that the real one has.
-        match self.absent_member(of, &format!(":{}", self.text(&self.erasure(to)))) {
-            Some(_) => message!("java-absent", name = format!("{found} implements {wanted}")),
-            None => message!("java-incompatible", found, wanted),
+        if self.lacks_supertype(from, &self.text(&self.erasure(to))) {
+            message!("java-absent", name = format!("{found} implements {wanted}"))
+        } else {
+            message!("java-incompatible", found, wanted)
         }
     }
 
@@ -215,8 +231,8 @@ impl<'a> Symbols<'a> {
         for length in (1..path.len().min(NAME_PARTS_MAX)).rev() {
             let owner = &path[..length];
             let member = &path[length];
-            if let Some(of) = self.find_type(owner, place) {
-                return self.unknown_member(&of, member, place);
+            if let Some(ty) = self.find_type(owner, place) {
+                return self.unknown_member(&ty, member, place);
             }
 
             if let Some(message) = self.missing_in_package(&owner.join("."), member, &name, place) {
@@ -238,25 +254,27 @@ impl<'a> Symbols<'a> {
     /// The error for `member`, which follows `package` in the qualified name `name`. Returns `None` if we know too
     /// little about the package to explain it.
     fn missing_in_package(&self, package: &str, member: &Name, name: &str, place: &Place) -> Option<Message> {
+        // A member in lower case is a subpackage, about which the rows of `package` say nothing.
         let is_class_name = member.starts_with(char::is_uppercase);
-        let rows = self.rows(&|owner| is_class_name && owner == package);
+        let rows = if is_class_name { self.rows(&|owner| owner == package) } else { Vec::new() };
         if let Some(row) = rows.iter().find(|row| row.has(member)) {
-            return Some(row.refusal(name, None));
+            return Some(row.error(name, None));
         }
         if let Some(message) = newer_class(member) {
             return Some(message);
         }
         if let Some(row) = rows.iter().find(|row| row.has("*")) {
             // The package's classes are not listed, so only the package is known to be real.
-            return Some(foreign_name(name).unwrap_or_else(|| row.refusal(&format!("{package}.*"), None)));
+            return Some(foreign_name(name).unwrap_or_else(|| row.error(&format!("{package}.*"), None)));
         }
 
+        // Only a row without a release shows that the package exists today.
         let package_exists = rows.iter().any(|row| row.release.is_none());
         if !package_exists {
             return None;
         }
 
-        // All classes of the package are known, so the name is wrong.
+        // The package's classes are either in our library or in the rows. This one is in neither, so its name is wrong.
         let message = message!("java-not-in-package", package, name = &**member);
         Some(match self.importable(member, place) {
             Some(class) => message!("java-write-instead", message, code = self.classes[class].name),
@@ -277,6 +295,7 @@ impl<'a> Symbols<'a> {
 
     /// The error for a simple class name that `absent.txt` lists, if the listing probably means that class.
     pub(super) fn absent_class(&self, name: &str, imports: &[Import]) -> Option<Message> {
+        // By convention, this is the name of a variable or a constant.
         if !name.starts_with(char::is_uppercase) || name.contains('_') {
             return None;
         }
@@ -295,6 +314,6 @@ impl<'a> Symbols<'a> {
             .iter()
             .find(is_imported)
             .or_else(|| rows.iter().find(is_likely))?;
-        Some(row.refusal(&format!("{}.{name}", row.owner), None))
+        Some(row.error(&format!("{}.{name}", row.owner), None))
     }
 }

@@ -1,4 +1,7 @@
 //! Finds the fields and methods of a type, and which method overrides which.
+//!
+//! The owner of a member is the class that declares it. A [`Place`] is where the code stands that uses the member: its
+//! file and its class.
 
 use super::Method;
 use super::{ClassId, FieldId, MethodId, Place, Signature, Symbols, Type};
@@ -40,30 +43,30 @@ impl Symbols<'_> {
         }
     }
 
-    /// Whether the class `by` inherits a member of `owner`. The library counts as one package, and the program as
-    /// another.
-    pub fn is_inherited(&self, access: Access, owner: ClassId, by: ClassId) -> bool {
+    /// Whether `subclass` inherits a member of `owner`. The library counts as one package, and the program as another.
+    pub fn is_inherited(&self, access: Access, owner: ClassId, subclass: ClassId) -> bool {
         match access {
-            Access::Private => owner == by,
-            Access::Package => self.is_library_class(owner) == self.is_library_class(by),
+            Access::Private => owner == subclass,
+            Access::Package => self.is_library_class(owner) == self.is_library_class(subclass),
             Access::Protected | Access::Public => true,
         }
     }
 
-    /// The classes that may declare a member of `of`, each before its supertypes.
-    pub fn owners(&self, of: &Type) -> Vec<ClassId> {
-        self.bounds(of)
+    /// The classes that may declare a member of `ty`, each before its supertypes.
+    pub fn owners(&self, ty: &Type) -> Vec<ClassId> {
+        self.bounds(ty)
             .iter()
             .filter_map(Type::class)
             .flat_map(|class| self.classes[class].ancestors.clone())
             .collect()
     }
 
-    /// The nearest field of this name for whose access and class `accepts` holds.
-    pub fn find_field(&self, of: &Type, name: &str, accepts: &dyn Fn(Access, ClassId) -> bool) -> Option<FieldId> {
-        for owner in self.owners(of) {
+    /// The nearest field of this name for whose access and owner `accepts` holds.
+    pub fn find_field(&self, ty: &Type, name: &str, accepts: &dyn Fn(Access, ClassId) -> bool) -> Option<FieldId> {
+        for owner in self.owners(ty) {
             for id in &self.classes[owner].fields {
                 let field = &self.fields[*id];
+                // A field that the compiler has added has no declaration, and no code can name it.
                 let Some(declaration) = field.declaration else { continue };
                 if &*field.name == name && accepts(declaration.modifiers.access, field.owner) {
                     return Some(*id);
@@ -73,10 +76,15 @@ impl Symbols<'_> {
         None
     }
 
+    /// Like [`Symbols::find_methods`], whatever the methods' access.
+    pub fn all_methods(&self, ty: &Type, name: &str) -> Vec<MethodId> {
+        self.find_methods(ty, name, &|_access, _owner| true)
+    }
+
     /// The methods of this name for which `accepts` holds, without those that another one overrides or hides.
-    pub fn find_methods(&self, of: &Type, name: &str, accepts: &dyn Fn(Access, ClassId) -> bool) -> Vec<MethodId> {
+    pub fn find_methods(&self, ty: &Type, name: &str, accepts: &dyn Fn(Access, ClassId) -> bool) -> Vec<MethodId> {
         let mut found: Vec<MethodId> = Vec::new();
-        for (index, owner) in self.owners(of).into_iter().enumerate() {
+        for (index, owner) in self.owners(ty).into_iter().enumerate() {
             for id in self.classes[owner].methods.iter().copied() {
                 let method = &self.methods[id];
                 if &*method.declaration.name != name || !accepts(method.declaration.modifiers.access, owner) {
@@ -92,7 +100,7 @@ impl Symbols<'_> {
                 }
 
                 // Subtypes come first, so a method that overrides this one has been found already.
-                if !found.iter().any(|nearer| self.supersedes(*nearer, id, of)) {
+                if !found.iter().any(|nearer| self.supersedes(*nearer, id, ty)) {
                     found.push(id);
                 }
             }
@@ -100,8 +108,8 @@ impl Symbols<'_> {
         found
     }
 
-    /// Whether `nearer` is `method` itself, or overrides or hides it. Both are methods of `of` with the same name.
-    fn supersedes(&self, nearer: MethodId, method: MethodId, of: &Type) -> bool {
+    /// Whether `nearer` is `method` itself, or overrides or hides it. Both are methods of `receiver` with one name.
+    fn supersedes(&self, nearer: MethodId, method: MethodId, receiver: &Type) -> bool {
         if nearer == method {
             return true;
         }
@@ -112,8 +120,10 @@ impl Symbols<'_> {
             return false;
         }
 
-        let receiver = if self.inherits(nearer_owner, owner) { self.own_type(nearer_owner) } else { of.clone() };
-        self.have_same_parameters(nearer, method, &receiver)
+        // A subclass overrides by its own declaration. Methods of unrelated supertypes only meet in `receiver`.
+        let compared_in =
+            if self.inherits(nearer_owner, owner) { self.own_type(nearer_owner) } else { receiver.clone() };
+        self.have_same_parameters(nearer, method, &compared_in)
     }
 
     pub fn erased_parameters(&self, signature: &Signature) -> Vec<Type> {
@@ -188,26 +198,25 @@ impl Symbols<'_> {
     }
 
     /// The signature of a lambda that implements the type, if it is a functional interface.
-    pub fn function_type(&self, of: &Type) -> Option<Signature> {
-        let class = of.class().filter(|class| self.classes[*class].is_interface())?;
+    pub fn function_type(&self, ty: &Type) -> Option<Signature> {
+        let class = ty.class().filter(|class| self.classes[*class].is_interface())?;
         // The `equals` that `Comparator` declares counts as implemented, since `Object` is an ancestor (JLS 9.8).
         let mut methods = self.unimplemented(class);
         let method = methods.next()?;
 
         // A lambda for `Consumer<? super String>` takes a `String` (JLS 9.9).
-        let arguments = of.parts().iter().map(|argument| argument.without_wildcard().clone());
-        let plain = Type::Class(class, arguments.collect());
+        let arguments = ty.parts().iter().map(|argument| argument.without_wildcard().clone());
+        let without_wildcards = Type::Class(class, arguments.collect());
 
         // Any further abstract method must be one that the first overrides.
-        methods
-            .all(|other| self.overrides(method, other, class))
-            .then(|| self.signature(method, &plain))
+        let is_sole_method = methods.all(|other| self.overrides(method, other, class));
+        if is_sole_method { Some(self.signature(method, &without_wildcards)) } else { None }
     }
 
     /// All declared fields and methods of a type and its supertypes.
-    fn named_members(&self, of: &Type) -> Vec<NamedMember<'_>> {
+    fn named_members(&self, ty: &Type) -> Vec<NamedMember<'_>> {
         let mut members = Vec::new();
-        for owner in self.owners(of) {
+        for owner in self.owners(ty) {
             let class = &self.classes[owner];
             for field in class.fields.iter().map(|field| &self.fields[*field]) {
                 if let Some(declaration) = field.declaration {
@@ -222,22 +231,23 @@ impl Symbols<'_> {
     }
 
     /// The error for a field, method, constructor or nested class that `place` cannot find.
-    pub fn unknown_member(&self, of: &Type, name: &Name, place: &Place) -> Message {
+    pub fn unknown_member(&self, ty: &Type, name: &Name, place: &Place) -> Message {
         let name = &**name;
-        let owner = self.text(&self.erasure(of));
-        let (usable, hidden): (Vec<_>, Vec<_>) = self
-            .named_members(of)
+        let owner = self.text(&self.erasure(ty));
+        let (usable, inaccessible): (Vec<_>, Vec<_>) = self
+            .named_members(ty)
             .into_iter()
             .partition(|member| self.is_accessible(member.access, member.owner, place));
 
         // If a usable member has the name, then a field was used as a method, or a method as a field.
-        let is_array_length = matches!(of, Type::Array(_)) && name == "length";
+        let is_array_length = matches!(ty, Type::Array(_)) && name == "length";
         let is_other_kind = is_array_length || (name != CONSTRUCTOR && usable.iter().any(|member| member.name == name));
-        let is_private = hidden
+        // An inaccessible member of the library is our implementation detail, so it is reported as unknown.
+        let is_private = inaccessible
             .iter()
             .any(|member| member.name == name && !self.is_library_class(member.owner));
 
-        if !is_other_kind && let Some(message) = self.absent_member(of, name).or_else(|| self.newer_member(of, name)) {
+        if !is_other_kind && let Some(message) = self.absent_member(ty, name).or_else(|| self.newer_member(ty, name)) {
             return message;
         }
         if name == CONSTRUCTOR {
@@ -247,13 +257,13 @@ impl Symbols<'_> {
             return message!("java-private", name, owner);
         }
         if is_other_kind {
-            return match self.find_methods(of, name, &|access, owner| self.is_accessible(access, owner, place))[..] {
+            return match self.find_methods(ty, name, &|access, owner| self.is_accessible(access, owner, place))[..] {
                 [] => message!("java-is-field", name, owner),
                 _ => message!("java-is-method", name, owner),
             };
         }
 
-        let message = match of.class() {
+        let message = match ty.class() {
             Some(class) if !self.is_library_class(class) => message!("java-undeclared-member", owner, name),
             Some(class) if self.package_of(class).starts_with("java.") => {
                 message!("java-check-name", message = message!("java-not-in-java-17", owner, name))
@@ -294,9 +304,9 @@ impl Symbols<'_> {
     }
 
     /// A library method that generated code relies on. Pass `parameters` to choose among overloads.
-    pub fn required_method(&self, of: &Type, name: &str, parameters: Option<&[Type]>) -> Checked<MethodId> {
+    pub fn required_method(&self, ty: &Type, name: &str, parameters: Option<&[Type]>) -> Checked<MethodId> {
         let is_meant = |id: &MethodId| parameters.is_none_or(|wanted| self.methods[*id].signature.parameters == wanted);
-        self.find_methods(of, name, &|_, _| true)
+        self.all_methods(ty, name)
             .into_iter()
             .find(is_meant)
             .ok_or_else(|| Error::missing_in_library(name))
@@ -332,10 +342,10 @@ mod tests {
         let members = "interface One<T> { int m(T t); boolean equals(Object o); default void n() {} }
             interface Two extends One<String> { void n(); }";
         with_members(members, |fixture| {
-            let parameters = |of| {
+            let parameters = |ty| {
                 fixture
                     .symbols
-                    .function_type(&fixture.type_of(of))
+                    .function_type(&fixture.type_of(ty))
                     .map(|function| function.parameters)
             };
             assert_eq!(parameters("One<? super String>"), Some(vec![fixture.type_of("String")]));

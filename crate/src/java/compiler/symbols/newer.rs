@@ -41,10 +41,10 @@ pub(super) fn newer_class(name: &str) -> Option<Message> {
 }
 
 impl Symbols<'_> {
-    pub fn newer_member(&self, of: &Type, name: &str) -> Option<Message> {
+    pub fn newer_member(&self, ty: &Type, name: &str) -> Option<Message> {
         let (owner, _, release) = MEMBERS
             .iter()
-            .find(|(owner, names, _)| has(names, name) && self.is_real_subtype(of, owner))?;
+            .find(|(owner, names, _)| has(names, name) && self.is_real_subtype(ty, owner))?;
         Some(newer(&format!("{owner}.{name}"), *release))
     }
 }

@@ -1,4 +1,7 @@
-//! Finds the type that a name means at some place.
+//! Finds the type that a name means, and explains a name that means none.
+//!
+//! A [`Place`] is where the name stands: its file, the class around it, and the types that its method has declared. A
+//! `path` is a dotted name, split at its dots.
 
 use super::foreign::foreign_name;
 use super::newer::newer_class;
@@ -13,6 +16,7 @@ use crate::spelling::{is_typo, nearest_within};
 const LONG_NAME_LENGTH: usize = 12;
 
 impl Symbols<'_> {
+    /// The type with which a variable is declared. It is an error if that is `var` or `void`.
     pub fn declared_type(&self, variable: &Variable, place: &Place) -> Checked<Type> {
         let declared = variable
             .declared
@@ -35,7 +39,7 @@ impl Symbols<'_> {
     pub fn resolve(&self, name: &TypeName, place: &Place) -> Checked<Type> {
         let (at, path, arguments) = match name {
             TypeName::Array(element) => return Ok(Type::Array(self.resolve(element, place)?.into())),
-            TypeName::Wildcard { bound: None, .. } => return Ok(self.any()),
+            TypeName::Wildcard { bound: None, .. } => return Ok(self.unbounded_wildcard()),
             TypeName::Wildcard { bound: Some(bound), is_lower } => {
                 return Ok(Type::Wildcard { bound: self.resolve(bound, place)?.into(), is_lower: *is_lower });
             }
@@ -49,7 +53,7 @@ impl Symbols<'_> {
             return Ok(found);
         }
 
-        let count = found
+        let expected_count = found
             .class()
             .map_or(0, |class| self.classes[class].type_parameters.len());
         let arguments = self.resolve_all(arguments, place)?;
@@ -63,21 +67,25 @@ impl Symbols<'_> {
         }
 
         match found.class() {
-            Some(class) if count == arguments.len() => {
+            Some(class) if expected_count == arguments.len() => {
                 let resolved = Type::Class(class, arguments.into());
                 self.check_bounds(&resolved, at, place).map(|()| resolved)
             }
-            _ => Err(place.error(at, message!("java-type-argument-count", name = self.text(&found), count))),
+            _ => {
+                Err(place
+                    .error(at, message!("java-type-argument-count", name = self.text(&found), count = expected_count)))
+            }
         }
     }
 
-    pub fn check_bounds(&self, of: &Type, at: Position, place: &Place) -> Checked<()> {
+    /// Checks that the type arguments of `ty` are within their bounds. The library is not checked.
+    pub fn check_bounds(&self, ty: &Type, at: Position, place: &Place) -> Checked<()> {
         if self.is_library(place.unit) {
             return Ok(());
         }
 
-        let Some(class) = of.class() else { return Ok(()) };
-        match self.violated_bound(&self.classes[class].type_parameters, of.parts()) {
+        let Some(class) = ty.class() else { return Ok(()) };
+        match self.violated_bound(&self.classes[class].type_parameters, ty.parts()) {
             Some((found, wanted)) => {
                 Err(place
                     .error(at, message!("java-incompatible", found = self.text(found), wanted = self.text(wanted))))
@@ -88,7 +96,8 @@ impl Symbols<'_> {
 
     /// The first class among the type arguments that does not inherit a bound of its variable, and that bound.
     ///
-    /// A class is accepted if its ancestors are not listed yet, or if only our library's version lacks the supertype.
+    /// An argument is accepted if its class is still being declared, so that its ancestors are not listed yet. It is
+    /// also accepted if the real class has the supertype, and only ours lacks it.
     pub fn violated_bound<'t>(&'t self, variables: &[Type], arguments: &'t [Type]) -> Option<(&'t Type, &'t Type)> {
         for (variable, argument) in variables.iter().zip(arguments) {
             let Type::Variable(variable) = variable else { continue };
@@ -101,7 +110,7 @@ impl Symbols<'_> {
                 !self.is_erased_subtype(argument, &Type::raw(bound))
                     && !self.is_real_subtype(argument, &self.classes[bound].declaration.name)
             };
-            let bounds = &self.variables[*variable].bounds;
+            let bounds = &self.type_variables[*variable].bounds;
             if let Some(bound) = bounds.iter().find(|bound| bound.class().is_some_and(is_violated)) {
                 return Some((argument, bound));
             }
@@ -109,6 +118,7 @@ impl Symbols<'_> {
         None
     }
 
+    /// The type that `path` means. Its first name is a type in scope, or else the start of a package's name.
     pub fn find_type(&self, path: &[Name], place: &Place) -> Option<Type> {
         let (first, members) = path.split_first()?;
         match self.find_simple(first, place) {
@@ -125,17 +135,17 @@ impl Symbols<'_> {
             .try_fold(class, |class, name| self.member_class(class, name, place))
     }
 
-    /// The class that a package's name, a top-level class and any nested classes mean.
+    /// The class with this fully qualified name: a package, a top-level class, and any nested classes.
     fn find_qualified(&self, path: &[Name], place: &Place) -> Option<ClassId> {
-        // Try each part as the top-level class. The `length` parts before it are then the package.
-        (0..path.len()).find_map(|length| {
-            if !self.top_level.contains_key(&path[length]) {
+        // Try each name as that of the top-level class. The names before it are then the package.
+        (0..path.len()).find_map(|index| {
+            if !self.top_level.contains_key(&path[index]) {
                 return None;
             }
             let class = self
-                .top_level_class(&path[..length].join("."), &path[length])
+                .top_level_class(&path[..index].join("."), &path[index])
                 .filter(|class| self.is_visible(*class, place))?;
-            self.descend(class, &path[length + 1..], place)
+            self.descend(class, &path[index + 1..], place)
         })
     }
 
@@ -207,6 +217,7 @@ impl Symbols<'_> {
         if &**name == "void" { Some(Type::Void) } else { self.find_imported(name, place).map(Type::raw) }
     }
 
+    /// The import that names `name` itself, and not by a wildcard.
     fn single_import(&self, name: &str, place: &Place) -> Option<&Import> {
         let mut imports = self.units[place.unit].imports.iter();
         imports.find(|import| !import.is_wildcard && import.path.last().is_some_and(|last| &**last == name))
@@ -221,36 +232,34 @@ impl Symbols<'_> {
             return self.find_qualified(&import.path, place);
         }
 
-        let Unit { package, imports, .. } = &self.units[place.unit];
-        let candidates = self
-            .top_level
-            .get(name)
-            .into_iter()
-            .flatten()
-            .copied()
-            .filter(|class| self.is_visible(*class, place));
-        let in_package = |test: &dyn Fn(&str) -> bool| candidates.clone().find(|class| test(self.package_of(*class)));
-        let mut wildcards = imports
-            .iter()
-            .filter(|import| import.is_wildcard)
-            .map(|import| &import.path);
-        let is_imported = |package: &str| {
-            wildcards
-                .clone()
-                .any(|path| package.split('.').eq(path.iter().map(|part| &**part)))
-        };
+        let unit = self.units[place.unit];
+        let namesakes = self.top_level.get(name).into_iter().flatten().copied();
+        let candidates = namesakes.filter(|class| self.is_visible(*class, place));
+        let wildcards = unit.imports.iter().filter(|import| import.is_wildcard);
 
-        if let Some(class) = in_package(&|other| other == package) {
-            return Some(class);
-        }
-        if let Some(class) = in_package(&|other| other == "java.lang" || is_imported(other)) {
-            return Some(class);
-        }
-        // `import a.Outer.*;` imports the classes that are nested in `Outer`.
-        if let Some(class) =
-            wildcards.find_map(|path| self.member_class(self.find_qualified(path, place)?, name, place))
+        if let Some(class) = candidates
+            .clone()
+            .find(|class| self.package_of(*class) == unit.package)
         {
             return Some(class);
+        }
+
+        let is_imported_by_wildcard = |class: &ClassId| {
+            let package = self.package_of(*class);
+            let is_of_package = |import: &Import| package.split('.').eq(import.path.iter().map(|part| &**part));
+            package == "java.lang" || wildcards.clone().any(is_of_package)
+        };
+        if let Some(class) = candidates.clone().find(is_imported_by_wildcard) {
+            return Some(class);
+        }
+
+        // `import a.Outer.*;` imports the classes that are nested in `Outer`.
+        for import in wildcards {
+            if let Some(outer) = self.find_qualified(&import.path, place)
+                && let Some(class) = self.member_class(outer, name, place)
+            {
+                return Some(class);
+            }
         }
 
         // Listings often leave out their imports of each other, so a class of the program is found in any package.
@@ -282,6 +291,7 @@ impl Symbols<'_> {
         let first = name.split('.').next()?;
         let imports = &self.units[place.unit].imports;
         let is_missing = |path: &[Name]| self.find_qualified(path, place).is_none();
+        // The name is imported and has still not resolved, so the import itself is what is missing.
         if let Some(Import { path, .. }) = self.single_import(first, place) {
             return Some(self.unknown_qualified(path, place));
         }
@@ -319,7 +329,8 @@ impl Symbols<'_> {
             .enumerate()
             .filter(|(class, _)| self.is_visible(*class, place));
         // Class names share long words, such as `Partitioner`, so only a small distance counts.
-        let near = nearest_within(name, visible.map(|(_, class)| &*class.declaration.name), (name.len() / 4).min(2));
+        let distance_max = (name.len() / 4).min(2);
+        let near = nearest_within(name, visible.map(|(_, class)| &*class.declaration.name), distance_max);
 
         // A plural of one word, such as `Lists` or `Maps`, is another library's helper class, and no typo of `List`.
         let is_helper =
@@ -328,19 +339,22 @@ impl Symbols<'_> {
         message.suggesting(name, near.filter(|near| !is_helper(near) && (is_long || is_typo(name, near))))
     }
 
+    /// The error for a `path` that means no type.
     pub fn unknown_class(&self, at: Position, path: &[Name], place: &Place) -> Error {
         let name = &*path[0];
+        // If the first name is a package or a known type, then a later name is the unknown one.
         let is_package = path.len() > 1 && name.starts_with(char::is_lowercase);
-        let message = if is_package || self.find_simple(&path[0], place).is_some() {
-            self.unknown_qualified(path, place)
-        } else if self.single_import(name, place).is_none()
+        if is_package || self.find_simple(&path[0], place).is_some() {
+            return place.error(at, self.unknown_qualified(path, place));
+        }
+
+        if self.single_import(name, place).is_none()
             && let Some(class) = self.importable(name, place)
         {
-            message!("java-missing-import", name, import = self.classes[class].name)
-        } else {
-            let unknown = || self.suggesting_class(message!("java-unknown-class", name), name, place);
-            self.missing_library(name, place).unwrap_or_else(unknown)
-        };
-        place.error(at, message)
+            return place.error(at, message!("java-missing-import", name, import = self.classes[class].name));
+        }
+
+        let unknown = || self.suggesting_class(message!("java-unknown-class", name), name, place);
+        place.error(at, self.missing_library(name, place).unwrap_or_else(unknown))
     }
 }

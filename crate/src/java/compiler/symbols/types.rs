@@ -14,7 +14,7 @@ pub enum Type {
     /// A class and its type arguments. A generic class without arguments is a raw type.
     Class(ClassId, Rc<[Type]>),
     Array(Rc<Type>),
-    /// An index for [`Symbols::variable`].
+    /// A type variable such as `T`, by its index for [`Symbols::type_variable`].
     Variable(usize),
     /// A wildcard. `?` has the upper bound `Object`.
     ///
@@ -23,7 +23,7 @@ pub enum Type {
         bound: Rc<Type>,
         is_lower: bool,
     },
-    /// A type argument that is being inferred.
+    /// A type argument that is being inferred, by its index in the table of `Inference`.
     Unknown(usize),
 }
 
@@ -56,6 +56,7 @@ impl Type {
         }
     }
 
+    /// Whether `test` holds for this type, or for one of its parts at any depth.
     pub fn contains(&self, test: &mut dyn FnMut(&Type) -> bool) -> bool {
         test(self) || self.parts().iter().any(|part| part.contains(test))
     }
@@ -99,7 +100,7 @@ impl Symbols<'_> {
     }
 
     /// The wildcard `?`.
-    pub fn any(&self) -> Type {
+    pub fn unbounded_wildcard(&self) -> Type {
         Type::Wildcard { bound: self.object().into(), is_lower: false }
     }
 
@@ -108,66 +109,67 @@ impl Symbols<'_> {
         Type::Class(class, self.classes[class].type_parameters.as_slice().into())
     }
 
-    pub fn boxed(&self, of: &Type) -> Type {
-        of.primitive()
-            .map_or_else(|| of.clone(), |primitive| Type::raw(self.known.boxes[primitive as usize]))
+    pub fn boxed(&self, ty: &Type) -> Type {
+        ty.primitive()
+            .map_or_else(|| ty.clone(), |primitive| Type::raw(self.known.boxes[primitive as usize]))
     }
 
-    /// The primitive type that `of` is or boxes.
-    pub fn unboxed(&self, of: &Type) -> Option<Primitive> {
-        if let Some(primitive) = of.primitive() {
+    /// The primitive type that `ty` is or boxes.
+    pub fn unboxed(&self, ty: &Type) -> Option<Primitive> {
+        if let Some(primitive) = ty.primitive() {
             return Some(primitive);
         }
 
-        let class = self.erasure(of).class()?;
+        let class = self.erasure(ty).class()?;
         let index = self.known.boxes.iter().position(|known| *known == class)?;
         Some(PRIMITIVES[index].0)
     }
 
-    /// The type of a value that is read from a variable of type `of`: `? extends T` gives `T`, and `? super T` gives
+    /// The type of a value that is read from a variable of type `ty`: `? extends T` gives `T`, and `? super T` gives
     /// `Object`.
-    pub fn readable(&self, of: &Type) -> Type {
-        match of {
+    pub fn readable(&self, ty: &Type) -> Type {
+        match ty {
             Type::Wildcard { is_lower: true, .. } => self.object(),
             Type::Array(element) => Type::Array(self.readable(element).into()),
             other => other.without_wildcard().clone(),
         }
     }
 
-    pub fn erasure(&self, of: &Type) -> Type {
-        match of {
+    pub fn erasure(&self, ty: &Type) -> Type {
+        match ty {
             Type::Class(class, arguments) if !arguments.is_empty() => Type::raw(*class),
             Type::Array(element) => Type::Array(self.erasure(element).into()),
-            Type::Variable(variable) => self.erasure(&self.variables[*variable].bounds[0]),
-            Type::Wildcard { .. } => self.erasure(&self.readable(of)),
+            Type::Variable(variable) => self.erasure(&self.type_variables[*variable].bounds[0]),
+            Type::Wildcard { .. } => self.erasure(&self.readable(ty)),
             Type::Unknown(_) => self.object(),
             other => other.clone(),
         }
     }
 
-    /// Copies a type, and replaces each part for which `leaf` returns a type.
-    pub fn replace(&self, of: &Type, leaf: &mut dyn FnMut(&Type) -> Option<Type>) -> Type {
-        leaf(of).unwrap_or_else(|| match of {
+    /// Copies a type, and replaces each part for which `replacement_for` returns a type.
+    pub fn replace(&self, ty: &Type, replacement_for: &mut dyn FnMut(&Type) -> Option<Type>) -> Type {
+        replacement_for(ty).unwrap_or_else(|| match ty {
             Type::Class(class, arguments) if !arguments.is_empty() => Type::Class(
                 *class,
                 arguments
                     .iter()
-                    .map(|argument| self.replace(argument, leaf))
+                    .map(|argument| self.replace(argument, replacement_for))
                     .collect(),
             ),
-            Type::Array(element) => Type::Array(self.replace(element, leaf).into()),
-            // A wildcard cannot be the bound of another, so such a pair is merged into one.
-            Type::Wildcard { bound, is_lower } => match self.replace(bound, leaf) {
-                Type::Wildcard { is_lower: true, .. } => self.any(),
+            Type::Array(element) => Type::Array(self.replace(element, replacement_for).into()),
+            // A wildcard cannot be the bound of another, so such a pair is merged into one. `? extends (? super T)`
+            // says nothing about the type, and becomes `?`.
+            Type::Wildcard { bound, is_lower } => match self.replace(bound, replacement_for) {
+                Type::Wildcard { is_lower: true, .. } => self.unbounded_wildcard(),
                 bound => Type::Wildcard { bound: bound.without_wildcard().clone().into(), is_lower: *is_lower },
             },
             other => other.clone(),
         })
     }
 
-    /// Replaces each of the type `variables` in `of` by the type at the same index of `values`.
-    pub fn substitute(&self, of: &Type, variables: &[Type], values: &[Type]) -> Type {
-        self.replace(of, &mut |part| {
+    /// Replaces each of the type `variables` in `ty` by the type at the same index of `values`.
+    pub fn substitute(&self, ty: &Type, variables: &[Type], values: &[Type]) -> Type {
+        self.replace(ty, &mut |part| {
             values
                 .get(variables.iter().position(|variable| variable == part)?)
                 .cloned()
@@ -179,28 +181,28 @@ impl Symbols<'_> {
     }
 
     /// The classes whose members a value of this type has.
-    pub fn bounds(&self, of: &Type) -> Vec<Type> {
-        match of {
-            Type::Class(..) => vec![of.clone()],
-            Type::Variable(variable) => self.variables[*variable]
+    pub fn bounds(&self, ty: &Type) -> Vec<Type> {
+        match ty {
+            Type::Class(..) => vec![ty.clone()],
+            Type::Variable(variable) => self.type_variables[*variable]
                 .bounds
                 .iter()
                 .flat_map(|bound| self.bounds(bound))
                 .collect(),
-            Type::Wildcard { .. } => self.bounds(&self.readable(of)),
+            Type::Wildcard { .. } => self.bounds(&self.readable(ty)),
             Type::Array(_) => vec![self.object()],
             _ => Vec::new(),
         }
     }
 
-    /// The type `of` as one of its supertypes. For example, `List<String>` as `Iterable` is `Iterable<String>`.
-    pub fn as_ancestor(&self, of: &Type, ancestor: ClassId) -> Option<Type> {
+    /// The type `ty` as one of its supertypes. For example, `List<String>` as `Iterable` is `Iterable<String>`.
+    pub fn as_ancestor(&self, ty: &Type, ancestor: ClassId) -> Option<Type> {
         let leads_there = |other: &Type| other.class().is_some_and(|class| self.inherits(class, ancestor));
-        let Type::Class(class, arguments) = of else {
-            return self.as_ancestor(&self.bounds(of).into_iter().find(leads_there)?, ancestor);
+        let Type::Class(class, arguments) = ty else {
+            return self.as_ancestor(&self.bounds(ty).into_iter().find(leads_there)?, ancestor);
         };
         if *class == ancestor {
-            return Some(of.clone());
+            return Some(ty.clone());
         }
 
         let supertype = self.classes[*class]
@@ -214,12 +216,12 @@ impl Symbols<'_> {
     fn as_member(&self, declared: &Type, owner: ClassId, arguments: &[Type]) -> Type {
         match &self.classes[owner].type_parameters[..] {
             [] => declared.clone(),
-            // Every member of a raw type is erased, even one that uses none of its variables (JLS 4.8).
+            // Every member of a raw type is erased, even one that uses none of its type variables (JLS 4.8).
             _ if arguments.is_empty() => self.erasure(declared),
             variables => {
                 // `?` stands for a subtype of its variable's bound.
                 let bounded = |(argument, variable): (&Type, &Type)| {
-                    if *argument == self.any() {
+                    if *argument == self.unbounded_wildcard() {
                         Type::Wildcard { bound: self.erasure(variable).into(), is_lower: false }
                     } else {
                         argument.clone()
@@ -232,8 +234,8 @@ impl Symbols<'_> {
 
     /// The type of a member of `owner` when it is used on `receiver`: `E` of `List` is `String` for a `List<String>`.
     pub fn member_type(&self, declared: &Type, owner: ClassId, receiver: &Type) -> Type {
-        let seen = self.as_ancestor(receiver, owner);
-        seen.map_or_else(|| declared.clone(), |seen| self.as_member(declared, owner, seen.parts()))
+        let as_owner = self.as_ancestor(receiver, owner);
+        as_owner.map_or_else(|| declared.clone(), |as_owner| self.as_member(declared, owner, as_owner.parts()))
     }
 
     pub fn signature(&self, method: MethodId, receiver: &Type) -> Signature {
@@ -246,20 +248,20 @@ impl Symbols<'_> {
             .map(&mut |declared| self.member_type(declared, method.owner, receiver))
     }
 
-    /// Whether `sub` is a subtype of `of` if type arguments are ignored.
-    pub fn is_erased_subtype(&self, sub: &Type, of: &Type) -> bool {
-        match (self.erasure(sub), self.erasure(of)) {
-            (Type::Class(sub, _), Type::Class(of, _)) => self.inherits(sub, of),
-            (Type::Array(sub), Type::Array(of)) => {
-                sub == of || (sub.is_reference() && self.is_erased_subtype(&sub, &of))
+    /// Whether `sub` is a subtype of `sup` if type arguments are ignored.
+    pub fn is_erased_subtype(&self, sub: &Type, sup: &Type) -> bool {
+        match (self.erasure(sub), self.erasure(sup)) {
+            (Type::Class(sub, _), Type::Class(sup, _)) => self.inherits(sub, sup),
+            (Type::Array(sub), Type::Array(sup)) => {
+                sub == sup || (sub.is_reference() && self.is_erased_subtype(&sub, &sup))
             }
-            (Type::Array(_), Type::Class(of, _)) => {
-                matches!(&*self.classes[of].name, "java.lang.Object" | "java.lang.Cloneable" | "java.io.Serializable")
+            (Type::Array(_), Type::Class(sup, _)) => {
+                matches!(&*self.classes[sup].name, "java.lang.Object" | "java.lang.Cloneable" | "java.io.Serializable")
             }
-            (Type::Null, of) => of.is_reference(),
+            (Type::Null, sup) => sup.is_reference(),
             // Widening (JLS 5.1.2). `char` has no sign, so not even `byte` widens to it.
-            (Type::Primitive(sub), Type::Primitive(of)) => {
-                sub == of || (sub < of && sub != Primitive::Boolean && of != Primitive::Char)
+            (Type::Primitive(sub), Type::Primitive(sup)) => {
+                sub == sup || (sub < sup && sub != Primitive::Boolean && sup != Primitive::Char)
             }
             _ => false,
         }
@@ -267,15 +269,18 @@ impl Symbols<'_> {
 
     /// Whether an exception must be caught or declared (JLS 11.1.1).
     pub fn is_checked(&self, exception: &Type) -> bool {
-        let is_a = |name| self.lang(name).is_ok_and(|of| self.is_erased_subtype(exception, &of));
+        let is_a = |name| {
+            self.java_lang(name)
+                .is_ok_and(|ty| self.is_erased_subtype(exception, &ty))
+        };
         !is_a("RuntimeException") && !is_a("Error")
     }
 
-    /// Whether no type can extend both. Like javac's inference, it ignores that a class is final.
+    /// Whether no type can be a subtype of both types. Like javac's inference, it ignores that a class is final.
     pub fn exclude_each_other(&self, first: &Type, second: &Type) -> bool {
-        let is_array = |of: &Type| matches!(of, Type::Array(_));
-        let is_interface = |of: &Type| of.class().is_some_and(|class| self.classes[class].is_interface());
-        let is_class_or_array = |of: &Type| of.class().is_some() || is_array(of);
+        let is_array = |ty: &Type| matches!(ty, Type::Array(_));
+        let is_interface = |ty: &Type| ty.class().is_some_and(|class| self.classes[class].is_interface());
+        let is_class_or_array = |ty: &Type| ty.class().is_some() || is_array(ty);
         if !is_class_or_array(first) || !is_class_or_array(second) {
             return false;
         }
@@ -302,13 +307,14 @@ impl Symbols<'_> {
                 return Type::Array(self.common_type(first, second).into());
             }
             (Type::Variable(variable), other) | (other, Type::Variable(variable))
-                if self.variables[*variable].bounds.contains(other) =>
+                if self.type_variables[*variable].bounds.contains(other) =>
             {
                 return other.clone();
             }
             _ => {}
         }
 
+        // Each class comes before its supertypes, so the first ancestor that both have is the most specific one.
         let class = self.erasure(first).class().unwrap_or(self.known.object);
         for ancestor in &self.classes[class].ancestors {
             if let Some(first) = self.as_ancestor(first, *ancestor)
@@ -335,13 +341,13 @@ impl Symbols<'_> {
             (other, plain) | (plain, other) if *plain == self.object() => {
                 Type::Wildcard { bound: self.readable(other).into(), is_lower: true }
             }
-            _ => self.any(),
+            _ => self.unbounded_wildcard(),
         }
     }
 
     /// A type as javac writes it in an error.
-    pub fn text(&self, of: &Type) -> String {
-        match of {
+    pub fn text(&self, ty: &Type) -> String {
+        match ty {
             Type::Void => "void".into(),
             Type::Null => "null".into(),
             Type::Primitive(primitive) => PRIMITIVES[*primitive as usize].1.into(),
@@ -354,8 +360,8 @@ impl Symbols<'_> {
                 }
             }
             Type::Array(element) => self.text(element) + "[]",
-            Type::Variable(variable) => self.variables[*variable].name.to_string(),
-            Type::Wildcard { bound, is_lower } if *of != self.any() => {
+            Type::Variable(variable) => self.type_variables[*variable].name.to_string(),
+            Type::Wildcard { bound, is_lower } if *ty != self.unbounded_wildcard() => {
                 format!("? {} {}", if *is_lower { "super" } else { "extends" }, self.text(bound))
             }
             Type::Wildcard { .. } | Type::Unknown(_) => "?".into(),
@@ -363,12 +369,13 @@ impl Symbols<'_> {
     }
 
     pub fn list_text(&self, types: &[Type]) -> String {
-        types.iter().map(|of| self.text(of)).collect::<Vec<_>>().join(", ")
+        types.iter().map(|ty| self.text(ty)).collect::<Vec<_>>().join(", ")
     }
 
-    /// A type as the JVM writes it in the message of a NullPointerException.
-    pub fn jvm_text(&self, of: &Type) -> String {
-        match self.erasure(of) {
+    /// A type as the JVM writes it in the message of a NullPointerException: with its package, except for `Object` and
+    /// `String`.
+    pub fn jvm_text(&self, ty: &Type) -> String {
+        match self.erasure(ty) {
             Type::Class(class, _) if class != self.known.object && class != self.known.string => {
                 self.classes[class].name.clone()
             }
@@ -386,7 +393,7 @@ mod tests {
     fn type_arguments_pass_to_supertypes_unless_the_type_is_raw() {
         with_members("interface Table<T> extends List<T[]> {}", |fixture| {
             let iterable = fixture.type_of("Iterable").class().unwrap();
-            let seen = |of| fixture.symbols.as_ancestor(&fixture.type_of(of), iterable);
+            let seen = |ty| fixture.symbols.as_ancestor(&fixture.type_of(ty), iterable);
             assert_eq!(seen("Table<String>"), Some(fixture.type_of("Iterable<String[]>")));
             assert_eq!(seen("Table"), Some(fixture.type_of("Iterable")));
             assert_eq!(seen("String"), None);

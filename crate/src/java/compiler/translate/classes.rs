@@ -8,9 +8,9 @@ use super::expressions::Typed;
 use crate::java::bytecode::{Address, Op};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Body, Code, code};
-use crate::java::compiler::resolver::enclosing;
+use crate::java::compiler::resolver::{Instance, enclosing};
 use crate::java::compiler::symbols::{Class, ClassId, FieldId, MethodId, Symbols, Type, VariableId};
-use crate::java::compiler::typing::CLASS_STEPS;
+use crate::java::compiler::typing::CLASS_WORK;
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
@@ -24,11 +24,11 @@ enum MemberKind {
 pub fn include_class(cx: &mut Translator<'_, '_>, class: ClassId) {
     for method in cx.symbols.class(class).methods.iter().copied() {
         if cx.symbols.method(method).declaration.body.is_some() {
-            cx.emitter.function(Body::Method(method));
+            cx.emitter.function_number(Body::Method(method));
         }
     }
     for is_static in [false, true] {
-        cx.emitter.function(Body::Initializers { class, is_static });
+        cx.emitter.function_number(Body::Initializers { class, is_static });
     }
 
     // A debugger shows the static fields that can vary.
@@ -48,7 +48,8 @@ pub fn declare_class<'a>(
     declaration: &'a ClassDeclaration,
     base: Option<Type>,
 ) -> Checked<ClassId> {
-    cx.inference.spend(CLASS_STEPS);
+    cx.inference.add_work(CLASS_WORK);
+    // These are the class itself, and then its member classes.
     let classes = cx.resolver.add_class(cx.symbols, declaration, base)?;
     if !cx.symbols.is_library_class(classes.start) {
         cx.findings.unchecked.extend(classes.clone());
@@ -58,55 +59,77 @@ pub fn declare_class<'a>(
 
 /// The code that leaves a new instance on the stack, before its constructor runs.
 ///
-/// It sets the hidden fields of the class and of each ancestor: the enclosing instance of an inner class, and the
-/// copies of the variables that a local class captures. `outer` is the explicit enclosing instance of
-/// `outer.new Inner()`.
+/// It sets the hidden fields, which the compiler has added to the class and to each ancestor: the enclosing instance of
+/// an inner class, and the copies of the variables that a local class captures. `outer` is the explicit enclosing
+/// instance of `outer.new Inner()`.
 pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer: Option<Typed>) -> Checked<Code> {
     let mut code = Code::default();
     let mut explicit_outer = None;
     if let Some(outer) = outer {
-        let slot = cx.frame.slot();
+        let slot = cx.frame.new_slot();
         code.push(code![cx.non_null(outer), Op::Store(slot)]);
         explicit_outer = Some(Code::from(Op::Load(slot)));
     }
     code.push(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, None))]);
 
     let symbols = &*cx.symbols;
-    let mut outer_candidates = cx.resolver.enclosing(symbols);
-    // Loads the object from which the paths of the candidates start.
-    let mut load_start = cx.frame.this().map(Op::Load);
+    // The class itself finds its enclosing instance around the code that creates it.
+    let mut implicit_outers =
+        ImplicitOuters { load_start: cx.frame.this().map(Op::Load), classes: cx.resolver.enclosing(symbols) };
     for ancestor in symbols.class(class).ancestors.iter().copied() {
         let Class { declaration, outer_field, place, is_local, captures, .. } = symbols.class(ancestor);
         if let Some((field, outer_class)) = outer_field.zip(place.class) {
             // A member class can be enclosed by an instance of any subclass of its outer class. A local class needs
             // exactly the class in which it is declared (JLS 15.9.2).
             let is_member = !is_local || symbols.class(outer_class).nested.contains(&ancestor);
-            let found = outer_candidates
-                .iter()
-                .find(|(class, _)| *class == outer_class || (is_member && symbols.inherits(*class, outer_class)));
-            let instance = if is_member && let Some(outer) = explicit_outer.take() {
-                outer
-            } else if let Some((_, Some(implicit))) = found {
-                Code::from(load_start).get_fields(symbols, &implicit.path)
+            let can_enclose = |other| other == outer_class || (is_member && symbols.inherits(other, outer_class));
+
+            // The explicit instance goes to the first member class that needs one.
+            let load_outer = if is_member && let Some(explicit) = explicit_outer.take() {
+                explicit
+            } else if let Some(implicit) = implicit_outers.load(symbols, &can_enclose) {
+                implicit
             } else {
                 return cx.error(at, message!("java-needs-outer", name = &*declaration.name));
             };
-            code.push(code![Op::Duplicate, instance, Op::PutField(symbols.slot(field))]);
+            code.push(code![Op::Duplicate, load_outer, Op::PutField(symbols.field_slot(field))]);
         }
-
-        // The superclass finds its enclosing instance among those that enclose this class (JLS 8.8.7.1). They are
-        // reached through the new object, which is on top of the stack. The first entry is that object itself.
-        let has_this = true;
-        outer_candidates = enclosing(symbols, ancestor, has_this).split_off(1);
-        load_start = Some(Op::Duplicate);
 
         for (field, variable) in captures {
             let value = load_captured(cx, at, *variable)?;
-            code.push(code![Op::Duplicate, value, Op::PutField(symbols.slot(*field))]);
+            code.push(code![Op::Duplicate, value, Op::PutField(symbols.field_slot(*field))]);
         }
+
+        // The superclass finds its enclosing instance among those that enclose this class (JLS 8.8.7.1).
+        implicit_outers = ImplicitOuters::around_new_object(symbols, ancestor);
     }
 
     Ok(code)
+}
+
+/// The objects that can serve as an enclosing instance where the code names none.
+struct ImplicitOuters {
+    /// Loads the object from which the paths of the instances start.
+    load_start: Option<Op>,
+    /// The enclosing classes, the innermost first, each with its instance if that can be reached.
+    classes: Vec<(ClassId, Option<Instance>)>,
+}
+
+impl ImplicitOuters {
+    /// The instances that enclose the new object of `class`, which is on top of the stack.
+    fn around_new_object(symbols: &Symbols<'_>, class: ClassId) -> ImplicitOuters {
+        let has_instance = true;
+        let mut classes = enclosing(symbols, class, has_instance);
+        // The first entry is the object itself.
+        classes.remove(0);
+        ImplicitOuters { load_start: Some(Op::Duplicate), classes }
+    }
+
+    /// The code that loads the instance of the innermost class for which `can_enclose` holds.
+    fn load(&self, symbols: &Symbols<'_>, can_enclose: &dyn Fn(ClassId) -> bool) -> Option<Code> {
+        let (_, instance) = self.classes.iter().find(|(class, _)| can_enclose(*class))?;
+        Some(Code::from(self.load_start).get_fields(symbols, &instance.as_ref()?.path))
+    }
 }
 
 /// The code that loads a variable for a new object that captures it: from its slot, or else from the copy that an
@@ -116,7 +139,7 @@ fn load_captured(cx: &Translator<'_, '_>, at: Position, variable: VariableId) ->
         return Ok(Op::Load(local.slot).into());
     }
 
-    match cx.resolver.copy_of(cx.symbols, variable) {
+    match cx.resolver.path_to_captured(cx.symbols, variable) {
         Some(path) => Ok(cx.frame.load(cx.symbols, &path)),
         None => cx.error(at, message!("java-too-complex")),
     }
@@ -166,8 +189,8 @@ impl Translator<'_, '_> {
         self.invoke(id, true)
     }
 
-    /// Calls a method of `steplog.Runtime17`.
-    pub fn runtime(&mut self, name: &str) -> Checked<Code> {
+    /// Calls a method of `steplog.Runtime17`, the library's support for the language's own constructs.
+    pub fn call_runtime(&mut self, name: &str) -> Checked<Code> {
         self.invoke_direct(self.symbols.internal_method("Runtime17", name)?)
     }
 
@@ -192,14 +215,14 @@ impl Translator<'_, '_> {
                 .any(|other| self.needs_initialization(other))
     }
 
-    /// Runs the initializers of the instance fields that `class` declares.
-    pub fn initialize_fields(&mut self, class: ClassId, instance: Op) -> Option<Code> {
+    /// Runs the initializers of the instance fields that `class` declares, on the object that `load_object` pushes.
+    pub fn initialize_fields(&mut self, class: ClassId, load_object: Op) -> Option<Code> {
         if !self.has_initializers(class, MemberKind::Instance) {
             return None;
         }
 
         let body = Body::Initializers { class, is_static: false };
-        Some(code![instance, Op::Call(self.emitter.function(body)), Op::Pop])
+        Some(code![load_object, Op::Call(self.emitter.function_number(body)), Op::Pop])
     }
 
     /// Whether a class has an initializer block, or a field with a value that needs code. A static constant needs none.
@@ -233,11 +256,11 @@ impl Translator<'_, '_> {
     pub fn constant_of(&mut self, id: FieldId) -> Option<Constant> {
         let field = self.symbols.field(id);
         let owner = field.owner;
-        let of = field.declared.clone();
+        let ty = field.declared.clone();
         let is_static = field.is_static();
         let declaration = field.declaration?;
-        let value = declaration.value.as_ref()?;
-        if !declaration.modifiers.is_final || !may_be_constant(value) {
+        let initializer = declaration.value.as_ref()?;
+        if !declaration.modifiers.is_final || !may_be_constant(initializer) {
             return None;
         }
 
@@ -249,19 +272,21 @@ impl Translator<'_, '_> {
 
         // This may run in the middle of another expression. The initializer is not an operand of that expression, so
         // what it adds to the data flow's operands is dropped.
-        let mark = self.findings.flow.mark();
+        let first_operand = self.findings.flow.next_operand();
+        // The code is dropped too, so its function needs no name.
         let mut inner = self.enter_class(owner, "", is_static);
-        let value = inner
-            .value(value, Some(&of))
-            .and_then(|value| inner.assigned(value, &of));
-        self.findings.flow.take(mark);
+        let compiled = inner
+            .value(initializer, Some(&ty))
+            .and_then(|typed| inner.coerce(typed, &ty));
+        self.findings.flow.discard(first_operand);
 
-        let constant = value.ok().and_then(|value| value.constant);
+        let constant = compiled.ok().and_then(|typed| typed.constant);
         self.variables.set_field_constant(id, constant.clone());
         constant
     }
 }
 
+/// Whether an expression has only the forms that a constant expression can have. Its names are not resolved yet.
 fn may_be_constant(expression: &Expression) -> bool {
     match &expression.kind {
         Kind::Constant(_) | Kind::Name(_) => true,

@@ -1,4 +1,6 @@
 //! Emits widening, narrowing, boxing and casts.
+//!
+//! Each conversion takes a [`Typed`], which is a compiled expression: its code, its static type and any constant value.
 
 use super::Translator;
 use super::expressions::Typed;
@@ -11,13 +13,13 @@ use crate::java::compiler::typing;
 use crate::java::syntax::tree::*;
 
 impl<'a> Translator<'_, 'a> {
-    /// Like [`Self::assigned`], for a caller that needs only the code.
-    pub fn assign(&mut self, typed: Typed, to: &Type) -> Checked<Code> {
-        self.assigned(typed, to).map(|typed| typed.code)
+    /// Like [`Self::coerce`], for a caller that needs only the code.
+    pub fn coerce_to_code(&mut self, typed: Typed, to: &Type) -> Checked<Code> {
+        self.coerce(typed, to).map(|typed| typed.code)
     }
 
     /// Converts a value as an assignment to a variable of type `to` does, or fails if that is not allowed (JLS 5.2).
-    pub fn assigned(&mut self, mut typed: Typed, to: &Type) -> Checked<Typed> {
+    pub fn coerce(&mut self, mut typed: Typed, to: &Type) -> Checked<Typed> {
         let to = self.inference.current(to.without_wildcard());
         // An `int` constant is narrowed if its value fits, as in `byte b = 1`.
         if let Some(narrow) = typing::narrowed_type(self.symbols, typed.operand(), &to) {
@@ -26,13 +28,13 @@ impl<'a> Translator<'_, 'a> {
 
         if !self
             .inference
-            .is_convertible_with_boxing(self.symbols, &typed.of, &to)
+            .is_convertible_with_boxing(self.symbols, &typed.ty, &to)
         {
             let wanted = self.inference.resolve(self.symbols, &to);
-            return self.error(typed.at, self.symbols.incompatible(&typed.of, &wanted));
+            return self.error(typed.at, self.symbols.incompatible(&typed.ty, &wanted));
         }
 
-        Ok(match (typed.of.primitive(), to.primitive()) {
+        Ok(match (typed.ty.primitive(), to.primitive()) {
             (_, Some(primitive)) => self.unbox(typed).converted(primitive),
             (Some(_), None) => self.boxed(typed)?,
             (None, None) => {
@@ -48,18 +50,18 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// Converts an argument to its parameter's type. Overload resolution has already accepted the argument.
-    pub fn pass(&mut self, typed: Typed, parameter: &Type) -> Checked<Code> {
+    pub fn argument_code(&mut self, typed: Typed, parameter: &Type) -> Checked<Code> {
         if !parameter.is_reference() {
-            return self.assign(typed, parameter);
+            return self.coerce_to_code(typed, parameter);
         }
-        if !typed.of.is_reference() {
+        if !typed.ty.is_reference() {
             return Ok(self.boxed(typed)?.code);
         }
 
         // Inference can reduce an intersection such as `A & B` to one of its parts, so the argument's type may no
         // longer be a subtype of the parameter's. The argument was accepted, so it is then passed without a cast.
         let parameter = parameter.without_wildcard();
-        if !self.symbols.is_erased_subtype(&typed.of, parameter) {
+        if !self.symbols.is_erased_subtype(&typed.ty, parameter) {
             return Ok(typed.code);
         }
         Ok(self.cast_if_erased(typed, parameter))
@@ -73,53 +75,61 @@ impl<'a> Translator<'_, 'a> {
         let needs_cast = typed
             .erased
             .is_some_and(|erased| !self.symbols.is_erased_subtype(&erased, needed));
-        if needs_cast { typed.code.then(Op::Cast(self.emitter.class(self.symbols, needed))) } else { typed.code }
+        if needs_cast {
+            typed
+                .code
+                .then(Op::Cast(self.emitter.class_number(self.symbols, needed)))
+        } else {
+            typed.code
+        }
     }
 
-    /// The code of a value whose members are used.
-    pub fn reference(&mut self, typed: Typed) -> Code {
-        let of = typed.of.clone();
-        self.cast_if_erased(typed, &of)
+    /// The code of an object whose members are used. It is cast to its static type if the erased type is wider.
+    pub fn object_code(&mut self, typed: Typed) -> Code {
+        let ty = typed.ty.clone();
+        self.cast_if_erased(typed, &ty)
     }
 
     /// The code of an object, followed by a check that throws a NullPointerException if it is null.
     pub fn non_null(&mut self, typed: Typed) -> Code {
         // Getting the class of a copy is the null check. The class itself is dropped.
-        code![self.reference(typed), Op::Duplicate, Op::Native(Native::ClassOf), Op::Pop]
+        code![self.object_code(typed), Op::Duplicate, Op::Native(Native::ClassOf), Op::Pop]
     }
 
     pub fn boxed(&mut self, typed: Typed) -> Checked<Typed> {
-        if typed.of.is_reference() {
+        if typed.ty.is_reference() {
             return Ok(typed);
         }
 
-        let class = self.symbols.boxed(&typed.of);
+        let class = self.symbols.boxed(&typed.ty);
         // `valueOf` caches small values, whose boxes must be identical (JLS 5.1.7).
         let method = self
             .symbols
-            .required_method(&class, "valueOf", Some(std::slice::from_ref(&typed.of)))?;
+            .required_method(&class, "valueOf", Some(std::slice::from_ref(&typed.ty)))?;
         let call = self.invoke_direct(method)?;
         Ok(Typed::new(typed.at, typed.code.then(call), class))
     }
 
     /// Unboxes an `Integer` or another box, by reading its first field. Any other value stays as it is.
     pub fn unbox(&mut self, typed: Typed) -> Typed {
-        if !typed.of.is_reference() {
+        if !typed.ty.is_reference() {
             return typed;
         }
-        let Some(primitive) = self.symbols.unboxed(&typed.of) else { return typed };
+        let Some(primitive) = self.symbols.unboxed(&typed.ty) else { return typed };
 
         let at = typed.at;
-        let of = Type::Primitive(primitive);
+        let ty = Type::Primitive(primitive);
         let message = self.frame.because_null(&typed.described, || {
-            format!("invoke \"{}.{}Value()\"", self.symbols.jvm_text(&typed.of), self.symbols.text(&of))
+            format!("invoke \"{}.{}Value()\"", self.symbols.jvm_text(&typed.ty), self.symbols.text(&ty))
         });
-        Typed::new(at, code![self.reference(typed), message, Op::GetField(0)], of)
+        Typed::new(at, code![self.object_code(typed), message, Op::GetField(0)], ty)
     }
 
     pub fn cast_expression(&mut self, to: &TypeName, operand: &'a Expression) -> Checked<Typed> {
         let to = self.resolver.resolve_type(self.symbols, to)?;
-        let operand = self.value(operand, is_functional(operand).then_some(&to))?;
+        // Only a lambda or method reference takes its type from the cast.
+        let wanted = if is_functional(operand) { Some(&to) } else { None };
+        let operand = self.value(operand, wanted)?;
         self.cast(operand, &to)
     }
 
@@ -127,11 +137,11 @@ impl<'a> Translator<'_, 'a> {
     pub fn cast(&mut self, typed: Typed, to: &Type) -> Checked<Typed> {
         let Some(to_primitive) = to.primitive() else { return self.cast_to_reference(typed, to) };
 
-        if let Some(from_primitive) = self.symbols.unboxed(&typed.of) {
+        if let Some(from_primitive) = self.symbols.unboxed(&typed.ty) {
             // A box can only be widened, as in an assignment: `(int) aLong` is an error.
-            let is_box = typed.of.is_reference();
+            let is_box = typed.ty.is_reference();
             if is_box && from_primitive != to_primitive {
-                return self.assigned(typed, to);
+                return self.coerce(typed, to);
             }
 
             // All numeric types convert to each other, but none converts to or from `boolean`.
@@ -151,8 +161,8 @@ impl<'a> Translator<'_, 'a> {
         let mut typed = self.boxed(typed)?;
         self.check_castable(&typed, to)?;
 
-        // `cast_if_erased` compares only the erased type with `to`, so a value without one gets its own type there.
-        typed.erased.get_or_insert_with(|| typed.of.clone());
+        // `cast_if_erased` emits a cast only for a value with an erased type, so any other value gets its static type.
+        typed.erased.get_or_insert_with(|| typed.ty.clone());
         let constant = self.take_string_constant(&mut typed, to);
         let described = typed.described.take();
         Ok(Typed { constant, described, ..Typed::new(typed.at, self.cast_if_erased(typed, to), to.clone()) })
@@ -161,14 +171,14 @@ impl<'a> Translator<'_, 'a> {
     /// The step that records the message of the NullPointerException for a call of `method` on a null `receiver`.
     pub fn null_message(&self, receiver: &Typed, method: MethodId) -> Option<Step> {
         self.frame.because_null(&receiver.described, || {
-            format!("invoke {}", self.symbols.jvm_method_text(&receiver.of, method))
+            format!("invoke {}", self.symbols.jvm_method_text(&receiver.ty, method))
         })
     }
 
-    pub fn check_castable(&self, Typed { at, of, .. }: &Typed, to: &Type) -> Checked<()> {
-        if typing::is_castable(self.symbols, of, to) {
+    pub fn check_castable(&self, Typed { at, ty, .. }: &Typed, to: &Type) -> Checked<()> {
+        if typing::is_castable(self.symbols, ty, to) {
             return Ok(());
         }
-        self.error(*at, self.symbols.incompatible(of, to))
+        self.error(*at, self.symbols.incompatible(ty, to))
     }
 }

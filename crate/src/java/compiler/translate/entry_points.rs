@@ -3,15 +3,15 @@
 use super::Translator;
 use super::lambdas::new_lambda;
 use crate::java::INTERNAL_PACKAGE;
-use crate::java::bytecode::{Known, Op, Primitive};
+use crate::java::bytecode::{Op, Primitive, WellKnown};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, code};
 use crate::java::compiler::symbols::Type;
 
 /// Queues the entry points. Returns what the machine uses, and the function that runs `main` if the program has one.
-pub fn entry_points(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<(Known, Option<u32>)> {
+pub fn entry_points(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<(WellKnown, Option<u32>)> {
     cx.emitter.add_plugins(cx.symbols)?;
-    Ok((known(cx)?, start(cx, arguments)?))
+    Ok((well_known(cx)?, start(cx, arguments)?))
 }
 
 /// Queues the entry points of the code that all programs share.
@@ -21,10 +21,10 @@ pub fn common_entry_points(cx: &mut Translator<'_, '_>) -> Checked<()> {
 }
 
 /// Generates the classes and functions that the machine needs to know by their numbers.
-fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
-    let mut class = |of: Type| match of.class() {
+fn well_known(cx: &mut Translator<'_, '_>) -> Checked<WellKnown> {
+    let mut class = |ty: Type| match ty.class() {
         Some(class) => cx.emitter.instantiate(cx.symbols, class, None),
-        None => cx.emitter.class(cx.symbols, &of),
+        None => cx.emitter.class_number(cx.symbols, &ty),
     };
     let symbols = &*cx.symbols;
     let array = |element: Type| Type::Array(element.into());
@@ -32,7 +32,7 @@ fn known(cx: &mut Translator<'_, '_>) -> Checked<Known> {
     // Arrays have the methods of `Object`, so it needs a method table.
     class(symbols.object());
 
-    Ok(Known {
+    Ok(WellKnown {
         string: class(symbols.string()),
         boolean: class(symbols.boxed(&boolean)),
         long: class(symbols.boxed(&long)),
@@ -67,12 +67,12 @@ fn start(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<Option<u3
     let call = code![cx.emitter.array_of(cx.symbols, &cx.symbols.string(), arguments), cx.invoke_direct(main)?];
 
     // The lambda's function has one parameter, the lambda's object, and that object captures nothing.
-    let run = cx.emitter.add_glue(1, call);
+    let run = cx.emitter.add_synthetic(1, call);
     let interface = cx.symbols.required(INTERNAL_PACKAGE, "Main")?;
     let captured_fields = 0;
     let object = new_lambda(cx, Type::raw(interface), captured_fields, run)?;
     let launch = Op::Call(internal(cx, "Launcher", "runMain")?);
-    Ok(Some(cx.emitter.add_glue(0, code![object, launch])))
+    Ok(Some(cx.emitter.add_synthetic(0, code![object, launch])))
 }
 
 /// A function that calls a static method of the library's own package.
@@ -83,5 +83,5 @@ fn internal(cx: &mut Translator<'_, '_>, class: &str, name: &str) -> Checked<u32
         .map(Op::Load)
         .fold(Code::default(), Code::then)
         .then(cx.invoke_direct(method)?);
-    Ok(cx.emitter.add_glue(count, call))
+    Ok(cx.emitter.add_synthetic(count, call))
 }

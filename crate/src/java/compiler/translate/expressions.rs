@@ -1,4 +1,6 @@
 //! Compiles an expression to code that leaves its value on the stack.
+//!
+//! `wanted` is the type that the context requires of an expression, such as that of the variable which is assigned.
 
 use super::Translator;
 use super::calls::Call;
@@ -9,7 +11,7 @@ use super::variables::{VariableAccess, Yields};
 use crate::java::arithmetic::convert;
 use crate::java::bytecode::{Op, Primitive, Value};
 use crate::java::compiler::emitter::{Code, code};
-use crate::java::compiler::resolver::{Instance, Local, as_own_class};
+use crate::java::compiler::resolver::{Instance, Local, with_unresolved_class};
 use crate::java::compiler::symbols::{BOOLEAN, INT, Type};
 use crate::java::compiler::typing::Operand;
 use crate::java::compiler::{Checked, Role};
@@ -22,11 +24,12 @@ pub struct Typed {
     pub at: Position,
     pub code: Code,
     /// The expression's static type.
-    pub of: Type,
+    pub ty: Type,
     pub constant: Option<Constant>,
-    /// The erased type of a value that came through a type variable. A use that needs a more specific type casts it.
+    /// The type that the value is sure to have at run time, if that may be wider than `ty` because of a type variable.
+    /// A use that needs a more specific type casts the value.
     pub erased: Option<Type>,
-    /// What the JVM calls the value in the message of a NullPointerException.
+    /// What the JVM calls the value in the message of a NullPointerException, such as `"this.name"`.
     pub described: Option<String>,
     pub bindings: Bindings,
     /// Whether this is a poly expression, whose type depends on its target (JLS 15.2). A conditional that has one as a
@@ -50,11 +53,11 @@ impl Bindings {
 }
 
 impl Typed {
-    pub fn new(at: Position, code: impl Into<Code>, of: Type) -> Typed {
+    pub fn new(at: Position, code: impl Into<Code>, ty: Type) -> Typed {
         Typed {
             at,
             code: code.into(),
-            of,
+            ty,
             constant: None,
             erased: None,
             described: None,
@@ -64,23 +67,23 @@ impl Typed {
         }
     }
 
-    pub fn number(at: Position, of: Primitive, value: Value) -> Typed {
-        Typed { constant: Some(Constant::Number(of, value)), ..Typed::new(at, Op::Push(value), Type::Primitive(of)) }
+    pub fn number(at: Position, ty: Primitive, value: Value) -> Typed {
+        Typed { constant: Some(Constant::Number(ty, value)), ..Typed::new(at, Op::Push(value), Type::Primitive(ty)) }
     }
 
     pub fn operand(&self) -> Operand<'_> {
-        Operand { of: &self.of, constant: self.constant.as_ref() }
+        Operand { ty: &self.ty, constant: self.constant.as_ref() }
     }
 
     /// The types of the branches, or else the expression's own type.
     pub fn alternatives(&self) -> Vec<Type> {
-        if self.branches.is_empty() { vec![self.of.clone()] } else { self.branches.clone() }
+        if self.branches.is_empty() { vec![self.ty.clone()] } else { self.branches.clone() }
     }
 
     /// Converts the value from one primitive type to another.
     pub fn converted(self, to: Primitive) -> Typed {
         match self.constant {
-            _ if self.of.primitive() == Some(to) => self,
+            _ if self.ty.primitive() == Some(to) => self,
             // A constant is converted at compile time. The exception is the value of a `yield`: its `code` is empty
             // because it was emitted earlier, so it cannot be replaced.
             Some(Constant::Number(_, value)) if self.code.len() > 0 => Typed::number(self.at, to, convert(value, to)),
@@ -99,31 +102,31 @@ pub enum Qualifier {
 
 impl Qualifier {
     /// The type whose members follow the dot.
-    pub fn of(&self) -> &Type {
-        let (Qualifier::Type(of) | Qualifier::Value(Typed { of, .. }) | Qualifier::Super(Typed { of, .. })) = self;
-        of
+    pub fn ty(&self) -> &Type {
+        let (Qualifier::Type(ty) | Qualifier::Value(Typed { ty, .. }) | Qualifier::Super(Typed { ty, .. })) = self;
+        ty
     }
 }
 
 impl<'a> Translator<'_, 'a> {
     pub fn condition(&mut self, condition: &'a Expression) -> Checked<Typed> {
         let typed = self.deciding_value(condition, Some(&BOOLEAN))?;
-        self.assigned(typed, &BOOLEAN)
+        self.coerce(typed, &BOOLEAN)
     }
 
     /// Compiles a value that selects a branch, such as a condition, and records that decision in the data flow.
     pub fn deciding_value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
-        let mark = self.findings.flow.mark();
-        let line = self.main_line(expression.at);
+        let first_operand = self.findings.flow.next_operand();
+        let line = self.line_in_first_file(expression.at);
         let typed = self.value(expression, wanted);
-        self.findings.flow.decide(mark, line);
+        self.findings.flow.decide(first_operand, line);
         typed
     }
 
-    /// Compiles an expression as the value of a variable of type `of`.
-    pub fn expression_as(&mut self, expression: &'a Expression, of: &Type) -> Checked<Code> {
-        let typed = self.value(expression, Some(of))?;
-        self.assign(typed, of)
+    /// Compiles an expression as the value of a variable of type `ty`.
+    pub fn expression_as(&mut self, expression: &'a Expression, ty: &Type) -> Checked<Code> {
+        let typed = self.value(expression, Some(ty))?;
+        self.coerce_to_code(typed, ty)
     }
 
     /// Compiles an expression for its effect only, so it leaves nothing on the stack.
@@ -134,22 +137,27 @@ impl<'a> Translator<'_, 'a> {
             }
             _ => match self.expression(expression, None) {
                 Ok(typed) => Ok(typed.code.then(Op::Pop)),
-                Err(error) => Err(self.demand(error, expression, Role::Statement, None)),
+                Err(error) => Err(self.with_role(error, expression, Role::Statement, None)),
             },
         }
     }
 
+    /// Like [`Self::expression`], but it is an error if the expression is `void`.
     pub fn value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
         let typed = self.expression(expression, wanted)?;
-        if typed.of == Type::Void { self.error(typed.at, message!("java-void-value")) } else { Ok(typed) }
+        if typed.ty == Type::Void { self.error(typed.at, message!("java-void-value")) } else { Ok(typed) }
     }
 
     /// Compiles an expression, which may be `void`. `wanted` guides inference, and the result is not converted to it.
     pub fn expression(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
-        let mark = self.findings.flow.mark();
-        self.nested(expression.at, |this| this.expression_kind(expression, wanted))
-            .inspect(|typed| self.flow_value(expression, typed, mark))
-            .map_err(|error| self.demand(error, expression, Role::Value, wanted))
+        let first_operand = self.findings.flow.next_operand();
+        match self.nested(expression.at, |this| this.expression_kind(expression, wanted)) {
+            Ok(typed) => {
+                self.record_value_flow(expression, &typed, first_operand);
+                Ok(typed)
+            }
+            Err(error) => Err(self.with_role(error, expression, Role::Value, wanted)),
+        }
     }
 
     fn expression_kind(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
@@ -169,8 +177,8 @@ impl<'a> Translator<'_, 'a> {
             Kind::Call { .. } | Kind::New(_) => {
                 Call::begin(self, expression).and_then(|call| call.complete(self, wanted))
             }
-            Kind::NewArray { of, lengths } => self.new_array(at, of, lengths),
-            Kind::Elements { of, items } => self.elements(at, of.as_ref(), items, wanted),
+            Kind::NewArray { ty, lengths } => self.new_array(at, ty, lengths),
+            Kind::Elements { ty, items } => self.elements(at, ty.as_ref(), items, wanted),
             Kind::Unary(operator, operand) => operators::unary(self, at, *operator, operand),
             Kind::Binary(operator, left, right) => operators::binary_expression(self, at, *operator, left, right),
             Kind::ShortCircuit { ends_with, left, right } => {
@@ -182,93 +190,98 @@ impl<'a> Translator<'_, 'a> {
             }
             Kind::Conditional(parts) => operators::conditional(self, at, parts, wanted),
             Kind::Cast(to, operand) => self.cast_expression(to, operand),
-            Kind::InstanceOf(operand, of, name) => operators::instance_of(self, at, operand, of, name.as_ref()),
+            Kind::InstanceOf(operand, ty, name) => operators::instance_of(self, at, operand, ty, name.as_ref()),
+            // Without a wanted type, `Null` takes the interface's place, and `compile` reports that it is none.
             Kind::Lambda(_) | Kind::Reference(..) => Functional::new(self, expression)
                 .and_then(|function| function.compile(self, wanted.unwrap_or(&Type::Null))),
             Kind::Switch(switch) => Statements::switch_expression(self, at, switch, wanted),
         }
     }
 
+    /// Compiles what stands before a dot or `::`.
     pub fn qualifier(&mut self, expression: &'a Expression) -> Checked<Qualifier> {
         let at = expression.at;
-        let named = match (&expression.kind, expression.path()) {
+        let named_type = match (&expression.kind, expression.path()) {
             (Kind::Super(class), _) => {
-                let (this, of) = self.resolver.super_instance(self.symbols, at, class.as_ref())?;
-                return Ok(Qualifier::Super(Typed { of, ..self.instance(at, &this) }));
+                let (this, ty) = self.resolver.super_instance(self.symbols, at, class.as_ref())?;
+                return Ok(Qualifier::Super(Typed { ty, ..self.instance(at, &this) }));
             }
             (Kind::Type(name), _) => Some(self.resolver.resolve_type(self.symbols, name)?),
             (_, Some(path)) => self.resolver.qualifying_type(self.symbols, at, &path)?,
             _ => None,
         };
-        match named {
-            Some(of) => Ok(Qualifier::Type(of)),
+        match named_type {
+            Some(ty) => Ok(Qualifier::Type(ty)),
             None => self.value(expression, None).map(Qualifier::Value),
         }
     }
 
     pub fn constant(&mut self, at: Position, constant: Constant) -> Typed {
         let text = match &constant {
-            Constant::Number(of, value) => return Typed::number(at, *of, *value),
+            Constant::Number(ty, value) => return Typed::number(at, *ty, *value),
             Constant::Text(text) => text,
         };
         // Long strings count against the limit on the compiler's work.
-        self.inference.spend(text.len() / 8);
+        self.inference.add_work(text.len() / 8);
         let op = Op::String(self.emitter.string(text));
         Typed { constant: Some(constant), ..Typed::new(at, op, self.symbols.string()) }
     }
 
+    /// The value of `this`, or of an enclosing instance.
     pub fn instance(&self, at: Position, Instance { class, path }: &Instance) -> Typed {
         let typed = Typed::new(at, self.frame.load(self.symbols, path), self.symbols.own_type(*class));
         Typed { described: Some("\"this\"".into()), ..typed }
     }
 
     fn class_literal(&mut self, at: Position, name: &TypeName) -> Checked<Typed> {
-        let of = self
+        let ty = self
             .resolver
             .resolve_type(self.symbols, name)
             .map_err(|error| match name {
-                TypeName::Named { path, .. } => as_own_class(error, &path[0]),
+                TypeName::Named { path, .. } => with_unresolved_class(error, &path[0]),
                 _ => error,
             })?;
 
         // `int.class` is a `Class<Integer>` (JLS 15.8.2).
-        let argument = if of == Type::Void { self.symbols.lang("Void")? } else { self.symbols.boxed(&of) };
+        let argument = if ty == Type::Void { self.symbols.java_lang("Void")? } else { self.symbols.boxed(&ty) };
         Ok(Typed::new(
             at,
-            self.class_object(&of)?,
+            self.class_object(&ty)?,
             Type::Class(self.symbols.required("java.lang", "Class")?, [argument].into()),
         ))
     }
 
-    pub fn class_object(&mut self, of: &Type) -> Checked<Code> {
-        let number = Value::Int(self.emitter.class(self.symbols, of) as i32);
-        let class = self.symbols.lang("Class")?;
+    /// The code that gets the `java.lang.Class` of a type.
+    pub fn class_object(&mut self, ty: &Type) -> Checked<Code> {
+        let number = Value::Int(self.emitter.class_number(self.symbols, ty) as i32);
+        let class = self.symbols.java_lang("Class")?;
         let method = self.symbols.required_method(&class, "of", None)?;
         Ok(code![Op::Push(number), self.invoke_direct(method)?])
     }
 
-    fn new_array(&mut self, at: Position, of: &TypeName, lengths: &'a [Expression]) -> Checked<Typed> {
-        let of = self.resolver.resolve_type(self.symbols, of)?;
+    fn new_array(&mut self, at: Position, ty: &TypeName, lengths: &'a [Expression]) -> Checked<Typed> {
+        let ty = self.resolver.resolve_type(self.symbols, ty)?;
         let mut code = Code::default();
         for length in lengths {
             code.push(self.expression_as(length, &INT)?);
         }
-        let op = Op::NewArray { class: self.emitter.class(self.symbols, &of), dimensions: lengths.len() as u8 };
-        Ok(Typed::new(at, code.then(op), of))
+        let op = Op::NewArray { class: self.emitter.class_number(self.symbols, &ty), dimensions: lengths.len() as u8 };
+        Ok(Typed::new(at, code.then(op), ty))
     }
 
+    /// Compiles an array initializer such as `{ 1, 2 }`. Without a `new` that names its type, it has the wanted type.
     fn elements(
         &mut self,
         at: Position,
-        of: Option<&TypeName>,
+        named_type: Option<&TypeName>,
         items: &'a [Expression],
         wanted: Option<&Type>,
     ) -> Checked<Typed> {
-        let of = match of {
-            Some(of) => Some(self.resolver.resolve_type(self.symbols, of)?),
+        let ty = match named_type {
+            Some(name) => Some(self.resolver.resolve_type(self.symbols, name)?),
             None => wanted.cloned(),
         };
-        let Some(Type::Array(element)) = of else { return self.error(at, message!("java-not-an-array")) };
+        let Some(Type::Array(element)) = ty else { return self.error(at, message!("java-not-an-array")) };
         let items = items
             .iter()
             .map(|item| self.expression_as(item, &element))

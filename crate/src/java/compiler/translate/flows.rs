@@ -1,22 +1,23 @@
 //! Records in the program's data flow how values pass through calls, and which values are constant or computed.
 //!
-//! The data flow keeps a stack of operands. A `mark` is the height of that stack before an expression was compiled.
+//! The data flow keeps a stack of operands. `first_operand` is the height of that stack before an expression was
+//! compiled, so the operands from that index on are the expression's.
 
 use super::Translator;
 use super::expressions::Typed;
 use crate::java::bytecode;
-use crate::java::compiler::data_flow::{Holder, Node, Value};
+use crate::java::compiler::data_flow::{Holder, Value, VertexId};
 use crate::java::compiler::symbols::{ClassId, MethodId, Type};
 use crate::java::syntax::tree::{Constant, Expression, ExpressionKind, Name, Position};
 
 impl Translator<'_, '_> {
     /// The line of `at`, or `None` outside the program's first file.
-    pub fn main_line(&self, at: Position) -> Option<u32> {
+    pub fn line_in_first_file(&self, at: Position) -> Option<u32> {
         (self.resolver.place().unit == self.symbols.main_unit()).then_some(at.line)
     }
 
-    pub fn is_immutable(&self, of: &Type) -> bool {
-        *of == self.symbols.string() || !of.is_reference()
+    pub fn is_immutable(&self, ty: &Type) -> bool {
+        *ty == self.symbols.string() || !ty.is_reference()
     }
 
     /// The name under which the data flow knows a method. A constructor has the name of its class.
@@ -27,11 +28,11 @@ impl Translator<'_, '_> {
         if method.declaration.result.is_some() { &method.declaration.name } else { class }.clone()
     }
 
-    /// Adds a call to the data flow. The operands since `mark` are the receiver and each argument.
+    /// Adds a call to the data flow. The operands from `first_operand` on are the receiver and each argument.
     ///
-    /// `functions` are the input nodes of the arguments that are lambdas or method references.
-    pub fn flow_through(&mut self, id: MethodId, mark: usize, functions: &[Node]) {
-        let operands = self.findings.flow.take(mark);
+    /// `functions` are the input vertices of the arguments that are lambdas or method references.
+    pub fn record_call_flow(&mut self, id: MethodId, first_operand: usize, functions: &[VertexId]) {
+        let operands = self.findings.flow.take(first_operand);
         let Some((&receiver, arguments)) = operands.split_first() else { return };
 
         let method = self.symbols.method(id);
@@ -65,18 +66,18 @@ impl Translator<'_, '_> {
             }
         }
 
-        let inputs = flow.merge(mark);
+        let inputs = flow.merge(first_operand);
         for function in functions {
             flow.link(inputs, *function);
         }
         flow.read(Holder::Result(name), is_library);
         if !creates_collection {
-            flow.merge_as(mark, Value::Computed);
+            flow.merge_as(first_operand, Value::Computed);
         }
     }
 
-    /// Adds a constant or computed value to the data flow. The operands since `mark` are those of this expression.
-    pub fn flow_value(&mut self, expression: &Expression, typed: &Typed, mark: usize) {
+    /// Adds a constant or computed value to the data flow, in place of the expression's operands.
+    pub fn record_value_flow(&mut self, expression: &Expression, typed: &Typed, first_operand: usize) {
         if !self.findings.flow.is_recording() {
             return;
         }
@@ -87,6 +88,6 @@ impl Translator<'_, '_> {
             (Some(_), _) | (_, ExpressionKind::Binary(..) | ExpressionKind::Index(..)) => Value::Computed,
             _ => return,
         };
-        self.findings.flow.merge_as(mark, value);
+        self.findings.flow.merge_as(first_operand, value);
     }
 }

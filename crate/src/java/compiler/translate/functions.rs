@@ -1,4 +1,6 @@
 //! Compiles the bodies of methods, constructors and initializers.
+//!
+//! In a function with a `this`, that is in slot 0. Every function returns a value, which is null if it is `void`.
 
 use super::Translator;
 use super::calls::Call;
@@ -18,7 +20,8 @@ use crate::java::syntax::tree::*;
 pub fn function(outside: &mut Translator<'_, '_>, body: Body) -> Checked<Function> {
     match body {
         Body::Method(id) => method(outside, id),
-        Body::Initializers { class, is_static } => initializers(outside, class, is_static),
+        Body::Initializers { class, is_static: true } => static_initializers(outside, class),
+        Body::Initializers { class, is_static: false } => instance_initializers(outside, class),
         Body::Factory(class) => factory(outside, class),
     }
 }
@@ -35,26 +38,21 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
         .iter()
         .map(|parameter| parameter.name.clone());
     let place = Place { types: names.zip(method.type_parameters.clone()).collect(), ..outside.symbols.inside(owner) };
+    // An implied method has no source lines, like a method of the library.
     let file = if modifiers.is_implied { None } else { outside.emitter.file_of(outside.symbols, owner) };
-    let mut cx = outside.enter(place, Frame::new(name, !modifiers.is_static, file.map(|file| file.last_line)));
+    let has_this = !modifiers.is_static;
+    let mut cx = outside.enter(place, Frame::new(name, has_this, file.map(|file| file.last_line)));
 
     let flow_name = cx.flow_name(id);
-    let mark = cx.findings.flow.mark();
-    let line = cx.main_line(declaration.at);
-    for (index, (parameter, of)) in declaration.parameters.iter().zip(signature.parameters).enumerate() {
-        let is_immutable = cx.is_immutable(&of);
-        let variable = Holder::Variable(cx.declare_variable(parameter, of)?.variable);
-        cx.findings
-            .flow
-            .read(Holder::Parameter(flow_name.clone(), index), is_immutable);
-        cx.findings.flow.define(variable, mark, None);
-    }
-
+    let first_operand = cx.findings.flow.next_operand();
+    let line = cx.line_in_first_file(declaration.at);
+    declare_parameters(&mut cx, &flow_name, &declaration.parameters, signature.parameters)?;
     let first_parameter = cx
         .resolver
         .locals()
         .first()
         .map(|local| Holder::Variable(local.variable));
+
     let mut code = match &declaration.body {
         None => host_call(&mut cx, declaration, &signature.result)?,
         // Only a constructor has no result type.
@@ -63,8 +61,12 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
             .map_err(|error| report_others(&mut cx, statements, error))?,
     };
 
-    cx.findings.flow.define(Holder::Result(flow_name), mark, line);
-    let is_main = &**name == "main" && line.is_some();
+    // Each `return` has left its value among the operands of the data flow.
+    cx.findings
+        .flow
+        .define(Holder::Result(flow_name), first_operand, line);
+    let is_in_first_file = line.is_some();
+    let is_main = &**name == "main" && is_in_first_file;
     if is_main && first_parameter.is_some_and(|arguments| cx.findings.flow.is_read(&arguments)) {
         cx.findings.reads_arguments = true;
     }
@@ -79,14 +81,34 @@ fn method(outside: &mut Translator<'_, '_>, id: MethodId) -> Checked<Function> {
     cx.finish(declaration.at, parameters, code, &signature.throws)
 }
 
+/// Brings a method's parameters into scope. In the data flow, each gets the arguments of all calls of `flow_name`.
+fn declare_parameters(
+    cx: &mut Translator<'_, '_>,
+    flow_name: &Name,
+    parameters: &[Variable],
+    types: Vec<Type>,
+) -> Checked<()> {
+    let first_operand = cx.findings.flow.next_operand();
+    for (index, (parameter, ty)) in parameters.iter().zip(types).enumerate() {
+        let is_immutable = cx.is_immutable(&ty);
+        let variable = Holder::Variable(cx.declare_variable(parameter, ty)?.variable);
+        cx.findings
+            .flow
+            .read(Holder::Parameter(flow_name.clone(), index), is_immutable);
+        cx.findings.flow.define(variable, first_operand, None);
+    }
+    Ok(())
+}
+
 /// The body of a native method that the host implements. It passes the arguments as objects, and unboxes the result.
 fn host_call(cx: &mut Translator<'_, '_>, declaration: &MethodDeclaration, result: &Type) -> Checked<Code> {
     let mut code = Code::default();
     let at = declaration.at;
-    for Local { slot, of, .. } in cx.resolver.locals().to_vec() {
-        let is_narrow = matches!(of, Type::Primitive(Primitive::Byte | Primitive::Short | Primitive::Char));
-        let argument = Typed::new(at, Op::Load(slot), if is_narrow { INT } else { of });
-        code.push(cx.assign(argument, &cx.symbols.object())?);
+    for Local { slot, ty, .. } in cx.resolver.locals().to_vec() {
+        // The host knows no boxes for types that are narrower than `int`.
+        let is_narrow = matches!(ty, Type::Primitive(Primitive::Byte | Primitive::Short | Primitive::Char));
+        let argument = Typed::new(at, Op::Load(slot), if is_narrow { INT } else { ty });
+        code.push(cx.coerce_to_code(argument, &cx.symbols.object())?);
     }
 
     let call =
@@ -125,11 +147,13 @@ fn constructor<'a>(
     let called = if keyword == "this" {
         Some(cx.symbols.own_type(class))
     } else {
+        // The constructor of `Object` is not called.
         let superclass = cx.symbols.class(class).supertypes.first();
         superclass
             .filter(|superclass| **superclass != cx.symbols.object())
             .cloned()
     };
+    // A debugger stops at the delegation only if the source has it.
     let mut code = code![cx.line(at, is_explicit)];
     if let Some(called) = called {
         code.push(code![Call::delegate(cx, at, called, arguments)?, Op::Pop]);
@@ -144,26 +168,55 @@ fn constructor<'a>(
     Ok(code.then(body))
 }
 
-fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: bool) -> Checked<Function> {
+/// The function that runs a class's static initializers, after those of its supertypes.
+fn static_initializers(outside: &mut Translator<'_, '_>, class: ClassId) -> Checked<Function> {
     let mut code = Code::default();
-    if is_static {
-        // This uses `outside`, because from inside the class its superclasses would count as initialized already.
-        for other in initialized_before(outside.symbols, class) {
-            code.push(outside.initialize(other));
-        }
+    // This uses `outside`, because from inside the class its superclasses would count as initialized already.
+    for other in initialized_before(outside.symbols, class) {
+        code.push(outside.initialize(other));
     }
 
-    let mut cx = outside.enter_class(class, if is_static { "<clinit>" } else { CONSTRUCTOR }, is_static);
+    let is_static = true;
+    let mut cx = outside.enter_class(class, "<clinit>", is_static);
+    code.push(member_initializers(&mut cx, class, is_static)?);
+
+    // The handler wraps an exception in an ExceptionInInitializerError (JLS 12.4.2).
+    let handler = code![cx.call_runtime("initializerFailed")?, Op::Throw];
+    // An initializer has no `return`, so no result is ever saved.
+    let unused_result_slot = 0;
+    let code = code.guarded(&Code::default(), handler, unused_result_slot);
+
+    let at = cx.symbols.class(class).declaration.at;
+    let parameters = 0;
+    let function = cx.finish(at, parameters, code![code, Op::Push(Value::Null), Op::Return], &[])?;
+    let initializes = Some(outside.emitter.class_number(outside.symbols, &Type::raw(class)));
+    Ok(Function { initializes, ..function })
+}
+
+/// The function that initializes the instance fields that a class declares. Its constructors call it.
+fn instance_initializers(outside: &mut Translator<'_, '_>, class: ClassId) -> Checked<Function> {
+    let is_static = false;
+    let mut cx = outside.enter_class(class, CONSTRUCTOR, is_static);
+    let code = member_initializers(&mut cx, class, is_static)?;
+
+    let at = cx.symbols.class(class).declaration.at;
+    let throws = constructor_exceptions(&cx, class);
+    // The only parameter is `this`.
+    let parameters = 1;
+    cx.finish(at, parameters, code![code, Op::Push(Value::Null), Op::Return], &throws)
+}
+
+/// The code of a class's initializer blocks and field values, either static or not, in the order of the source.
+fn member_initializers(cx: &mut Translator<'_, '_>, class: ClassId, is_static: bool) -> Checked<Code> {
     cx.initializes = Some(class);
     let declaration = cx.symbols.class(class).declaration;
-    // The instance initializers take `this`.
-    let parameters = if is_static { 0 } else { 1 };
     let mut fields = cx.symbols.class(class).fields.clone().into_iter();
 
+    let mut code = Code::default();
     for member in &declaration.members {
         match member {
             Member::Initializer { is_static: is_static_block, body } if *is_static_block == is_static => {
-                code.push(Statements::initializer(&mut cx, body)?)
+                code.push(Statements::initializer(cx, body)?)
             }
             Member::Field(Variable { value, modifiers, at, .. }) => {
                 // `fields` is in the order of the declarations. It must advance for each, also for one that is skipped.
@@ -173,37 +226,27 @@ fn initializers(outside: &mut Translator<'_, '_>, class: ClassId, is_static: boo
                     continue;
                 }
 
-                let mark = cx.findings.flow.mark();
-                let line = cx.main_line(*at);
+                let first_operand = cx.findings.flow.next_operand();
+                let line = cx.line_in_first_file(*at);
                 let value = cx.expression_as(value, &cx.symbols.field(field).declared.clone())?;
-                cx.findings.flow.define(Holder::Field(field), mark, line);
+                cx.findings.flow.define(Holder::Field(field), first_operand, line);
                 let store = if is_static {
                     Op::PutStatic(cx.emitter.static_field(field))
                 } else {
-                    Op::PutField(cx.symbols.slot(field))
+                    Op::PutField(cx.symbols.field_slot(field))
                 };
                 code.push(code![cx.statement_line(*at), cx.frame.this().map(Op::Load), value, store]);
             }
             _ => {}
         }
     }
-
-    if is_static {
-        // The handler wraps an exception in an ExceptionInInitializerError (JLS 12.4.2).
-        let handler = code![cx.runtime("initializerFailed")?, Op::Throw];
-        code = code.guarded(&Code::default(), handler, 0);
-    }
-
-    let throws = if is_static { Vec::new() } else { constructor_exceptions(&cx, class) };
-    let function = cx.finish(declaration.at, parameters, code![code, Op::Push(Value::Null), Op::Return], &throws)?;
-    let initializes = is_static.then(|| outside.emitter.class(outside.symbols, &Type::raw(class)));
-    Ok(Function { initializes, ..function })
+    Ok(code)
 }
 
 /// The checked exceptions that an instance initializer may throw: those that every constructor declares (JLS 11.2.3).
 /// As a simplification, only the first constructor is consulted.
 fn constructor_exceptions(cx: &Translator<'_, '_>, class: ClassId) -> Vec<Type> {
-    let constructors = cx.symbols.find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| true);
+    let constructors = cx.symbols.all_methods(&Type::raw(class), CONSTRUCTOR);
     match constructors.first() {
         Some(first) => cx.symbols.method(*first).signature.throws.clone(),
         None => Vec::new(),
@@ -212,18 +255,16 @@ fn constructor_exceptions(cx: &Translator<'_, '_>, class: ClassId) -> Vec<Type> 
 
 /// A function that creates an instance of `class`.
 ///
-/// Like Kafka's `Utils.newInstance`, it needs a public class with a public constructor that has no parameters.
+/// Like Kafka's `Utils.newInstance`, it needs a public class with a public constructor that has no parameters. It
+/// returns null if there is no constructor without parameters, and throws if that constructor cannot be used.
 fn factory(outside: &mut Translator<'_, '_>, class: ClassId) -> Checked<Function> {
     let mut cx = outside.enter(Place::default(), Frame::default());
     let declared = cx.symbols.class(class);
     let can_create = !declared.is_abstract() && declared.declaration.modifiers.access == Access::Public;
     // The constructors of inner classes and enums have hidden parameters.
     let has_hidden_parameters = declared.outer_field.is_some() || declared.declaration.kind == ClassKind::Enum;
-    let constructors = if has_hidden_parameters {
-        Vec::new()
-    } else {
-        cx.symbols.find_methods(&Type::raw(class), CONSTRUCTOR, &|_, _| true)
-    };
+    let constructors =
+        if has_hidden_parameters { Vec::new() } else { cx.symbols.all_methods(&Type::raw(class), CONSTRUCTOR) };
 
     let without_parameters = constructors
         .into_iter()
@@ -233,7 +274,7 @@ fn factory(outside: &mut Translator<'_, '_>, class: ClassId) -> Checked<Function
             let object = allocate(&mut cx, Position::default(), class, None)?;
             code![object, Op::Duplicate, cx.invoke_direct(id)?, Op::Pop]
         }
-        Some(_) => cx.runtime("notInstantiable")?,
+        Some(_) => cx.call_runtime("notInstantiable")?,
         None => Op::Push(Value::Null).into(),
     };
     cx.finish(Position::default(), 0, code.then(Op::Return), &[])

@@ -1,17 +1,26 @@
 //! Compiles lambdas and method references. Each becomes a class whose fields hold what it captures.
+//!
+//! [`Functional::new`] notes only the function's shape, which is enough to select an overload: how many parameters it
+//! can take, and whether it can have a result. [`Functional::compile`] follows once the interface is known.
+//!
+//! The body is a function of its own. In it, slot 0 is the lambda's object, and the arguments are in the slots from 1
+//! on. For `x -> x + offset` in an instance method, the object has two fields, with copies of `this` and of `offset`.
+//!
+//! A method reference is bound if an object stands before the `::`, as in `list::add`. That object is then the only
+//! field. In the unbound `String::length`, the first argument is the receiver.
 
-use super::calls::{Argument, Call};
+use super::calls::{Argument, Call, Construction};
 use super::expressions::{Qualifier, Typed};
 use super::statements::Statements;
 use super::{LocalKind, Translator};
 use crate::java::bytecode::Primitive;
 use crate::java::bytecode::{Op, Value};
 use crate::java::compiler::Checked;
-use crate::java::compiler::data_flow::{Holder, Node};
+use crate::java::compiler::data_flow::{Holder, VertexId};
 use crate::java::compiler::emitter::{Code, Step, code};
 use crate::java::compiler::resolver::Local;
 use crate::java::compiler::symbols::{INT, MethodId, Signature, Type};
-use crate::java::compiler::typing::{CLASS_STEPS, Shape};
+use crate::java::compiler::typing::{CLASS_WORK, Shape};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
 
@@ -20,10 +29,10 @@ pub struct Functional<'a> {
     at: Position,
     kind: Form<'a>,
     shape: Shape,
-    /// The node of its arguments in the data flow.
-    pub inputs: Node,
-    /// The node of its result in the data flow.
-    result: Node,
+    /// The vertex of its arguments in the data flow.
+    pub inputs: VertexId,
+    /// The vertex of its result in the data flow.
+    result: VertexId,
 }
 
 enum Form<'a> {
@@ -62,7 +71,7 @@ pub fn is_functional(expression: &Expression) -> bool {
 impl<'a> Functional<'a> {
     pub fn new(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Functional<'a>> {
         let mut shape = Shape { arities: Vec::new(), may_be_void: true, may_have_result: true };
-        let mark = cx.findings.flow.mark();
+        let first_operand = cx.findings.flow.next_operand();
         let kind = match &expression.kind {
             Kind::Lambda(lambda) => {
                 shape.arities.push(lambda.parameters.len());
@@ -73,23 +82,24 @@ impl<'a> Functional<'a> {
                 };
                 Form::Lambda(lambda)
             }
-            Kind::Reference(of, name) => {
-                let of = cx.qualifier(of)?;
+            Kind::Reference(qualifier, name) => {
+                let qualifier = cx.qualifier(qualifier)?;
                 // Empty `arities` fit any interface. That is the result for a variadic method, and for an unknown name,
                 // which is reported later.
-                let methods = referenced_methods(cx, &of, name);
+                let methods = referenced_methods(cx, &qualifier, name);
                 if !methods.iter().any(|method| method.is_variadic) {
                     shape
                         .arities
                         .extend(methods.iter().map(|method| method.parameters.len()));
                 }
-                Form::Reference(of.into(), name)
+                Form::Reference(qualifier.into(), name)
             }
             _ => Form::Choice(expression),
         };
 
-        let inputs = cx.findings.flow.merge(mark);
-        let result = cx.findings.flow.add_node();
+        // A bound receiver has left its operands in the data flow, and they count as inputs.
+        let inputs = cx.findings.flow.merge(first_operand);
+        let result = cx.findings.flow.add_vertex();
         cx.findings.flow.push(result);
         Ok(Functional { at: expression.at, kind, shape, inputs, result })
     }
@@ -113,7 +123,7 @@ impl<'a> Functional<'a> {
                 .iter()
                 .map(|parameter| cx.symbols.declared_type(parameter, cx.resolver.place()).ok())
                 .collect(),
-            Form::Reference(of, name) => match &referenced_methods(cx, of, name)[..] {
+            Form::Reference(qualifier, name) => match &referenced_methods(cx, qualifier, name)[..] {
                 [method] if !method.is_variadic && cx.symbols.method(method.id).type_parameters.is_empty() => {
                     method.parameters.iter().cloned().map(Some).collect()
                 }
@@ -123,14 +133,16 @@ impl<'a> Functional<'a> {
         };
         for (parameter, declared) in parameters.iter().zip(declared_types) {
             if let Some(declared) = declared
-                && cx.inference.is_open(parameter)
+                && cx.inference.is_unconstrained(parameter)
             {
                 cx.inference
                     .try_subtype(cx.symbols, parameter, &cx.symbols.boxed(&declared));
             }
         }
 
-        !parameters.iter().any(|parameter| cx.inference.is_open(parameter))
+        !parameters
+            .iter()
+            .any(|parameter| cx.inference.is_unconstrained(parameter))
     }
 
     /// Compiles the function as an instance of `interface`.
@@ -147,7 +159,7 @@ impl<'a> Functional<'a> {
             return cx.error(at, message!("java-not-functional", wanted = cx.symbols.text(&interface)));
         };
 
-        cx.inference.spend(CLASS_STEPS);
+        cx.inference.add_work(CLASS_WORK);
         self.infer_parameter_types(cx, &interface);
         for parameter in &mut signature.parameters {
             let resolved = cx.inference.resolve(cx.symbols, parameter);
@@ -156,7 +168,8 @@ impl<'a> Functional<'a> {
 
         let captures = match &self.kind {
             Form::Lambda(lambda) => Captures::of_names(cx, &lambda.mentioned),
-            Form::Reference(of, name) => Captures::of_reference(cx, of, name),
+            Form::Reference(qualifier, name) => Captures::of_reference(cx, qualifier, name),
+            // Each branch is compiled as a function of its own.
             Form::Choice(choice) => return Ok(Typed::new(at, cx.expression_as(choice, &interface)?, Type::Null)),
         };
 
@@ -170,18 +183,16 @@ impl<'a> Functional<'a> {
         let at = self.at;
         let parameters = signature.parameters.len();
         let mut inner = cx.enter(cx.resolver.place().clone(), cx.frame.lambda(parameters, captures.this.is_some()));
-        let mark = inner.findings.flow.mark();
-        let line = inner.main_line(at);
+        let first_operand = inner.findings.flow.next_operand();
+        let line = inner.line_in_first_file(at);
         let body = inner.nested(at, |inner| self.body(inner, signature, &captures.locals))?;
 
         match signature.result {
             // A predicate counts as a decision here, because the code that branches on it is often in the library, as
             // for `filter`.
-            Type::Primitive(Primitive::Boolean) => inner.findings.flow.decide(mark, line),
-            Type::Void => {
-                inner.findings.flow.take(mark);
-            }
-            _ => inner.findings.flow.move_to(mark, self.result),
+            Type::Primitive(Primitive::Boolean) => inner.findings.flow.decide(first_operand, line),
+            Type::Void => inner.findings.flow.discard(first_operand),
+            _ => inner.findings.flow.move_to(first_operand, self.result),
         }
 
         // The lambda's object is an additional parameter.
@@ -189,28 +200,15 @@ impl<'a> Functional<'a> {
         Ok(cx.emitter.add_function(function))
     }
 
-    /// The code of the function. Slot 0 is the lambda's object, and the code begins by copying its fields to locals.
-    fn body(&self, cx: &mut Translator<'_, 'a>, signature: &Signature, locals: &[Local]) -> Checked<Code> {
+    /// The code of the function. `captured` are the local variables that the lambda captures.
+    fn body(&self, cx: &mut Translator<'_, 'a>, signature: &Signature, captured: &[Local]) -> Checked<Code> {
         let at = self.at;
-        let mut code = Code::default();
-        // The caller knows only erased types, so each argument is cast to check it.
-        for (slot, of) in (1..).zip(&signature.parameters) {
-            if of.is_reference() && cx.symbols.erasure(of) != cx.symbols.object() {
-                code.push(code![Op::Load(slot), Op::Cast(cx.emitter.class(cx.symbols, of)), Op::Pop]);
-            }
-        }
+        let mut code = check_arguments(cx, signature);
+        code.push(copy_captures(cx, captured));
 
-        // The object's fields are `this`, if it is captured, and then the captured variables.
-        let mut slots = Vec::from_iter(cx.frame.this());
-        for Local { name, of, variable, .. } in locals.iter().cloned() {
-            slots.push(cx.add_local(name, of, variable, LocalKind::Captured).slot);
-        }
-        for (field, slot) in (0..).zip(slots) {
-            code.push(code![Op::Load(0), Op::GetField(field), Op::Store(slot)]);
-        }
-
-        let body = match &self.kind {
-            Form::Reference(of, name) => referenced_call(cx, at, of, name, signature, self.inputs)?,
+        let value = match &self.kind {
+            Form::Reference(qualifier, name) => referenced_call(cx, at, qualifier, name, signature, self.inputs)?,
+            // `compile` has returned earlier for a conditional.
             Form::Choice(_) => return cx.error(at, message!("java-not-a-value")),
             Form::Lambda(Lambda { parameters, body, .. }) => {
                 code.push(self.declare_parameters(cx, parameters, signature)?);
@@ -226,8 +224,11 @@ impl<'a> Functional<'a> {
             }
         };
 
-        let line = cx.line(body.at, matches!(self.kind, Form::Lambda(_)));
-        let result = if signature.result == Type::Void { body.code } else { cx.assign(body, &signature.result)? };
+        // A debugger stops in a lambda, but not in a method reference.
+        let is_statement = matches!(self.kind, Form::Lambda(_));
+        let line = cx.line(value.at, is_statement);
+        let result =
+            if signature.result == Type::Void { value.code } else { cx.coerce_to_code(value, &signature.result)? };
         Ok(code![code, line, result, Op::Return])
     }
 
@@ -239,12 +240,12 @@ impl<'a> Functional<'a> {
         signature: &Signature,
     ) -> Checked<Code> {
         let mut code = Code::default();
-        for ((slot, parameter), of) in (1..).zip(parameters).zip(&signature.parameters) {
+        for ((slot, parameter), ty) in (1..).zip(parameters).zip(&signature.parameters) {
             let declared = match &parameter.declared {
                 Some(name) => cx.resolver.resolve_type(cx.symbols, name)?,
-                None => of.clone(),
+                None => ty.clone(),
             };
-            let argument = Typed::new(parameter.at, Op::Load(slot), of.clone());
+            let argument = Typed::new(parameter.at, Op::Load(slot), ty.clone());
             let value = cx.cast(argument, &declared)?.code;
 
             let local = cx.declare_variable(parameter, declared)?;
@@ -255,14 +256,40 @@ impl<'a> Functional<'a> {
     }
 }
 
+/// The code that casts each argument of a lambda's function to check it, because the caller knows only erased types.
+fn check_arguments(cx: &mut Translator<'_, '_>, signature: &Signature) -> Code {
+    let mut code = Code::default();
+    for (slot, ty) in (1..).zip(&signature.parameters) {
+        if ty.is_reference() && cx.symbols.erasure(ty) != cx.symbols.object() {
+            code.push(code![Op::Load(slot), Op::Cast(cx.emitter.class_number(cx.symbols, ty)), Op::Pop]);
+        }
+    }
+    code
+}
+
+/// Declares the `captured` variables in a lambda's function, and returns the code that copies the fields of the
+/// lambda's object to their slots. The fields are `this`, if it is captured, and then the variables.
+fn copy_captures(cx: &mut Translator<'_, '_>, captured: &[Local]) -> Code {
+    let mut slots = Vec::from_iter(cx.frame.this());
+    for Local { name, ty, variable, .. } in captured.iter().cloned() {
+        slots.push(cx.add_local(name, ty, variable, LocalKind::Captured).slot);
+    }
+
+    let mut code = Code::default();
+    for (field, slot) in (0..).zip(slots) {
+        code.push(code![Op::Load(0), Op::GetField(field), Op::Store(slot)]);
+    }
+    code
+}
+
 impl Captures {
     /// `this`, and the local variables that code with these names needs.
     fn of_names(cx: &Translator<'_, '_>, mentioned: &[Name]) -> Captures {
         Captures { receiver: None, this: cx.frame.this(), locals: cx.resolver.captured_locals(cx.symbols, mentioned) }
     }
 
-    fn of_reference(cx: &mut Translator<'_, '_>, of: &Qualifier, name: &str) -> Captures {
-        match of {
+    fn of_reference(cx: &mut Translator<'_, '_>, qualifier: &Qualifier, name: &str) -> Captures {
+        match qualifier {
             // Unlike in a lambda, the receiver is evaluated and checked for null at once (JLS 15.13.3).
             Qualifier::Value(object) | Qualifier::Super(object) => {
                 Captures { receiver: Some(cx.non_null(object.clone())), ..Captures::default() }
@@ -288,7 +315,7 @@ impl Captures {
             if let Some(at) = cx.variables.captured_at(*variable)
                 && cx.variables.starts_unset(*variable)
             {
-                code.push(Step::Use(*slot, at, name.clone()));
+                code.push(Step::Use { slot: *slot, at, name: name.clone() });
             }
         }
 
@@ -307,9 +334,10 @@ pub fn new_lambda(cx: &mut Translator<'_, '_>, interface: Type, fields: usize, f
     Ok(code![cx.initialize(class), Op::New(cx.emitter.instantiate(cx.symbols, class, Some(function)))])
 }
 
-/// The methods that the method reference `of::name` may mean.
-fn referenced_methods(cx: &Translator<'_, '_>, of: &Qualifier, name: &str) -> Vec<ReferencedMethod> {
-    let receiver = of.of();
+/// The methods that the method reference `qualifier::name` may mean.
+fn referenced_methods(cx: &Translator<'_, '_>, qualifier: &Qualifier, name: &str) -> Vec<ReferencedMethod> {
+    let receiver = qualifier.ty();
+    // The constructors of strings and arrays are no declared methods, so nothing is known about them in advance.
     let is_string_constructor = name == CONSTRUCTOR && *receiver == cx.symbols.string();
     if is_string_constructor || matches!(receiver, Type::Array(_)) {
         return Vec::new();
@@ -323,7 +351,7 @@ fn referenced_methods(cx: &Translator<'_, '_>, of: &Qualifier, name: &str) -> Ve
         }
 
         let mut parameters = cx.symbols.signature(id, receiver).parameters;
-        let is_unbound = matches!(of, Qualifier::Type(_)) && !method.is_static() && name != CONSTRUCTOR;
+        let is_unbound = matches!(qualifier, Qualifier::Type(_)) && !method.is_static() && name != CONSTRUCTOR;
         if is_unbound {
             parameters.insert(0, receiver.clone());
         }
@@ -332,24 +360,24 @@ fn referenced_methods(cx: &Translator<'_, '_>, of: &Qualifier, name: &str) -> Ve
     methods
 }
 
-/// The call in the function of the method reference `of::name`.
+/// The call in the function of the method reference `qualifier::name`.
 fn referenced_call(
     cx: &mut Translator<'_, '_>,
     at: Position,
-    of: &Qualifier,
+    qualifier: &Qualifier,
     name: &Name,
     signature: &Signature,
-    inputs: Node,
+    inputs: VertexId,
 ) -> Checked<Typed> {
     let values: Vec<Typed> = (1..)
         .zip(&signature.parameters)
-        .map(|(slot, of)| Typed::new(at, Op::Load(slot), of.clone()))
+        .map(|(slot, ty)| Typed::new(at, Op::Load(slot), ty.clone()))
         .collect();
     let arguments = as_arguments(&values);
     // A bound receiver is in the first field of the function's object.
-    let bound = |object: &Typed| Typed::new(at, code![Op::Load(0), Op::GetField(0)], object.of.clone());
+    let bound = |object: &Typed| Typed::new(at, code![Op::Load(0), Op::GetField(0)], object.ty.clone());
 
-    let call = match (of, values.first()) {
+    let call = match (qualifier, values.first()) {
         (Qualifier::Value(object), _) => {
             Call::of_method(cx, at, Qualifier::Value(bound(object)), name, Vec::new(), arguments)?
         }
@@ -357,23 +385,25 @@ fn referenced_call(
             Call::of_method(cx, at, Qualifier::Super(bound(object)), name, Vec::new(), arguments)?
         }
         (Qualifier::Type(array @ Type::Array(_)), Some(length)) if &**name == CONSTRUCTOR => {
-            let create = Op::NewArray { class: cx.emitter.class(cx.symbols, array), dimensions: 1 };
-            return Ok(Typed::new(at, cx.assign(length.clone(), &INT)?.then(create), array.clone()));
+            let create = Op::NewArray { class: cx.emitter.class_number(cx.symbols, array), dimensions: 1 };
+            return Ok(Typed::new(at, cx.coerce_to_code(length.clone(), &INT)?.then(create), array.clone()));
         }
         (Qualifier::Type(class), _) if &**name == CONSTRUCTOR => {
             let is_diamond = class.parts().is_empty();
-            Call::of_constructor(cx, at, class.clone(), is_diamond, None, None, arguments)?
+            Call::of_constructor(cx, at, class.clone(), is_diamond, Construction::default(), arguments)?
         }
         (Qualifier::Type(class), _) => unbound_call(cx, at, class, name, &values)?,
     };
 
-    let mark = cx.findings.flow.mark();
+    let first_operand = cx.findings.flow.next_operand();
     // The receiver and each argument come from the function's inputs.
     for _ in 0..=values.len() {
         cx.findings.flow.push(inputs);
     }
-    call.with_flow(cx, mark)
-        .complete(cx, Some(&signature.result).filter(|result| **result != Type::Void))
+    call.record_flow(cx, first_operand);
+
+    let wanted = if signature.result == Type::Void { None } else { Some(&signature.result) };
+    call.complete(cx, wanted)
 }
 
 /// The call for `C::m`, whose arguments are `values` (JLS 15.13.1).
@@ -387,26 +417,27 @@ fn unbound_call<'a>(
     name: &Name,
     values: &[Typed],
 ) -> Checked<Call<'a>> {
-    let mark = cx.inference.mark();
+    let snapshot = cx.inference.snapshot();
     let static_call = Call::of_method(cx, at, Qualifier::Type(class.clone()), name, Vec::new(), as_arguments(values));
     if static_call.is_ok() {
         return static_call;
     }
 
+    // If no call on the first argument is possible either, the error of the static call is reported.
     let Some((first, others)) = values.split_first() else { return static_call };
     let can_be_receiver = cx
         .inference
-        .is_convertible_with_boxing(cx.symbols, &first.of, &cx.symbols.erasure(class));
+        .is_convertible_with_boxing(cx.symbols, &first.ty, &cx.symbols.erasure(class));
     if !can_be_receiver {
         return static_call;
     }
 
-    cx.inference.undo(mark);
+    cx.inference.roll_back(snapshot);
     let receiver = cx.boxed(first.clone())?;
     let as_class = class
         .class()
-        .and_then(|class| cx.symbols.as_ancestor(&receiver.of, class));
-    let receiver = Typed { of: as_class.unwrap_or_else(|| class.clone()), ..receiver };
+        .and_then(|class| cx.symbols.as_ancestor(&receiver.ty, class));
+    let receiver = Typed { ty: as_class.unwrap_or_else(|| class.clone()), ..receiver };
     Call::of_method(cx, at, Qualifier::Value(receiver), name, Vec::new(), as_arguments(others))
 }
 

@@ -3,6 +3,9 @@
 //! A [`Translator`] lasts for one function, and compiles its expressions. A construct that needs state of its own has a
 //! separate type, which takes the translator as a parameter or field called `cx`: [`statements::Statements`],
 //! [`calls::Call`], [`lambdas::Functional`] and [`variables::VariableAccess`]. They call each other recursively.
+//!
+//! User code is the program's own source, as opposed to the library and to the members that Java implies. Supplied code
+//! is what was generated around a fragment to make it a file.
 
 mod calls;
 mod classes;
@@ -28,7 +31,7 @@ use super::emitter::{Code, Emitter, Frame, code};
 use super::resolver::{FunctionContext, Local, Resolver};
 use super::symbols::{ClassId, Place, Symbols, Type, VariableId};
 use super::typing;
-use super::typing::{EXPRESSION_STEPS, Inference, Thrown, Variables};
+use super::typing::{EXPRESSION_WORK, Inference, Thrown, Variables};
 use super::{Checked, Error, Reference, ReferenceKind};
 use crate::java::bytecode::{Function, Op};
 use crate::java::completion::Completion;
@@ -42,8 +45,10 @@ const DEPTH_MAX: usize = 200;
 #[derive(Default)]
 pub struct Findings {
     pub errors: Vec<Error>,
+    /// The uses of fields and methods in the program.
     pub references: Vec<Reference>,
     pub flow: DataFlow,
+    /// Whether a `main` of the program's first file reads its parameter.
     pub reads_arguments: bool,
     /// The classes of the program that are still to be checked.
     pub unchecked: Vec<ClassId>,
@@ -59,6 +64,8 @@ enum LocalKind {
 }
 
 /// The state of the function that is being compiled, with the compiler's tables.
+///
+/// `'c` is the borrow of those tables, and `'a` is the lifetime of the syntax trees.
 pub struct Translator<'c, 'a> {
     symbols: &'c mut Symbols<'a>,
     inference: &'c mut Inference,
@@ -99,7 +106,7 @@ impl<'c, 'a> Translator<'c, 'a> {
 
     /// A translator for another function, which shares no local state with this one.
     fn enter(&mut self, place: Place, frame: Frame) -> Translator<'_, 'a> {
-        let context = FunctionContext { has_instance: frame.this().is_some(), is_user_code: frame.has_lines() };
+        let context = FunctionContext { has_instance: frame.this().is_some(), is_user_code: frame.is_user_code() };
         let resolver = Resolver::new(place, context);
         let outside = Translator::new(self.symbols, self.inference, self.variables, self.emitter, self.findings);
         Translator { resolver, frame, depth: self.depth, ..outside }
@@ -111,13 +118,14 @@ impl<'c, 'a> Translator<'c, 'a> {
         self.enter(self.symbols.inside(class), Frame::new(method, !is_static, last_line))
     }
 
-    /// Checks the function's exceptions and definite assignments, and assembles its code.
+    /// Checks the function's exceptions and definite assignments, and assembles its code. `throws` are the exceptions
+    /// that it declares.
     fn finish(self, at: Position, parameters: usize, code: Code, throws: &[Type]) -> Checked<Function> {
         let place = self.resolver.place();
         let too_complex = || place.error(at, message!("java-too-complex"));
         self.thrown.check(self.symbols, place, throws)?;
 
-        let is_over_limit = self.inference.spend(code.analysis_steps());
+        let is_over_limit = self.inference.add_work(code.analysis_work());
         if is_over_limit {
             return Err(too_complex());
         }
@@ -136,15 +144,15 @@ impl<'c, 'a> Translator<'c, 'a> {
         Err(self.resolver.place().error(at, message))
     }
 
-    /// Notes a use of a member, unless it is in the library or in a supplied line.
-    fn refer(&mut self, at: Position, kind: ReferenceKind, owner: ClassId, name: &str, declared_at: Position) {
+    /// Records a use of a member, unless the use is in the library or in supplied code.
+    fn add_reference(&mut self, at: Position, kind: ReferenceKind, owner: ClassId, name: &str, declared_at: Position) {
         let unit = self.resolver.place().unit;
-        let owner = self.symbols.class(owner);
-        let Some(source) = unit.checked_sub(self.symbols.main_unit()) else { return };
-        // Supplied code has column 0.
-        if at.column == 0 {
+        if self.symbols.is_library(unit) || at.is_supplied() {
             return;
         }
+
+        let source = unit - self.symbols.main_unit();
+        let owner = self.symbols.class(owner);
 
         self.findings.references.push(Reference {
             source,
@@ -167,7 +175,7 @@ impl<'c, 'a> Translator<'c, 'a> {
         self.symbols.is_library_class(class) && !self.symbols.package_of(class).starts_with("java.")
     }
 
-    /// The reference of the call that has just been resolved.
+    /// The reference that was recorded last, if it is that of the call at `at`.
     fn last_reference(&mut self, at: Position) -> Option<&mut Reference> {
         self.findings
             .references
@@ -177,7 +185,7 @@ impl<'c, 'a> Translator<'c, 'a> {
 
     /// Runs `compile` one level deeper, and fails at the limits on depth and work.
     fn nested<T>(&mut self, at: Position, compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
-        if self.depth > DEPTH_MAX || self.inference.spend(EXPRESSION_STEPS) {
+        if self.depth > DEPTH_MAX || self.inference.add_work(EXPRESSION_WORK) {
             return self.error(at, message!("java-too-complex"));
         }
 
@@ -194,33 +202,37 @@ impl<'c, 'a> Translator<'c, 'a> {
 
     /// The instruction that marks the start of some code on a line. A debugger stops there if it `is_statement`.
     fn line(&self, at: Position, is_statement: bool) -> Option<Op> {
-        self.frame
-            .line(at, is_statement, self.resolver.locals().last().map(|local| local.shown))
+        self.frame.line(at, is_statement, self.last_debug_variable())
+    }
+
+    /// The debugger's index of the newest local variable in scope.
+    fn last_debug_variable(&self) -> Option<u16> {
+        self.resolver.locals().last().map(|local| local.debug_index)
     }
 
     /// Gives a variable a slot, and brings it into scope.
-    fn add_local(&mut self, name: Name, of: Type, variable: VariableId, kind: LocalKind) -> Local {
+    fn add_local(&mut self, name: Name, ty: Type, variable: VariableId, kind: LocalKind) -> Local {
         let is_captured = kind == LocalKind::Captured;
-        let (slot, shown) = self
-            .frame
-            .add_variable(&name, &of, self.resolver.locals().last().map(|local| local.shown));
-        let local = Local { name, of, slot, variable, is_captured, shown };
+        let previous = self.last_debug_variable();
+        let (slot, debug_index) = self.frame.add_variable(&name, &ty, previous);
+        let local = Local { name, ty, slot, variable, is_captured, debug_index };
         self.resolver.add_locals(std::slice::from_ref(&local));
         local
     }
 
-    fn declare(&mut self, at: Position, name: &Name, of: Type, modifiers: &Modifiers) -> Checked<Local> {
-        // A local variable may shadow a field, but no other local variable (JLS 6.4).
+    fn declare(&mut self, at: Position, name: &Name, ty: Type, modifiers: &Modifiers) -> Checked<Local> {
+        // A local variable may shadow a field, but no other local variable (JLS 6.4). A variable without a name holds
+        // the resource of `try (existing)`, and there can be several.
         if !name.is_empty() && self.resolver.local(name).is_some() {
             return self.error(at, message!("java-duplicate", name = &**name));
         }
         let variable = self.variables.declare(modifiers.is_final);
-        Ok(self.add_local(name.clone(), of, variable, LocalKind::Declared))
+        Ok(self.add_local(name.clone(), ty, variable, LocalKind::Declared))
     }
 
-    fn declare_variable(&mut self, variable: &Variable, of: Type) -> Checked<Local> {
+    fn declare_variable(&mut self, variable: &Variable, ty: Type) -> Checked<Local> {
         typing::check_annotations(self.symbols, &variable.modifiers, self.resolver.place())?;
-        self.declare(variable.at, &variable.name, of, &variable.modifiers)
+        self.declare(variable.at, &variable.name, ty, &variable.modifiers)
     }
 
     /// Runs `compile` in a new scope that has the pattern variables `bindings`, such as the `s` of
@@ -228,8 +240,10 @@ impl<'c, 'a> Translator<'c, 'a> {
     ///
     /// The scope ends afterwards, unless `compile` fails.
     fn scoped<T>(&mut self, bindings: &[Local], compile: impl FnOnce(&mut Self) -> Checked<T>) -> Checked<T> {
-        let mark = self.resolver.mark();
+        let scope = self.resolver.begin_scope();
         self.resolver.add_locals(bindings);
-        compile(self).inspect(|_| self.resolver.restore(mark))
+        let compiled = compile(self)?;
+        self.resolver.end_scope(scope);
+        Ok(compiled)
     }
 }

@@ -1,4 +1,7 @@
 //! Compiles unary, binary and conditional operators, and evaluates them on constants.
+//!
+//! A [`Typed`] is a compiled expression. Its `bindings` are the variables of its patterns, such as the `s` of
+//! `o instanceof String s`, by the outcome of the condition for which they are in scope.
 
 use super::Translator;
 use super::expressions::{Bindings, Typed};
@@ -23,29 +26,31 @@ pub fn unary<'a>(
     if operator == Unary::Not {
         let Typed { code, constant, bindings, .. } = cx.condition(operand)?;
         let bindings = Bindings { when_true: bindings.when_false, when_false: bindings.when_true };
-        return Ok(match constant {
-            Some(Constant::Number(of, value)) => Typed::number(at, of, (value == false.into()).into()),
-            _ => Typed { bindings, ..Typed::new(at, code.then(Op::Not), BOOLEAN) },
-        });
+        if let Some(Constant::Number(ty, value)) = constant {
+            let is_false = value == Value::from(false);
+            return Ok(Typed::number(at, ty, Value::from(is_false)));
+        }
+        return Ok(Typed { bindings, ..Typed::new(at, code.then(Op::Not), BOOLEAN) });
     }
 
     // The other operators are compiled as binary ones: `~x` as `x ^ -1`, `-x` as `x * -1`, and `+x` as `x * 1`.
     // `0 - x` would be wrong for `-x`, because `-(0.0)` is negative zero (JLS 15.15.4).
-    let (operator, by) = match operator {
+    let (binary_operator, right_number) = match operator {
         Unary::Complement => (Operator::Xor, -1),
         Unary::Minus => (Operator::Multiply, -1),
         _ => (Operator::Multiply, 1),
     };
-    let operand = cx.value(operand, None)?;
-    let by = Typed::number(at, Primitive::Int, Value::Int(by));
-    if cx
+    let left = cx.value(operand, None)?;
+    let is_number = cx
         .symbols
-        .unboxed(&operand.of)
-        .is_none_or(|of| of == Primitive::Boolean)
-    {
-        return cx.error(at, message!("java-incompatible", found = cx.symbols.text(&operand.of), wanted = "int"));
+        .unboxed(&left.ty)
+        .is_some_and(|ty| ty != Primitive::Boolean);
+    if !is_number {
+        return cx.error(at, message!("java-incompatible", found = cx.symbols.text(&left.ty), wanted = "int"));
     }
-    binary(cx, at, operator, operand, by)
+
+    let right = Typed::number(at, Primitive::Int, Value::Int(right_number));
+    binary(cx, at, binary_operator, left, right)
 }
 
 pub fn binary_expression<'a>(
@@ -55,15 +60,17 @@ pub fn binary_expression<'a>(
     left: &'a Expression,
     right: &'a Expression,
 ) -> Checked<Typed> {
+    // If one side is a name that nothing declares, its error records that it should have the other side's type.
     let left = cx
         .value(left, None)
-        .map_err(|error| cx.as_peer(error, left, right, Role::Value))?;
+        .map_err(|error| cx.with_peer_type(error, left, right, Role::Value))?;
     let right = cx
         .value(right, None)
-        .map_err(|error| cx.demand(error, right, Role::Value, Some(&left.of)))?;
+        .map_err(|error| cx.with_role(error, right, Role::Value, Some(&left.ty)))?;
     binary(cx, at, operator, left, right)
 }
 
+/// Applies an operator to operands that are compiled already.
 pub fn binary(
     cx: &mut Translator<'_, '_>,
     at: Position,
@@ -72,29 +79,30 @@ pub fn binary(
     right: Typed,
 ) -> Checked<Typed> {
     use Operator::*;
-    let is_string = |side: &Typed| cx.symbols.erasure(&side.of) == cx.symbols.string();
+    let is_string = |side: &Typed| cx.symbols.erasure(&side.ty) == cx.symbols.string();
     if operator == Add && (is_string(&left) || is_string(&right)) {
         return concatenation(cx, at, left, right);
     }
 
     // Two boxes are compared by identity. One is unboxed only if the other side is primitive (JLS 15.21).
-    if matches!(operator, Equal | NotEqual) && left.of.is_reference() && right.of.is_reference() {
-        cx.check_castable(&left, &right.of)?;
+    if matches!(operator, Equal | NotEqual) && left.ty.is_reference() && right.ty.is_reference() {
+        cx.check_castable(&left, &right.ty)?;
         return Ok(Typed::new(at, code![left.code, right.code, Op::Binary(operator)], BOOLEAN));
     }
 
-    let operands = cx.symbols.unboxed(&left.of).zip(cx.symbols.unboxed(&right.of));
-    let Some((of, result)) = operands.and_then(|(left, right)| typing::operator_types(operator, left, right)) else {
+    let operands = cx.symbols.unboxed(&left.ty).zip(cx.symbols.unboxed(&right.ty));
+    let types = operands.and_then(|(left, right)| typing::operator_types(operator, left, right));
+    let Some((promoted, result)) = types else {
         let symbol = OPERATORS
             .iter()
-            .find(|(known, ..)| *known == operator)
-            .map_or("", |(_, symbol, _)| symbol);
-        let left = cx.symbols.text(&left.of);
-        let right = cx.symbols.text(&right.of);
+            .find(|known| known.operator == operator)
+            .map_or("", |known| known.symbol);
+        let left = cx.symbols.text(&left.ty);
+        let right = cx.symbols.text(&right.ty);
         return cx.error(at, message!("java-operand-types", symbol, left, right));
     };
 
-    let [left, right] = [left, right].map(|side| cx.unbox(side).converted(of));
+    let [left, right] = [left, right].map(|side| cx.unbox(side).converted(promoted));
     // `1 / 0` is no constant, and throws when it runs (JLS 15.29).
     if let (Some(Constant::Number(_, left)), Some(Constant::Number(_, right))) = (&left.constant, &right.constant)
         && let Some(value) = apply(operator, *left, *right)
@@ -124,12 +132,13 @@ fn as_text(cx: &mut Translator<'_, '_>, typed: Typed) -> Checked<Code> {
         return Ok(typed.code);
     }
 
-    let parameter = match typed.of {
+    // The value is passed to the overload of `String.valueOf` with this parameter.
+    let parameter = match typed.ty {
         Type::Primitive(Primitive::Byte | Primitive::Short) => INT,
-        Type::Primitive(_) => typed.of.clone(),
+        Type::Primitive(_) => typed.ty.clone(),
         _ => object.clone(),
     };
-    let is_string = typed.of == string;
+    let is_string = typed.ty == string;
     let value_of = cx
         .symbols
         .required_method(&string, "valueOf", Some(std::slice::from_ref(&parameter)))?;
@@ -137,7 +146,7 @@ fn as_text(cx: &mut Translator<'_, '_>, typed: Typed) -> Checked<Code> {
 
     // An object's `toString` may return null. A second `valueOf` turns that into "null" (JLS 5.1.11).
     let second_call = (parameter == object && !is_string).then(|| call.clone());
-    Ok(code![if is_string { cx.reference(typed) } else { typed.code }, call, second_call])
+    Ok(code![if is_string { cx.object_code(typed) } else { typed.code }, call, second_call])
 }
 
 /// Compiles `&&` or `||`. `ends_with` is the value of the left side that decides the result: true for `||`.
@@ -159,6 +168,7 @@ pub fn short_circuit<'a>(
 
     let mut typed =
         Typed::new(at, code![left.code, Op::ShortCircuit(ends_with, right.code.len()), right.code], BOOLEAN);
+    // The whole has the value `continues_with` only if both sides have it, so then the patterns of both have matched.
     let locals = [left.bindings.when(continues_with), right.bindings.when(continues_with)].concat();
     if continues_with {
         typed.bindings.when_true = locals;
@@ -175,9 +185,10 @@ pub fn short_circuit<'a>(
 pub fn conditional<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
-    parts @ [condition, then, otherwise]: &'a [Expression; 3],
+    parts: &'a [Expression; 3],
     wanted: Option<&Type>,
 ) -> Checked<Typed> {
+    let [condition, then, otherwise] = parts;
     let condition = cx.condition(condition)?;
     let then = cx.scoped(&condition.bindings.when_true, |cx| cx.value(then, wanted))?;
     let otherwise = cx.scoped(&condition.bindings.when_false, |cx| cx.value(otherwise, wanted))?;
@@ -195,24 +206,25 @@ pub fn conditional<'a>(
     // Numbers are promoted whatever the target: `Object o = c ? 1 : 2.0` is always a `Double` (JLS 15.25.2).
     let is_poly = !are_numbers_or_booleans || cx.symbols.unboxed(&joined).is_none();
     let branches = if is_poly { sides.into_iter().flat_map(Typed::alternatives).collect() } else { Vec::new() };
-    let of = match wanted {
+    let ty = match wanted {
         Some(wanted) if is_poly && !wanted.has_unknowns() => wanted.without_wildcard().clone(),
         _ => joined,
     };
 
-    let then = cx.assigned(then, &of)?;
-    let otherwise = cx.assigned(otherwise, &of)?;
+    let then = cx.coerce(then, &ty)?;
+    let otherwise = cx.coerce(otherwise, &ty)?;
+    // If all three parts are constants, so is the whole (JLS 15.29).
     if let (Some(Constant::Number(_, value)), Some(_), Some(_)) =
         (&condition.constant, &then.constant, &otherwise.constant)
     {
         return Ok(if *value == true.into() { then } else { otherwise });
     }
-    Ok(Typed { is_poly, branches, ..Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), of) })
+    Ok(Typed { is_poly, branches, ..Typed::new(at, condition.code.then(Code::branch(then.code, otherwise.code)), ty) })
 }
 
 /// Whether a branch of a conditional has a type of its own, which is primitive, a box or that of `null`.
 fn is_number_or_boolean(cx: &Translator<'_, '_>, branch: &Typed) -> bool {
-    let is_primitive_or_box = |of: &Type| *of == Type::Null || cx.symbols.unboxed(of).is_some();
+    let is_primitive_or_box = |ty: &Type| *ty == Type::Null || cx.symbols.unboxed(ty).is_some();
     !branch.is_poly && branch.alternatives().iter().all(is_primitive_or_box)
 }
 
@@ -231,25 +243,26 @@ pub fn constant_text(typed: &Typed) -> Option<Vec<u16>> {
     Some(text.encode_utf16().collect())
 }
 
+/// Compiles `operand instanceof ty`, or the pattern `operand instanceof ty name`.
 pub fn instance_of<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
     operand: &'a Expression,
-    of: &TypeName,
+    ty: &TypeName,
     name: Option<&Name>,
 ) -> Checked<Typed> {
     let operand = cx.value(operand, None)?;
-    let of = cx.resolver.resolve_type(cx.symbols, of)?;
-    cx.check_castable(&operand, &of)?;
+    let ty = cx.resolver.resolve_type(cx.symbols, ty)?;
+    cx.check_castable(&operand, &ty)?;
 
-    // The pattern's variable gets a slot, but is in scope only where `bindings` puts it.
+    // The pattern's variable gets a slot, but its scope ends at once. The code that uses `bindings` opens it again.
     let binding = name
-        .map(|name| cx.scoped(&[], |cx| cx.declare(at, name, of.clone(), &Modifiers::default())))
+        .map(|name| cx.scoped(&[], |cx| cx.declare(at, name, ty.clone(), &Modifiers::default())))
         .transpose()?;
     let bind = binding
         .as_ref()
         .map(|local| code![Op::Duplicate, Op::Store(local.slot)]);
-    let code = code![operand.code, bind, Op::InstanceOf(cx.emitter.class(cx.symbols, &of))];
+    let code = code![operand.code, bind, Op::InstanceOf(cx.emitter.class_number(cx.symbols, &ty))];
     let bindings = Bindings { when_true: Vec::from_iter(binding), when_false: Vec::new() };
     Ok(Typed { bindings, ..Typed::new(at, code, BOOLEAN) })
 }

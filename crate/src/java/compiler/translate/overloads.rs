@@ -4,7 +4,8 @@ use super::Translator;
 use super::calls::Argument;
 use super::expressions::Typed;
 use super::operators::constant_text;
-use crate::java::compiler::typing::{ArgumentType, Candidates, Resolution, Selected, Tie};
+use crate::java::compiler::symbols::MethodId;
+use crate::java::compiler::typing::{ArgumentType, Candidates, Phase, RankedMethod, Resolution, Selected, Tie};
 use crate::java::compiler::{Checked, Error, ReferenceKind};
 use crate::java::syntax::tree::Position;
 
@@ -27,32 +28,54 @@ pub fn select<'a>(
         },
     };
 
-    let place = cx.resolver.place();
-    if let Some(message) = candidates.refusal(cx.symbols, place, selected.method, &types(arguments)) {
-        let replacement = cx
-            .symbols
-            .method(selected.method)
-            .declaration
-            .modifiers
-            .replacement
-            .clone();
-        let error = Error { replacement, ..place.error(at, message) };
-        if error.replacement.is_none() {
-            return Err(error);
-        }
-        // A removed method has a replacement. Compilation continues, so that one correction can cover all its calls.
-        cx.findings.errors.push(error);
-    }
+    check_callable(cx, at, candidates, &selected, arguments)?;
+    record_reference(cx, at, &selected, arguments);
+    Ok(selected)
+}
 
+/// Fails if the selected method cannot be called here.
+///
+/// The error for a removed method with a replacement is only recorded. Compilation then continues, so that one
+/// correction can cover all calls of that method.
+fn check_callable(
+    cx: &mut Translator<'_, '_>,
+    at: Position,
+    candidates: &Candidates,
+    selected: &Selected,
+    arguments: &[Argument<'_>],
+) -> Checked<()> {
+    let place = cx.resolver.place();
+    let Some(message) = candidates.refusal(cx.symbols, place, selected.method, &types(arguments)) else {
+        return Ok(());
+    };
+
+    let replacement = cx
+        .symbols
+        .method(selected.method)
+        .declaration
+        .modifiers
+        .replacement
+        .clone();
+    let error = Error { replacement, ..place.error(at, message) };
+    if error.replacement.is_none() {
+        return Err(error);
+    }
+    cx.findings.errors.push(error);
+    Ok(())
+}
+
+/// Records the call among the program's references, with what is known about its arguments.
+fn record_reference(cx: &mut Translator<'_, '_>, at: Position, selected: &Selected, arguments: &[Argument<'_>]) {
     let owner = cx.symbols.method(selected.method).owner;
     let declaration = cx.symbols.method(selected.method).declaration;
-    cx.refer(at, ReferenceKind::Call, owner, &declaration.name, declaration.at);
-    let inputs = cx.findings.flow.latest(arguments.len());
+    cx.add_reference(at, ReferenceKind::Call, owner, &declaration.name, declaration.at);
+
+    // Each argument has left one operand in the data flow.
+    let inputs = cx.findings.flow.last_operands(arguments.len());
     if let Some(reference) = cx.last_reference(at) {
         reference.inputs = inputs;
         reference.arguments = arguments.iter().map(constant).collect();
     }
-    Ok(selected)
 }
 
 /// The text of an argument, if it is a constant.
@@ -80,26 +103,21 @@ fn resolve<'a>(
         Err(message) => return cx.error(at, message),
     };
 
-    for (rank, method) in &methods {
-        let mark = cx.inference.mark();
+    for candidate in &methods {
         // If the lambdas also compile for a later method of the same rank, Java would decide by their result types
         // (JLS 15.12.2.5). That rule is not implemented, so the call is then reported as ambiguous.
-        let mut has_rival = false;
-        for (_, rival) in methods
+        let is_rival = |other: &&RankedMethod| other.rank == candidate.rank && other.method > candidate.method;
+        let has_rival = methods
             .iter()
-            .filter(|(other_rank, other)| other_rank == rank && other > method)
-        {
-            if let Some(applied) = candidates.apply(cx.symbols, cx.inference, *rival, &types, phase) {
-                has_rival = try_functions(cx, &applied, arguments).is_ok();
-            }
-            cx.inference.undo(mark);
-            if has_rival {
-                break;
-            }
-        }
+            .filter(is_rival)
+            .any(|rival| compiles_with(cx, candidates, rival.method, phase, arguments));
 
-        let Some(selected) = candidates.apply(cx.symbols, cx.inference, *method, &types, phase) else { continue };
+        let snapshot = cx.inference.snapshot();
+        let Some(selected) = candidates.apply(cx.symbols, cx.inference, candidate.method, &types, phase) else {
+            continue;
+        };
         match try_functions(cx, &selected, arguments) {
+            // A method that applies only because a wildcard was leniently accepted may not be the one that javac takes.
             Ok(_) if has_rival || selected.is_guess => return cx.error(at, ambiguity),
             Ok(compiled) => {
                 for (index, typed) in compiled {
@@ -109,13 +127,28 @@ fn resolve<'a>(
             }
             Err(error) => first_error = first_error.or(Some(error)),
         }
-        cx.inference.undo(mark);
+        cx.inference.roll_back(snapshot);
     }
 
     match first_error {
         Some(error) => Err(error),
         None => cx.error(at, ambiguity),
     }
+}
+
+/// Whether `method` applies to the arguments, and their lambdas compile for it. What this infers is rolled back.
+fn compiles_with<'a>(
+    cx: &mut Translator<'_, 'a>,
+    candidates: &Candidates,
+    method: MethodId,
+    phase: Phase,
+    arguments: &[Argument<'a>],
+) -> bool {
+    let snapshot = cx.inference.snapshot();
+    let applied = candidates.apply(cx.symbols, cx.inference, method, &types(arguments), phase);
+    let compiles = applied.is_some_and(|applied| try_functions(cx, &applied, arguments).is_ok());
+    cx.inference.roll_back(snapshot);
+    compiles
 }
 
 /// Compiles each lambda as an argument of the selected method, and returns it with its index.

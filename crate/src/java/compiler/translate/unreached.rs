@@ -14,7 +14,13 @@ const NAMES_MAX: usize = 200;
 struct Names<'a> {
     declared: Vec<&'a Name>,
     /// The first use of each name.
-    used: Vec<(Position, &'a Name, Use)>,
+    used: Vec<UsedName<'a>>,
+}
+
+struct UsedName<'a> {
+    at: Position,
+    name: &'a Name,
+    how: Use,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -31,13 +37,14 @@ pub fn report_others(cx: &mut Translator<'_, '_>, body: &[Statement], first: Err
     let mut names = Names::default();
     names.statements(body);
 
-    for (at, name, how) in names.used {
+    for UsedName { at, name, how } in names.used {
         let is_declared_variable = how == Use::Variable && names.declared.contains(&name);
         if **name == reported.name || is_declared_variable {
             continue;
         }
 
         let error = match how {
+            // The name is that of a type.
             Use::Variable if cx.symbols.find_simple(name, cx.resolver.place()).is_some() => None,
             Use::Variable => cx.resolver.variable(cx.symbols, at, name).err(),
             Use::Call | Use::Statement => cx.resolver.implicit_receiver(cx.symbols, at, name).err(),
@@ -54,8 +61,8 @@ pub fn report_others(cx: &mut Translator<'_, '_>, body: &[Statement], first: Err
 
 impl<'a> Names<'a> {
     fn add(&mut self, at: Position, name: &'a Name, how: Use) {
-        if self.used.len() < NAMES_MAX && self.used.iter().all(|(_, known, _)| *known != name) {
-            self.used.push((at, name, how));
+        if self.used.len() < NAMES_MAX && self.used.iter().all(|used| used.name != name) {
+            self.used.push(UsedName { at, name, how });
         }
     }
 
@@ -74,8 +81,8 @@ impl<'a> Names<'a> {
         }
     }
 
-    fn switch(&mut self, Switch { on, cases }: &'a Switch) {
-        self.expression(on);
+    fn switch(&mut self, Switch { selector, cases }: &'a Switch) {
+        self.expression(selector);
         cases.iter().for_each(|case| self.statements(&case.body));
     }
 
@@ -86,6 +93,7 @@ impl<'a> Names<'a> {
             Variables(all) => self.variables(all),
             Class(class) => self.declared.push(&class.name),
             Expression(expression) => {
+                // Only a name's first use counts, so this takes precedence over the `Use::Call` of the walk below.
                 if let Kind::Call { receiver: None, name, .. } = &expression.kind {
                     self.add(expression.at, name, Use::Statement);
                 }
@@ -104,9 +112,9 @@ impl<'a> Names<'a> {
                 self.statements(steps);
                 self.statement(body);
             }
-            ForEach { variable, of, body } => {
+            ForEach { variable, iterable, body } => {
                 self.declared.push(&variable.name);
-                self.expression(of);
+                self.expression(iterable);
                 self.statement(body);
             }
             Switch(switch) => self.switch(switch),

@@ -1,8 +1,8 @@
 //! Records how an unresolved name is used, and which type it should have, so that a declaration can be supplied for it.
 //!
 //! For example, in `producer.send(record)` an unresolved `record` is an argument and should be a `ProducerRecord`. Each
-//! function here receives the error of a subexpression, `name`. It adds to the error only if that subexpression is the
-//! unresolved name itself, and otherwise returns the error unchanged.
+//! function here receives a subexpression, `name`, and its error. It adds to the error only if that subexpression is
+//! the unresolved name itself, and otherwise returns the error unchanged.
 
 use super::Translator;
 use super::calls::Argument;
@@ -27,7 +27,7 @@ fn unresolved_at<'e>(error: &'e mut Error, expression: &Expression) -> Option<&'
 
 impl<'a> Translator<'_, 'a> {
     /// Records that `name` has this role, and the type that is wanted of it.
-    pub(super) fn demand(&self, mut error: Error, name: &Expression, role: Role, wanted: Option<&Type>) -> Error {
+    pub(super) fn with_role(&self, mut error: Error, name: &Expression, role: Role, wanted: Option<&Type>) -> Error {
         if let Some(unresolved) = unresolved_at(&mut error, name) {
             unresolved.role = role;
             unresolved.wanted = Vec::from_iter(wanted.map(|wanted| self.symbols.text(wanted)));
@@ -38,30 +38,36 @@ impl<'a> Translator<'_, 'a> {
     /// Records that `name` should have the type of the other operand.
     ///
     /// If the other operand has an error too, both are taken to be `int`, except in a plain assignment.
-    pub(super) fn as_peer(&mut self, mut error: Error, name: &Expression, other: &'a Expression, role: Role) -> Error {
+    pub(super) fn with_peer_type(
+        &mut self,
+        mut error: Error,
+        name: &Expression,
+        other: &'a Expression,
+        role: Role,
+    ) -> Error {
         if unresolved_at(&mut error, name).is_none() {
             return error;
         }
 
         let wanted = match self.value(other, None) {
-            Ok(other) if other.of == Type::Null => None,
-            Ok(other) => Some(other.of),
+            Ok(other) if other.ty == Type::Null => None,
+            Ok(other) => Some(other.ty),
             Err(_) if role == Role::Assigned => None,
             Err(_) => Some(INT),
         };
-        self.demand(error, name, role, wanted.as_ref())
+        self.with_role(error, name, role, wanted.as_ref())
     }
 
     /// Records that `name` is what a for-each loop with this variable walks.
-    pub(super) fn as_iterable(&self, error: Error, name: &Expression, variable: &Variable) -> Error {
+    pub(super) fn with_iterable_type(&self, error: Error, name: &Expression, variable: &Variable) -> Error {
         let element = self.symbols.declared_type(variable, self.resolver.place()).ok();
         let parts = self.symbols.required("java.lang", "Iterable").ok().zip(element);
         let wanted = parts.map(|(class, element)| Type::Class(class, [self.symbols.boxed(&element)].into()));
-        self.demand(error, name, Role::Value, wanted.as_ref())
+        self.with_role(error, name, Role::Value, wanted.as_ref())
     }
 
     /// Records that `name` is the receiver of a call of `method`.
-    pub(super) fn as_receiver(
+    pub(super) fn with_receiver_role(
         &mut self,
         mut error: Error,
         name: &Expression,
@@ -69,19 +75,20 @@ impl<'a> Translator<'_, 'a> {
         arguments: &'a [Expression],
     ) -> Error {
         if let Some(unresolved) = unresolved_at(&mut error, name) {
-            let type_of = |argument: &Option<Argument<'_>>| match argument.as_ref()?.argument_type() {
-                ArgumentType::Value(of, _) => Some(of.clone()),
+            let value_type = |argument: &Option<Argument<'_>>| match argument.as_ref()?.argument_type() {
+                ArgumentType::Value { ty, .. } => Some(ty.clone()),
                 _ => None,
             };
+            // The types are recorded only if every argument is a value that compiles.
             let types: Option<Vec<Type>> = self
                 .each_argument(arguments, unresolved)
                 .iter()
-                .map(type_of)
+                .map(value_type)
                 .collect();
             let arguments = types
+                .unwrap_or_default()
                 .iter()
-                .flatten()
-                .map(|of| self.symbols.text(&self.symbols.boxed(of)))
+                .map(|ty| self.symbols.text(&self.symbols.boxed(ty)))
                 .collect();
             unresolved.role = Role::Receiver { method: method.into(), arguments };
         }
@@ -90,10 +97,10 @@ impl<'a> Translator<'_, 'a> {
 
     /// Records the types that an unresolved argument may have: that of its parameter in each overload that the other
     /// arguments fit.
-    pub(super) fn as_argument(
+    pub(super) fn with_argument_role(
         &mut self,
         mut error: Error,
-        of: &Type,
+        receiver_type: &Type,
         method: &str,
         arguments: &'a [Expression],
     ) -> Error {
@@ -109,12 +116,13 @@ impl<'a> Translator<'_, 'a> {
                 .as_ref()
                 .map_or(ArgumentType::Invalid, Argument::argument_type)
         }));
-        let candidates = Candidates::new(Vec::new(), of.clone(), Vec::new());
+        // The overloads are applied one by one below, so only the receiver of the candidates matters.
+        let candidates = Candidates::new(Vec::new(), receiver_type.clone(), Vec::new());
 
-        let mut names = Vec::new();
-        for id in self.resolver.accessible_methods(self.symbols, of, method) {
+        let mut parameter_names = Vec::new();
+        for id in self.resolver.accessible_methods(self.symbols, receiver_type, method) {
             let method = self.symbols.method(id);
-            let mark = self.inference.mark();
+            let snapshot = self.inference.snapshot();
             let phase = if method.declaration.is_variadic { Phase::Spread } else { Phase::Boxing };
             if let Some(selected) = candidates.apply(self.symbols, self.inference, id, &types, phase)
                 && !method.is_removed()
@@ -124,12 +132,12 @@ impl<'a> Translator<'_, 'a> {
                 if self.is_beyond_jdk(method.owner)
                     && let Some(parameter) = method.declaration.parameters.get(index)
                 {
-                    names.push(parameter.name.to_string());
+                    parameter_names.push(parameter.name.to_string());
                 }
             }
-            self.inference.undo(mark);
+            self.inference.roll_back(snapshot);
         }
-        unresolved.role = Role::Argument(names);
+        unresolved.role = Role::Argument(parameter_names);
         error
     }
 

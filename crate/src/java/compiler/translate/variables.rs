@@ -1,4 +1,9 @@
 //! Reads and assigns local variables, fields and array elements.
+//!
+//! [`VariableAccess::new`] resolves an expression such as `a.b[i]` to a variable, and compiles the object and the index
+//! that lead to it. The variable is then read, or assigned, or both for a compound assignment.
+//!
+//! Each access is also recorded in the data flow, where a variable or field is called a [`Holder`].
 
 use super::Translator;
 use super::expressions::{Qualifier, Typed};
@@ -16,18 +21,24 @@ use crate::message::message;
 pub struct VariableAccess {
     at: Position,
     storage: Storage,
-    of: Type,
+    ty: Type,
 }
 
 enum Storage {
     Local(Local),
-    /// A local class's copy of a local variable: the code that reads it, its name and the original variable.
-    Captured(Code, Name, VariableId),
+    /// A local class's copy of a local variable, with the code that reads the copy.
+    Captured {
+        load: Code,
+        name: Name,
+        variable: VariableId,
+    },
     /// A static field. The code evaluates and drops the object before the dot, if there is one.
     Static(Code, FieldId),
+    /// An object and its field.
     Field(Box<Typed>, FieldId),
     /// An array and an index.
     Element(Box<[Typed; 2]>),
+    /// The `length` of an array.
     Length(Box<Typed>),
 }
 
@@ -65,56 +76,56 @@ impl VariableAccess {
         let at = expression.at;
         Ok(match &expression.kind {
             Kind::Name(name) => match cx.resolver.variable(cx.symbols, at, name)? {
-                Binding::Local(local) => Self { at, of: local.of.clone(), storage: Storage::Local(local) },
-                Binding::Captured { path, of, variable } => Self {
-                    at,
-                    of,
-                    storage: Storage::Captured(cx.frame.load(cx.symbols, &path), name.clone(), variable),
-                },
+                Binding::Local(local) => Self { at, ty: local.ty.clone(), storage: Storage::Local(local) },
+                Binding::Captured { path, ty, variable } => {
+                    let load = cx.frame.load(cx.symbols, &path);
+                    Self { at, ty, storage: Storage::Captured { load, name: name.clone(), variable } }
+                }
                 Binding::Field(instance, field) => Self::field(cx.symbols, at, field, Some(cx.instance(at, &instance))),
                 Binding::Static(field) => Self::field(cx.symbols, at, field, None),
             },
-            Kind::Field(of, name) => match cx.qualifier(of)? {
-                Qualifier::Type(of) => Self::static_field(cx, at, &of, name)?,
-                Qualifier::Value(array @ Typed { of: Type::Array(_), .. }) if &**name == "length" => {
-                    Self { at, storage: Storage::Length(array.into()), of: INT }
+            Kind::Field(before_dot, name) => match cx.qualifier(before_dot)? {
+                Qualifier::Type(ty) => Self::static_field(cx, at, &ty, name)?,
+                Qualifier::Value(array @ Typed { ty: Type::Array(_), .. }) if &**name == "length" => {
+                    Self { at, storage: Storage::Length(array.into()), ty: INT }
                 }
                 Qualifier::Value(object) | Qualifier::Super(object) => {
-                    Self::field(cx.symbols, at, cx.resolver.field(cx.symbols, at, &object.of, name)?, Some(object))
+                    Self::field(cx.symbols, at, cx.resolver.field(cx.symbols, at, &object.ty, name)?, Some(object))
                 }
             },
             Kind::Index(array, index) => {
                 let array = cx.value(array, None)?;
-                let Type::Array(element) = &array.of else { return cx.error(at, message!("java-not-an-array")) };
-                let of = cx.symbols.readable(element);
+                let Type::Array(element) = &array.ty else { return cx.error(at, message!("java-not-an-array")) };
+                let ty = cx.symbols.readable(element);
                 let index = cx.value(index, Some(&INT))?;
-                let index = Typed { code: cx.assign(index.clone(), &INT)?, ..index };
-                let array = Typed { code: cx.reference(array.clone()), ..array };
-                Self { at, storage: Storage::Element([array, index].into()), of }
+                let index = Typed { code: cx.coerce_to_code(index.clone(), &INT)?, ..index };
+                let array = Typed { code: cx.object_code(array.clone()), ..array };
+                Self { at, storage: Storage::Element([array, index].into()), ty }
             }
             _ => return cx.error(at, message!("java-not-a-variable")),
         })
     }
 
-    pub fn static_field(cx: &Translator<'_, '_>, at: Position, of: &Type, name: &Name) -> Checked<Self> {
-        Ok(Self::field(cx.symbols, at, cx.resolver.static_field(cx.symbols, at, of, name)?, None))
+    pub fn static_field(cx: &Translator<'_, '_>, at: Position, ty: &Type, name: &Name) -> Checked<Self> {
+        Ok(Self::field(cx.symbols, at, cx.resolver.static_field(cx.symbols, at, ty, name)?, None))
     }
 
     fn field(symbols: &Symbols<'_>, at: Position, id: FieldId, object: Option<Typed>) -> Self {
         let field = symbols.field(id);
-        let (of, storage) = match object {
+        let (ty, storage) = match object {
             Some(object) if !field.is_static() => {
-                (symbols.member_type(&field.declared, field.owner, &object.of), Storage::Field(object.into(), id))
+                (symbols.member_type(&field.declared, field.owner, &object.ty), Storage::Field(object.into(), id))
             }
             // An object before a static field is evaluated, and may be null (JLS 15.11.1).
             _ => (field.declared.clone(), Storage::Static(code![object.map(|object| object.code.then(Op::Pop))], id)),
         };
-        Self { at, storage, of }
+        Self { at, storage, ty }
     }
 
+    /// The variable in the data flow. An array's elements and length have no holder of their own.
     fn holder(&self) -> Option<Holder> {
         match self.storage {
-            Storage::Local(Local { variable, .. }) | Storage::Captured(_, _, variable) => {
+            Storage::Local(Local { variable, .. }) | Storage::Captured { variable, .. } => {
                 Some(Holder::Variable(variable))
             }
             Storage::Static(_, id) | Storage::Field(_, id) => Some(Holder::Field(id)),
@@ -123,28 +134,29 @@ impl VariableAccess {
     }
 
     /// Records the use among the program's references, if the variable is a field.
-    fn refer(&self, cx: &mut Translator<'_, '_>, kind: ReferenceKind) {
+    fn add_reference(&self, cx: &mut Translator<'_, '_>, kind: ReferenceKind) {
         if let Storage::Static(_, id) | Storage::Field(_, id) = self.storage
             && let Some(declaration) = cx.symbols.field(id).declaration
         {
-            cx.refer(self.at, kind, cx.symbols.field(id).owner, &declaration.name, declaration.at);
+            cx.add_reference(self.at, kind, cx.symbols.field(id).owner, &declaration.name, declaration.at);
         }
     }
 
     pub fn read(self, cx: &mut Translator<'_, '_>) -> Typed {
-        self.refer(cx, ReferenceKind::Read);
+        self.add_reference(cx, ReferenceKind::Read);
         if let Some(holder) = self.holder() {
-            let is_immutable = cx.is_immutable(&self.of);
+            let is_immutable = cx.is_immutable(&self.ty);
             cx.findings.flow.read(holder, is_immutable);
         }
 
-        let Self { at, storage, of } = self;
+        let Self { at, storage, ty } = self;
         let Read { code, described, constant, erased } = match storage {
             Storage::Local(local) => read_local(cx, at, local),
-            Storage::Captured(code, name, variable) => {
+            Storage::Captured { load, name, variable } => {
                 cx.variables.capture(variable, cx.resolver.place(), at, name.clone());
+                // javac calls the field with the copy `val$name`.
                 let described = Some(format!("this.val${name}"));
-                Read { code, described, constant: cx.variables.constant(variable), erased: None }
+                Read { code: load, described, constant: cx.variables.constant(variable), erased: None }
             }
             Storage::Static(before, id) => read_static(cx, at, before, id),
             Storage::Field(object, id) => read_field(cx, *object, id),
@@ -156,7 +168,7 @@ impl VariableAccess {
                 let message = cx
                     .frame
                     .because_null(&array.described, || "read the array length".into());
-                Read { code: code![cx.reference(*array), message, Op::ArrayLength], ..Read::default() }
+                Read { code: code![cx.object_code(*array), message, Op::ArrayLength], ..Read::default() }
             }
         };
 
@@ -164,7 +176,7 @@ impl VariableAccess {
             return cx.constant(at, constant);
         }
         let described = described.map(|name| format!("\"{name}\""));
-        Typed { erased, described, ..Typed::new(at, code, cx.symbols.readable(&of)) }
+        Typed { erased, described, ..Typed::new(at, code, cx.symbols.readable(&ty)) }
     }
 
     /// Compiles `target = value`, or a compound assignment with `operator`.
@@ -176,72 +188,71 @@ impl VariableAccess {
         yields: Yields,
     ) -> Checked<Typed> {
         let role = if operator.is_some() { Role::Updated } else { Role::Assigned };
-        let mark = cx.findings.flow.mark();
-        let mut found = Self::new(cx, target).map_err(|error| cx.as_peer(error, target, value, role))?;
-        found.refer(cx, ReferenceKind::Write);
-        let at = found.at;
-        let of = found.of.clone();
-        let holder = found.holder();
-        // In the data flow, `object` is the array whose element is assigned.
-        let object = cx.findings.flow.merge(mark);
-        let mark = cx.findings.flow.mark();
+        let first_target_operand = cx.findings.flow.next_operand();
+        // If the target is a name that nothing declares, its error records that it should have the value's type.
+        let mut variable = Self::new(cx, target).map_err(|error| cx.with_peer_type(error, target, value, role))?;
+        variable.add_reference(cx, ReferenceKind::Write);
+        let at = variable.at;
+        let ty = variable.ty.clone();
+        let holder = variable.holder();
+        // The data flow needs this vertex only if an element is assigned, and then it stands for the array.
+        let target_vertex = cx.findings.flow.merge(first_target_operand);
+        let first_value_operand = cx.findings.flow.next_operand();
 
-        let Store { prepare, address, store } = found.store(cx, operator.is_some())?;
-        let result = if yields == Yields::Nothing { None } else { Some(cx.frame.slot()) };
-        // Copies the value on the stack to `result`, if it is the one that the assignment yields.
-        let keep = |value: Yields| match result {
-            Some(slot) if value == yields => code![Op::Duplicate, Op::Store(slot)],
+        let is_compound = operator.is_some();
+        let Store { prepare, address, store } = variable.store(cx, is_compound)?;
+        // Storing consumes the value, so the result of the assignment is kept in a slot and loaded at the end.
+        let result_slot = if yields == Yields::Nothing { None } else { Some(cx.frame.new_slot()) };
+        let keep_if_yielded = |on_stack: Yields| match result_slot {
+            Some(slot) if on_stack == yields => code![Op::Duplicate, Op::Store(slot)],
             _ => Code::default(),
         };
 
-        let value = match operator {
-            None => cx.expression_as(value, &of)?,
+        let new_value = match operator {
+            None => cx.expression_as(value, &ty)?,
             Some(operator) => {
-                let mut old = found.read(cx);
+                let mut old = variable.read(cx);
                 let operand = cx.value(value, None)?;
-                old.code.push(keep(Yields::OldValue));
-                let new = binary(cx, at, operator, old, operand)?;
-                // `b += 1` is `b = (byte) (b + 1)`, with the variable's object and index evaluated once (JLS 15.26.2).
-                let narrow = match cx.symbols.unboxed(&of) {
-                    Some(primitive) if !new.of.is_reference() => Type::Primitive(primitive),
-                    _ => of.clone(),
-                };
-                let new = cx.cast(new, &narrow)?;
-                cx.assign(new, &of)?
+                old.code.push(keep_if_yielded(Yields::OldValue));
+                let combined = binary(cx, at, operator, old, operand)?;
+                convert_compound(cx, combined, &ty)?
             }
         };
 
-        let assigned = cx.findings.flow.merge(mark);
+        let value_vertex = cx.findings.flow.merge(first_value_operand);
         match holder {
-            Some(holder) => cx.findings.flow.assign(holder, assigned),
-            None => cx.findings.flow.store(object, assigned),
+            Some(holder) => cx.findings.flow.assign(holder, value_vertex),
+            None => cx.findings.flow.store(target_vertex, value_vertex),
         }
 
-        let code = code![prepare, address, value, keep(Yields::NewValue), store, result.map(Op::Load)];
-        Ok(Typed::new(at, code, cx.symbols.readable(&of)))
+        let code =
+            code![prepare, address, new_value, keep_if_yielded(Yields::NewValue), store, result_slot.map(Op::Load)];
+        Ok(Typed::new(at, code, cx.symbols.readable(&ty)))
     }
 
     /// The code that assigns the variable.
     ///
-    /// `is_read` is true for a compound assignment such as `a[i()] += 1`. The object and the index are then saved in
-    /// slots, and `self` is changed to use those, so that reading the old value does not evaluate them again.
-    fn store(&mut self, cx: &mut Translator<'_, '_>, is_read: bool) -> Checked<Store> {
+    /// In a compound assignment such as `a[i()] += 1`, the object and the index are saved in slots. `self` is changed
+    /// to use those, so that reading the old value does not evaluate them again.
+    fn store(&mut self, cx: &mut Translator<'_, '_>, is_compound: bool) -> Checked<Store> {
         let at = self.at;
         let mut prepare = Code::default();
+        // Returns the code that pushes an object or index. If that is needed twice, its `code` first moves to
+        // `prepare`, and is replaced by a load of the saved value.
         let mut evaluate_once = |frame: &mut Frame, code: &mut Code| {
-            if is_read {
-                let slot = frame.slot();
+            if is_compound {
+                let slot = frame.new_slot();
                 prepare.push(code![std::mem::replace(code, Op::Load(slot).into()), Op::Store(slot)]);
             }
             code.clone()
         };
 
         let (address, store) = match &mut self.storage {
-            Storage::Local(Local { name, is_captured: true, .. }) | Storage::Captured(_, name, _) => {
+            Storage::Local(Local { name, is_captured: true, .. }) | Storage::Captured { name, .. } => {
                 return cx.error(at, message!("java-not-effectively-final", name = &**name));
             }
             Storage::Local(Local { name, slot, variable, .. }) => {
-                let is_allowed = cx.variables.assign(*variable, is_read);
+                let is_allowed = cx.variables.assign(*variable, is_compound);
                 if !is_allowed {
                     return cx.error(at, message!("java-final", name = &**name));
                 }
@@ -255,11 +266,14 @@ impl VariableAccess {
             }
             Storage::Field(object, id) => {
                 assign_field(cx, at, *id)?;
-                object.code = cx.reference(Typed::clone(object));
+                object.code = cx.object_code(Typed::clone(object));
                 let message = cx
                     .frame
                     .because_null(&object.described, || format!("assign field \"{}\"", cx.symbols.field(*id).name));
-                (evaluate_once(&mut cx.frame, &mut object.code), code![message, Op::PutField(cx.symbols.slot(*id))])
+                (
+                    evaluate_once(&mut cx.frame, &mut object.code),
+                    code![message, Op::PutField(cx.symbols.field_slot(*id))],
+                )
             }
             Storage::Element(parts) => {
                 let [array, index] = &mut **parts;
@@ -274,13 +288,26 @@ impl VariableAccess {
     }
 }
 
+/// Converts the result of a compound assignment's operator to the variable's type. That includes a cast: `b += 1` is
+/// `b = (byte) (b + 1)` (JLS 15.26.2).
+fn convert_compound(cx: &mut Translator<'_, '_>, result: Typed, variable_type: &Type) -> Checked<Code> {
+    // For a variable such as a `Byte`, a number is narrowed before it is boxed.
+    let cast_type = match cx.symbols.unboxed(variable_type) {
+        Some(primitive) if !result.ty.is_reference() => Type::Primitive(primitive),
+        _ => variable_type.clone(),
+    };
+    let narrowed = cx.cast(result, &cast_type)?;
+    cx.coerce_to_code(narrowed, variable_type)
+}
+
 fn read_local(cx: &mut Translator<'_, '_>, at: Position, local: Local) -> Read {
     let Local { name, slot, variable, is_captured, .. } = local;
     let mut code = Code::default();
     if is_captured {
         cx.variables.capture(variable, cx.resolver.place(), at, name.clone());
     } else if cx.variables.starts_unset(variable) {
-        code.push(Step::Use(slot, at, name.clone()));
+        // This step lets the compiler check that the variable is assigned before it is read.
+        code.push(Step::Use { slot, at, name: name.clone() });
     }
     code.push(Op::Load(slot));
 
@@ -317,7 +344,7 @@ fn read_field(cx: &mut Translator<'_, '_>, object: Typed, id: FieldId) -> Read {
         .frame
         .because_null(&object.described, || format!("read field \"{name}\""));
     let described = path_text(&object).map(|outer| format!("{outer}.{name}"));
-    let code = code![cx.reference(object), message, Op::GetField(cx.symbols.slot(id))];
+    let code = code![cx.object_code(object), message, Op::GetField(cx.symbols.field_slot(id))];
     Read { code, described, constant, erased: Some(declared) }
 }
 
@@ -339,8 +366,9 @@ fn assign_field(cx: &mut Translator<'_, '_>, at: Position, id: FieldId) -> Check
     Ok(())
 }
 
+/// The step with the message of the NullPointerException for an access to an element of a null array.
 fn element_message(cx: &Translator<'_, '_>, array: &Typed, action: &str) -> Option<Step> {
-    cx.frame.because_null(&array.described, || match array.of.parts() {
+    cx.frame.because_null(&array.described, || match array.ty.parts() {
         [Type::Primitive(Primitive::Byte | Primitive::Boolean)] => format!("{action} byte/boolean array"),
         [element @ Type::Primitive(_)] => format!("{action} {} array", cx.symbols.text(element)),
         _ => format!("{action} object array"),

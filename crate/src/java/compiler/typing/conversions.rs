@@ -8,7 +8,7 @@ use crate::java::syntax::tree::Constant;
 /// All that these rules need of an expression.
 #[derive(Clone, Copy)]
 pub struct Operand<'t> {
-    pub of: &'t Type,
+    pub ty: &'t Type,
     pub constant: Option<&'t Constant>,
 }
 
@@ -34,7 +34,7 @@ pub fn is_castable(symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
     }
 
     // A class that is not final may have a subclass that implements the interface.
-    let class_of = |of: &Type| symbols.erasure(of).class().map(|class| symbols.class(class));
+    let class_of = |ty: &Type| symbols.erasure(ty).class().map(|class| symbols.class(class));
     let may_implement = |other: &Type, interface: &Type| {
         class_of(interface).is_some_and(|class| class.is_interface())
             && class_of(other).is_some_and(|class| !class.declaration.modifiers.is_final)
@@ -67,12 +67,12 @@ pub fn operator_types(operator: Operator, left: Primitive, right: Primitive) -> 
 
 /// The type of a conditional or a `switch` with these alternatives, if it has no target (JLS 15.25, 15.28.1).
 pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type> {
-    let first = values.first()?.of;
-    if values.iter().all(|value| value.of == first) {
+    let first = values.first()?.ty;
+    if values.iter().all(|value| value.ty == first) {
         return Some(first.clone());
     }
 
-    let primitives: Option<Vec<Primitive>> = values.iter().map(|value| symbols.unboxed(value.of)).collect();
+    let primitives: Option<Vec<Primitive>> = values.iter().map(|value| symbols.unboxed(value.ty)).collect();
     if let Some(primitives) = primitives {
         let are_booleans = primitives.iter().all(|primitive| *primitive == Primitive::Boolean);
         let are_numbers = !primitives.contains(&Primitive::Boolean);
@@ -84,7 +84,7 @@ pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type
     // Any other mix of values is boxed, and their common supertype is the result.
     values
         .iter()
-        .map(|value| symbols.boxed(value.of))
+        .map(|value| symbols.boxed(value.ty))
         .reduce(|first, second| symbols.common_type(&first, &second))
 }
 
@@ -97,19 +97,19 @@ fn joined_primitive(symbols: &Symbols<'_>, values: &[Operand<'_>], primitives: &
     let non_ints: Vec<_> = values
         .iter()
         .zip(primitives)
-        .filter(|(value, _)| *value.of != INT)
+        .filter(|(value, _)| *value.ty != INT)
         .collect();
     let may_narrow_ints = match &non_ints[..] {
         [] | [_] => true,
         [(_, first_type), ..] => non_ints
             .iter()
-            .all(|(value, of)| value.constant.is_none() && of == first_type),
+            .all(|(value, ty)| value.constant.is_none() && ty == first_type),
     };
 
     let holds_all = |to: &Primitive| {
         values.iter().zip(primitives).all(|(value, from)| {
             let can_widen = symbols.is_erased_subtype(&Type::Primitive(*from), &Type::Primitive(*to));
-            let can_narrow = may_narrow_ints && *value.of == INT && fits(*value, *to);
+            let can_narrow = may_narrow_ints && *value.ty == INT && fits(*value, *to);
             can_widen || can_narrow
         })
     };
@@ -134,7 +134,7 @@ mod tests {
                 [(127, "Byte", true), (128, "byte", false), (-1, "char", false), (1, "Long", false)]
             {
                 let operand =
-                    Operand { of: &INT, constant: Some(&Constant::Number(Primitive::Int, Value::Int(number))) };
+                    Operand { ty: &INT, constant: Some(&Constant::Number(Primitive::Int, Value::Int(number))) };
                 assert_eq!(
                     narrowed_type(fixture.symbols, operand, &fixture.type_of(to)).is_some(),
                     expected,
@@ -186,7 +186,7 @@ mod tests {
                 ("RuntimeException", "Error", "Throwable"),
             ] {
                 let types = [first, second].map(|name| fixture.type_of(name));
-                let joined = joined_type(fixture.symbols, &types.each_ref().map(|of| Operand { of, constant: None }));
+                let joined = joined_type(fixture.symbols, &types.each_ref().map(|ty| Operand { ty, constant: None }));
                 assert_eq!(joined, Some(fixture.type_of(expected)), "{first} and {second}");
             }
         });

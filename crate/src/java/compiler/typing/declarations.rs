@@ -5,6 +5,7 @@ use crate::java::compiler::{Checked, Error};
 use crate::java::syntax::tree::*;
 use crate::message::{Message, message};
 
+/// All errors in the declarations of a class and of its fields and methods.
 pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
     let mut errors = Vec::new();
     let class = symbols.class(id);
@@ -20,15 +21,15 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
         let Member::Field(Variable { value: Some(value), .. }) = member else { return false };
         matches!(&value.kind, ExpressionKind::New(new) if new.constant.is_some() && new.body.is_none())
     };
-    let needs_all = if declaration.kind == ClassKind::Enum {
+    let must_implement_all = if declaration.kind == ClassKind::Enum {
         declaration.members.iter().any(is_plain_constant)
     } else {
         !class.is_abstract()
     };
-    if needs_all && let Some(missing) = symbols.unimplemented(id).next() {
+    if must_implement_all && let Some(missing) = symbols.unimplemented(id).next() {
         let method = symbols.method_text(missing, &symbols.own_type(id));
-        let of = symbols.text(&Type::raw(symbols.method(missing).owner));
-        errors.push(place.error(declaration.at, message!("java-unimplemented", method, of)));
+        let owner = symbols.text(&Type::raw(symbols.method(missing).owner));
+        errors.push(place.error(declaration.at, message!("java-unimplemented", method, of = owner)));
     }
 
     let fields: Vec<&Variable> = class
@@ -52,7 +53,7 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
     errors
 }
 
-/// Refuses an annotation that is missing here, such as Spring's or Lombok's, since it would change the program.
+/// Refuses an annotation that our library lacks, such as Spring's or Lombok's, since it would change the program.
 pub fn check_annotations(symbols: &Symbols<'_>, modifiers: &Modifiers, place: &Place) -> Checked<()> {
     symbols.resolve_all(&modifiers.annotations, place).map(drop)
 }
@@ -65,6 +66,7 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
     let text = symbols.method_text(id, &own_type);
     check_annotations(symbols, modifiers, place)?;
 
+    let is_constructor = result.is_none();
     let is_same = |other: &MethodId| {
         symbols.method(*other).declaration.name == *name && symbols.have_same_parameters(id, *other, &own_type)
     };
@@ -74,7 +76,7 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
     if modifiers.is_native && !symbols.is_library(place.unit) {
         return Err(place.error(*at, message!("java-unsupported", what = "`native`")));
     }
-    if modifiers.is_static && result.is_none() {
+    if modifiers.is_static && is_constructor {
         return Err(place.error(*at, message!("java-misplaced", word = "static")));
     }
 
@@ -85,7 +87,7 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
         .copied();
     let is_overridden = |other: &MethodId| {
         let declared = symbols.method(*other);
-        result.is_some()
+        !is_constructor
             && !declared.is_static()
             && symbols.is_inherited(declared.declaration.modifiers.access, declared.owner, method.owner)
             && is_same(other)
@@ -105,8 +107,8 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
         .into_iter()
         .find(|other| !is_valid_override(symbols, id, *other))
     {
-        let of = symbols.text(&Type::raw(symbols.method(other).owner));
-        return Err(place.error(*at, message!("java-invalid-override", method = text, of)));
+        let owner = symbols.text(&Type::raw(symbols.method(other).owner));
+        return Err(place.error(*at, message!("java-invalid-override", method = text, of = owner)));
     }
     Ok(())
 }
@@ -121,9 +123,9 @@ fn overrides_nothing(symbols: &Symbols<'_>, id: MethodId, text: String) -> Messa
     let absent = class
         .supertypes
         .iter()
-        .find_map(|of| match symbols.find_methods(of, name, &|_, _| true)[..] {
-            [] => symbols.absent_member(of, name),
-            _ => symbols.absent_call(of, name, &passed, None),
+        .find_map(|supertype| match symbols.all_methods(supertype, name)[..] {
+            [] => symbols.absent_member(supertype, name),
+            _ => symbols.absent_call(supertype, name, &passed, None),
         });
     if let Some(absent) = absent {
         return absent;

@@ -7,13 +7,16 @@ use crate::java::compiler::symbols::{Place, Symbols, Type};
 use crate::java::syntax::tree::Position;
 use crate::message::message;
 
-/// The checked exceptions of a function that nothing has caught so far.
+/// The checked exceptions of a function that nothing has caught so far, each with the position that throws it.
+///
+/// They are in the order of the code, so those of one block are a range of indexes.
 #[derive(Default)]
 pub struct Thrown(Vec<(Type, Position)>);
 
 /// The checked exceptions of a `try` block, while its `catch` clauses are read.
 pub struct Catches {
     all: Vec<(Type, Position)>,
+    /// The exceptions that none of the clauses so far catches.
     uncaught: Vec<(Type, Position)>,
     /// The types of the clauses so far.
     earlier: Vec<Type>,
@@ -29,18 +32,19 @@ impl Thrown {
         );
     }
 
-    pub fn mark(&self) -> usize {
+    /// The index that the next exception will have.
+    pub fn next_index(&self) -> usize {
         self.0.len()
     }
 
-    /// Forgets the exceptions between two marks.
-    pub fn discard(&mut self, marks: Range<usize>) {
-        self.0.drain(marks);
+    /// Forgets the exceptions with these indexes.
+    pub fn discard(&mut self, indexes: Range<usize>) {
+        self.0.drain(indexes);
     }
 
-    /// Takes the exceptions since `mark`. [`Thrown::end_catches`] gives back those that no clause catches.
-    pub fn begin_catches(&mut self, mark: usize) -> Catches {
-        let all = self.0.split_off(mark);
+    /// Takes the exceptions from the index `first` on. [`Thrown::end_catches`] gives back those that no clause catches.
+    pub fn begin_catches(&mut self, first: usize) -> Catches {
+        let all = self.0.split_off(first);
         Catches { uncaught: all.clone(), all, earlier: Vec::new() }
     }
 
@@ -52,7 +56,7 @@ impl Thrown {
     ///
     /// The library is not checked, so it can pass on what a program's code throws.
     pub fn check(&self, symbols: &Symbols<'_>, place: &Place, declared: &[Type]) -> Checked<()> {
-        let is_declared = |thrown: &Type| declared.iter().any(|of| symbols.is_erased_subtype(thrown, of));
+        let is_declared = |thrown: &Type| declared.iter().any(|ty| symbols.is_erased_subtype(thrown, ty));
         match self.0.iter().find(|(thrown, _)| !is_declared(thrown)) {
             Some((thrown, at)) if !symbols.is_library(place.unit) => {
                 Err(place.error(*at, message!("java-unreported", exception = symbols.text(thrown))))
@@ -64,36 +68,46 @@ impl Thrown {
 
 impl Catches {
     /// Adds the next type of a clause, and returns the checked exceptions that reach it.
-    pub fn catch(&mut self, symbols: &Symbols<'_>, place: &Place, at: Position, of: &Type) -> Checked<Vec<Type>> {
-        let is_subtype = |sub: &Type, of: &Type| symbols.is_erased_subtype(sub, of);
-        let exception = symbols.text(of);
+    pub fn catch(
+        &mut self,
+        symbols: &Symbols<'_>,
+        place: &Place,
+        at: Position,
+        clause_type: &Type,
+    ) -> Checked<Vec<Type>> {
+        let is_subtype = |sub: &Type, sup: &Type| symbols.is_erased_subtype(sub, sup);
+        let exception = symbols.text(clause_type);
         // `Exception` and `Throwable` include the unchecked exceptions, so they can always be caught (JLS 11.2.3).
-        let may_be_thrown = !symbols.is_checked(of)
-            || is_subtype(&symbols.lang("Exception")?, of)
+        let may_be_thrown = !symbols.is_checked(clause_type)
+            || is_subtype(&symbols.java_lang("Exception")?, clause_type)
             || self
                 .all
                 .iter()
-                .any(|(thrown, _)| is_subtype(thrown, of) || is_subtype(of, thrown));
+                .any(|(thrown, _)| is_subtype(thrown, clause_type) || is_subtype(clause_type, thrown));
 
-        if !is_subtype(of, &symbols.lang("Throwable")?) {
+        if !is_subtype(clause_type, &symbols.java_lang("Throwable")?) {
             return Err(place.error(at, message!("java-incompatible", found = exception, wanted = "Throwable")));
         }
-        if self.earlier.iter().any(|earlier| is_subtype(of, earlier)) {
+        if self.earlier.iter().any(|earlier| is_subtype(clause_type, earlier)) {
             return Err(place.error(at, message!("java-already-caught", exception)));
         }
         if !may_be_thrown && !symbols.is_library(place.unit) {
             return Err(place.error(at, message!("java-never-thrown", exception)));
         }
 
-        self.earlier.push(of.clone());
+        self.earlier.push(clause_type.clone());
         let mut caught: Vec<Type> = self
             .uncaught
-            .extract_if(.., |(thrown, _)| is_subtype(thrown, of))
+            .extract_if(.., |(thrown, _)| is_subtype(thrown, clause_type))
             .map(|(thrown, _)| thrown)
             .collect();
         // A thrown supertype may be this type at run time, and remains uncaught otherwise.
-        if self.uncaught.iter().any(|(thrown, _)| is_subtype(of, thrown)) {
-            caught.push(of.clone());
+        if self
+            .uncaught
+            .iter()
+            .any(|(thrown, _)| is_subtype(clause_type, thrown))
+        {
+            caught.push(clause_type.clone());
         }
         Ok(caught)
     }
@@ -120,9 +134,9 @@ mod tests {
                 let place = fixture.inside("Test");
                 thrown.add(fixture.symbols, at, &[fixture.type_of(exception)]);
                 let mut catches = thrown.begin_catches(0);
-                let are_reachable = clauses.split(' ').all(|of| {
+                let are_reachable = clauses.split(' ').all(|ty| {
                     catches
-                        .catch(fixture.symbols, &place, at, &fixture.type_of(of))
+                        .catch(fixture.symbols, &place, at, &fixture.type_of(ty))
                         .is_ok()
                 });
                 thrown.end_catches(catches);

@@ -2,11 +2,18 @@
 //!
 //! A type argument that is being inferred is called an unknown (an inference variable in the JLS). Each subtype test
 //! that involves an unknown records a lower or upper bound for it, and [`Inference::resolve`] later chooses a type
-//! within the bounds. To try an overload, take a [`Inference::mark`], and [`Inference::undo`] the bounds if it does not
-//! fit.
+//! within the bounds.
+//!
+//! Take `List<Number> list = List.of(1)`, with an unknown `E`. The argument gives `E` the lower bound `Integer`. The
+//! assignment needs `List<E>` to be a subtype of `List<Number>`, so `E` gets the value `Number`, which is within that
+//! bound. With `var list`, `E` would be resolved from its bounds, to `Integer`.
+//!
+//! To try an overload, take a [`Inference::snapshot`], and [`Inference::roll_back`] to it if the overload does not fit.
 //!
 //! Wildcards are checked more leniently than by javac, so an invalid program may be accepted. Such a lenient match is
 //! called a guess. A call is refused if a guess could make it select another overload than javac would.
+//!
+//! Subtype tests are a part of the compiler's work, which is limited. The count of all that work is kept here too.
 
 use crate::java::compiler::symbols::{Signature, Symbols, Type};
 
@@ -14,22 +21,25 @@ use crate::java::compiler::symbols::{Signature, Symbols, Type};
 const DEPTH_MAX: usize = 48;
 /// The limit for the work of a whole compilation, in units of one subtype test or one instruction. That much work takes
 /// under a second.
-const STEPS_MAX: usize = 3_000_000;
+const WORK_MAX: usize = 3_000_000;
 /// The work that one expression counts as.
-pub const EXPRESSION_STEPS: usize = 10;
+pub const EXPRESSION_WORK: usize = 10;
 /// The work that a lambda or a local class counts as. Overloads can make the compiler try one many times.
-pub const CLASS_STEPS: usize = 1_000;
+pub const CLASS_WORK: usize = 1_000;
 
 #[derive(Default)]
 pub struct Inference {
+    /// The state of each unknown, by the index in its [`Type::Unknown`].
     unknowns: Vec<Bounds>,
-    /// Each changed unknown with its bounds before the change, for [`Inference::undo`].
+    /// Each changed unknown with its bounds before the change, for [`Inference::roll_back`].
     trail: Vec<(usize, Bounds)>,
     /// The unknowns whose value is being chosen.
     resolving: Vec<usize>,
+    /// The depth of the recursion, which is limited to `DEPTH_MAX`.
     depth: usize,
-    /// The work so far, which is limited to `STEPS_MAX`.
-    steps: usize,
+    /// The work so far, which is limited to `WORK_MAX`.
+    work: usize,
+    /// The number of guesses so far.
     guesses: usize,
 }
 
@@ -43,12 +53,13 @@ struct Bounds {
 impl Inference {
     /// A copy that cannot undo what has been inferred so far.
     pub fn fork(&self) -> Inference {
-        Inference { unknowns: self.unknowns.clone(), steps: self.steps, ..Inference::default() }
+        Inference { unknowns: self.unknowns.clone(), work: self.work, ..Inference::default() }
     }
 
     /// Adds an unknown for each type parameter in `variables`, with that parameter's bounds.
     ///
-    /// `as_member` maps each bound first, so that the receiver's type arguments can be put into it.
+    /// A bound may mention type parameters of the method's class. `as_member` replaces those by the receiver's type
+    /// arguments.
     pub fn unknowns_for(
         &mut self,
         symbols: &Symbols<'_>,
@@ -61,7 +72,7 @@ impl Inference {
 
         for (variable, unknown) in variables.iter().zip(&unknowns) {
             let Type::Variable(index) = variable else { continue };
-            for bound in &symbols.variable(*index).bounds {
+            for bound in &symbols.type_variable(*index).bounds {
                 let bound = symbols.substitute(&as_member(bound), variables, &unknowns);
                 self.require_subtype(symbols, unknown, &bound);
             }
@@ -74,31 +85,33 @@ impl Inference {
         self.guesses
     }
 
-    pub fn mark(&self) -> usize {
+    /// Identifies the current bounds of all unknowns, for [`Inference::roll_back`].
+    pub fn snapshot(&self) -> usize {
         self.trail.len()
     }
 
-    pub fn undo(&mut self, mark: usize) {
-        for (unknown, bounds) in self.trail.drain(mark..).rev() {
+    /// Undoes every change of bounds and values since `snapshot`.
+    pub fn roll_back(&mut self, snapshot: usize) {
+        for (unknown, bounds) in self.trail.drain(snapshot..).rev() {
             self.unknowns[unknown] = bounds;
         }
     }
 
     /// Adds to the work of the compilation, and returns true if that now exceeds the limit.
-    pub fn spend(&mut self, steps: usize) -> bool {
-        self.steps = self.steps.saturating_add(steps);
-        self.steps > STEPS_MAX
+    pub fn add_work(&mut self, work: usize) -> bool {
+        self.work = self.work.saturating_add(work);
+        self.work > WORK_MAX
     }
 
-    /// The bounds of an unknown, to be changed. Their current state is saved for [`Inference::undo`].
+    /// The bounds of an unknown, to be changed. Their current state is saved for [`Inference::roll_back`].
     fn change(&mut self, unknown: usize) -> &mut Bounds {
         self.trail.push((unknown, self.unknowns[unknown].clone()));
         &mut self.unknowns[unknown]
     }
 
     /// The value of an unknown that has one, and otherwise the type itself.
-    pub fn current(&self, of: &Type) -> Type {
-        let mut current = of;
+    pub fn current(&self, ty: &Type) -> Type {
+        let mut current = ty;
         while let Type::Unknown(unknown) = current
             && let Some(value) = &self.unknowns[*unknown].value
         {
@@ -110,68 +123,72 @@ impl Inference {
     /// Runs a recursive check. Past the limits of depth and work, the check counts as passed.
     fn nested(&mut self, check: impl FnOnce(&mut Inference) -> bool) -> bool {
         self.depth += 1;
-        let holds = self.depth > DEPTH_MAX || self.spend(1) || check(self);
+        let is_over_limit = self.depth > DEPTH_MAX || self.add_work(1);
+        let holds = is_over_limit || check(self);
         self.depth -= 1;
         holds
     }
 
     /// Tests for a subtype like [`Inference::require_subtype`], but adds no bound if the test fails.
-    pub fn try_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
-        let mark = self.mark();
-        let is_subtype = self.require_subtype(symbols, sub, of);
+    pub fn try_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, sup: &Type) -> bool {
+        let snapshot = self.snapshot();
+        let is_subtype = self.require_subtype(symbols, sub, sup);
         if !is_subtype {
-            self.undo(mark);
+            self.roll_back(snapshot);
         }
         is_subtype
     }
 
-    /// Adds the bounds that make `sub` a subtype of `of`, and returns whether it can be one.
+    /// Adds the bounds that make `sub` a subtype of `sup`, and returns whether it can be one.
     ///
     /// A raw type fits any type arguments (unchecked conversion, JLS 5.1.9).
-    fn require_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
+    fn require_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, sup: &Type) -> bool {
         let sub = self.current(&symbols.readable(sub));
-        let of = self.current(of.without_wildcard());
-        self.nested(|this| this.require_subtype_step(symbols, &sub, &of))
+        let sup = self.current(sup.without_wildcard());
+        self.nested(|this| this.require_subtype_step(symbols, &sub, &sup))
     }
 
     /// One step of [`Inference::require_subtype`]. Neither type is an unknown that has a value.
-    fn require_subtype_step(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
-        if sub == of {
+    fn require_subtype_step(&mut self, symbols: &Symbols<'_>, sub: &Type, sup: &Type) -> bool {
+        if sub == sup {
             return true;
         }
         // A primitive type is a subtype only of a wider primitive type.
-        if !of.is_reference() {
-            return *sub != Type::Null && symbols.is_erased_subtype(sub, of);
+        if !sup.is_reference() {
+            return *sub != Type::Null && symbols.is_erased_subtype(sub, sup);
         }
         if !sub.is_reference() {
             return false;
         }
-        if *sub == Type::Null || *of == symbols.object() {
+        if *sub == Type::Null || *sup == symbols.object() {
             return true;
         }
 
-        match (sub, of) {
-            (Type::Unknown(_), _) | (_, Type::Unknown(_)) => self.add_bound(symbols, sub, of),
-            (Type::Array(sub), Type::Array(of)) => {
-                sub.is_reference() && of.is_reference() && self.require_subtype(symbols, sub, of)
+        match (sub, sup) {
+            (Type::Unknown(_), _) | (_, Type::Unknown(_)) => self.add_bound(symbols, sub, sup),
+            (Type::Array(sub), Type::Array(sup)) => {
+                sub.is_reference() && sup.is_reference() && self.require_subtype(symbols, sub, sup)
             }
-            (Type::Array(_), _) => of.class().is_some() && symbols.is_erased_subtype(sub, of),
+            (Type::Array(_), _) => sup.class().is_some() && symbols.is_erased_subtype(sub, sup),
             (_, Type::Class(class, formal_arguments)) => {
                 let Some(ancestor) = symbols.as_ancestor(sub, *class) else { return false };
                 let mut pairs = ancestor.parts().iter().zip(formal_arguments.iter());
                 pairs.all(|(actual, formal)| self.require_contained(symbols, actual, formal))
             }
-            (Type::Variable(variable), _) => self.require_subtype(symbols, &symbols.variable(*variable).bounds[0], of),
+            (Type::Variable(variable), _) => {
+                self.require_subtype(symbols, &symbols.type_variable(*variable).bounds[0], sup)
+            }
             _ => false,
         }
     }
 
-    /// Adds the bounds that make `formal` contain the type argument `actual` (JLS 4.5.1), and returns whether it can.
+    /// Adds the bounds that make the type argument `formal` contain the type argument `actual`, as `? extends Number`
+    /// contains `Integer` (JLS 4.5.1). Returns whether it can.
     fn require_contained(&mut self, symbols: &Symbols<'_>, actual: &Type, formal: &Type) -> bool {
         let has_unknowns = formal.has_unknowns() || actual.has_unknowns();
         match (actual, formal) {
-            // This is the lenient case: a wildcard is accepted for anything. `? extends T` for a specific type is a
-            // guess.
+            // This is the lenient case: without unknowns, any wildcard is accepted. It counts as a guess if an
+            // upper-bounded wildcard is passed where a specific type is required.
             (Type::Wildcard { is_lower, .. }, _) if !has_unknowns => {
                 if !is_lower && !matches!(formal, Type::Wildcard { .. }) {
                     self.guesses += 1;
@@ -213,29 +230,34 @@ impl Inference {
         })
     }
 
-    /// Records that `sub` is a subtype of `of`, where at least one is an unknown. Returns whether that can hold.
+    /// Records that `sub` is a subtype of `sup`, where at least one is an unknown. Returns whether that can hold.
     ///
     /// Each lower bound of an unknown must be a subtype of each upper one (JLS 18.3.1).
-    fn add_bound(&mut self, symbols: &Symbols<'_>, sub: &Type, of: &Type) -> bool {
+    fn add_bound(&mut self, symbols: &Symbols<'_>, sub: &Type, sup: &Type) -> bool {
+        // `sup` is a new upper bound of `sub`.
         if let Type::Unknown(unknown) = *sub
-            && !self.unknowns[unknown].upper.contains(of)
+            && !self.unknowns[unknown].upper.contains(sup)
         {
             let upper_bounds = &self.unknowns[unknown].upper;
-            if upper_bounds.iter().any(|other| symbols.exclude_each_other(of, other)) {
+            if upper_bounds
+                .iter()
+                .any(|other| symbols.exclude_each_other(sup, other))
+            {
                 return false;
             }
 
-            self.change(unknown).upper.push(of.clone());
+            self.change(unknown).upper.push(sup.clone());
             let lower_bounds = self.unknowns[unknown].lower.clone();
             if !lower_bounds
                 .iter()
-                .all(|lower| self.require_subtype(symbols, lower, of))
+                .all(|lower| self.require_subtype(symbols, lower, sup))
             {
                 return false;
             }
         }
 
-        if let Type::Unknown(unknown) = *of
+        // `sub` is a new lower bound of `sup`.
+        if let Type::Unknown(unknown) = *sup
             && !self.unknowns[unknown].lower.contains(sub)
         {
             self.change(unknown).lower.push(sub.clone());
@@ -247,9 +269,9 @@ impl Inference {
         true
     }
 
-    /// Whether `unknown` occurs in `of`, directly or in the value of another unknown.
-    fn mentions(&self, of: &Type, unknown: usize) -> bool {
-        of.contains(&mut |part| match part {
+    /// Whether `unknown` occurs in `ty`, directly or in the value of another unknown.
+    fn mentions(&self, ty: &Type, unknown: usize) -> bool {
+        ty.contains(&mut |part| match part {
             Type::Unknown(other) => {
                 *other == unknown
                     || self.unknowns[*other]
@@ -264,6 +286,7 @@ impl Inference {
     /// Gives an unknown its value, and returns whether the value is within its bounds.
     fn set(&mut self, symbols: &Symbols<'_>, unknown: usize, value: &Type) -> bool {
         debug_assert!(self.unknowns[unknown].value.is_none(), "an unknown gets a value once");
+        // A type argument cannot be primitive, and cannot contain itself.
         if !value.is_reference() || self.mentions(value, unknown) {
             return false;
         }
@@ -274,29 +297,29 @@ impl Inference {
             && upper.iter().all(|upper| self.require_subtype(symbols, value, upper))
     }
 
-    /// Whether nothing is known yet about some unknown in `of`, so that resolving it would choose an arbitrary type.
-    pub fn is_open(&self, of: &Type) -> bool {
-        of.contains(&mut |part| {
+    /// Whether nothing is known yet about some unknown in `ty`, so that resolving it would choose an arbitrary type.
+    pub fn is_unconstrained(&self, ty: &Type) -> bool {
+        ty.contains(&mut |part| {
             let Type::Unknown(unknown) = part else { return false };
             let Bounds { value, lower, upper, .. } = &self.unknowns[*unknown];
             let says_nothing =
                 |bound: &Type| matches!(self.current(bound), Type::Unknown(_)) || self.mentions(bound, *unknown);
             match value {
-                Some(value) => self.is_open(value),
+                Some(value) => self.is_unconstrained(value),
                 None => lower.iter().chain(upper).all(says_nothing),
             }
         })
     }
 
-    /// Whether `of` is an unknown without lower bounds. In a `throws` clause, that stands for an unchecked exception
+    /// Whether `ty` is an unknown without lower bounds. In a `throws` clause, that stands for an unchecked exception
     /// (JLS 18.4).
-    pub fn is_bounded_only_above(&self, of: &Type) -> bool {
-        matches!(self.current(of), Type::Unknown(unknown) if self.unknowns[unknown].lower.is_empty())
+    pub fn is_bounded_only_above(&self, ty: &Type) -> bool {
+        matches!(self.current(ty), Type::Unknown(unknown) if self.unknowns[unknown].lower.is_empty())
     }
 
-    /// Chooses a value for each unknown in `of`.
-    pub fn resolve(&mut self, symbols: &Symbols<'_>, of: &Type) -> Type {
-        symbols.replace(of, &mut |part| match part {
+    /// Chooses a value for each unknown in `ty`.
+    pub fn resolve(&mut self, symbols: &Symbols<'_>, ty: &Type) -> Type {
+        symbols.replace(ty, &mut |part| match part {
             Type::Unknown(unknown) => Some(self.resolve_unknown(symbols, *unknown)),
             _ => None,
         })
@@ -304,13 +327,14 @@ impl Inference {
 
     /// The resolved value of an unknown, which is chosen now if it has none.
     fn resolve_unknown(&mut self, symbols: &Symbols<'_>, unknown: usize) -> Type {
-        // An unknown whose bounds refer to itself becomes `?` there. So does any unknown past the limits.
+        // If this unknown is already being resolved, it occurs in its own bounds, as in `T extends Comparable<T>`. That
+        // occurrence becomes `?`. So does any unknown past the limits.
         if self.resolving.contains(&unknown) || self.depth > DEPTH_MAX {
-            return symbols.any();
+            return symbols.unbounded_wildcard();
         }
-        let is_over_limit = self.spend(1);
+        let is_over_limit = self.add_work(1);
         if is_over_limit {
-            return symbols.any();
+            return symbols.unbounded_wildcard();
         }
 
         self.depth += 1;
@@ -368,7 +392,8 @@ impl Inference {
 
     /// Whether a value converts to the type `to`, with boxing or unboxing if needed.
     pub fn is_convertible_with_boxing(&mut self, symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
-        self.is_convertible(symbols, from, to, true)
+        let may_box = true;
+        self.is_convertible(symbols, from, to, may_box)
     }
 
     /// Whether an argument converts to its parameter (JLS 5.3). It adds the bounds that the conversion needs.

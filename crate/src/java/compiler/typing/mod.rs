@@ -11,6 +11,6 @@ mod variables;
 pub use self::conversions::{Operand, is_castable, joined_type, narrowed_type, operator_types};
 pub use self::declarations::{check_annotations, check_class};
 pub use self::exceptions::Thrown;
-pub use self::inference::{CLASS_STEPS, EXPRESSION_STEPS, Inference};
-pub use self::overloads::{ArgumentType, Candidates, Phase, Resolution, Selected, Shape, Tie};
+pub use self::inference::{CLASS_WORK, EXPRESSION_WORK, Inference};
+pub use self::overloads::{ArgumentType, Candidates, Phase, RankedMethod, Resolution, Selected, Shape, Tie};
 pub use self::variables::Variables;

@@ -1,4 +1,12 @@
 //! Chooses among the methods of one name, by the types of the arguments (JLS 15.12.2).
+//!
+//! 1. In each [`Phase`] in turn, every candidate is applied to the arguments. The first phase in which some methods are
+//!    applicable decides.
+//! 2. Among those methods, the most specific one is selected. If there are several, the result is a [`Tie`], which the
+//!    caller may break by compiling the lambdas among the arguments.
+//!
+//! An unknown is a type argument that is being inferred. Applying a generic method adds bounds to unknowns, so each
+//! attempt is rolled back unless its method is selected.
 
 use super::Inference;
 use crate::java::compiler::symbols::{MethodId, Passed, Place, Signature, Symbols, Type};
@@ -10,13 +18,17 @@ use crate::sorting::SharedSort;
 pub struct Candidates {
     methods: Vec<MethodId>,
     receiver: Type,
+    /// The explicit type arguments, as in `List.<String>of()`.
     type_arguments: Vec<Type>,
 }
 
 /// What is known about an argument before a method is selected.
 pub enum ArgumentType<'t> {
-    /// The type of a value, and the types of its branches if a parameter converts each separately.
-    Value(&'t Type, &'t [Type]),
+    /// A value. For a conditional or `switch` whose branches are converted one by one, `branches` has their types.
+    Value {
+        ty: &'t Type,
+        branches: &'t [Type],
+    },
     /// The result of a generic call, which has unknowns.
     Call(&'t Type),
     Function(&'t Shape),
@@ -39,12 +51,19 @@ pub enum Resolution {
 
 /// Methods between which the types of the arguments do not decide, although the bodies of lambdas may.
 pub struct Tie {
-    /// The methods, each after its rank, with the lowest rank first. The rank is the number of its parameters that are
-    /// `void` functional interfaces, so a method that uses a lambda's result is preferred.
-    pub methods: Vec<(usize, MethodId)>,
+    /// The methods, with the lowest rank first.
+    pub methods: Vec<RankedMethod>,
     pub phase: Phase,
     /// The error if the lambdas do not decide either.
     pub ambiguity: Message,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct RankedMethod {
+    /// The number of the method's parameters that are `void` functional interfaces. The lowest rank is preferred, so a
+    /// lambda with a value is taken as a `Callable` rather than a `Runnable`.
+    pub rank: usize,
+    pub method: MethodId,
 }
 
 pub struct Selected {
@@ -69,6 +88,8 @@ pub enum Phase {
     Spread,
 }
 
+/// The type of the parameter for the argument at `index`. With `is_spread`, the last parameter is an array, and each
+/// remaining argument is one of its elements.
 fn parameter_at(signature: &Signature, index: usize, is_spread: bool) -> &Type {
     let last = signature.parameters.len() - 1;
     if is_spread && index >= last { &signature.parameters[last].parts()[0] } else { &signature.parameters[index] }
@@ -90,16 +111,18 @@ impl Shape {
 }
 
 impl ArgumentType<'_> {
+    /// The argument's type, which a lambda and an invalid argument lack.
     fn known(&self) -> Option<&Type> {
         match self {
-            ArgumentType::Value(of, _) | ArgumentType::Call(of) => Some(of),
+            ArgumentType::Value { ty, .. } | ArgumentType::Call(ty) => Some(ty),
             ArgumentType::Function(_) | ArgumentType::Invalid => None,
         }
     }
 
+    /// The argument in the form in which it is compared with the overloads that our library lacks.
     fn passed(&self) -> Passed<'_> {
         match self {
-            ArgumentType::Value(of, _) | ArgumentType::Call(of) => Passed::Value(of),
+            ArgumentType::Value { ty, .. } | ArgumentType::Call(ty) => Passed::Value(ty),
             ArgumentType::Invalid => Passed::Value(&Type::Null),
             ArgumentType::Function(shape) => Passed::Function(&shape.arities),
         }
@@ -108,39 +131,41 @@ impl ArgumentType<'_> {
     fn fits(&self, symbols: &Symbols<'_>, inference: &mut Inference, parameter: &Type, may_box: bool) -> bool {
         match *self {
             ArgumentType::Invalid => true,
-            ArgumentType::Value(of, branches) => {
-                // For a conditional, the type of the whole is tried before those of the branches, because their type
-                // arguments were inferred without a target. Primitives must be converted branch by branch.
+            ArgumentType::Value { ty, branches } => {
+                // The value is first tried as a whole, which is all that a value without branches needs. For a
+                // conditional that comes first too, because the type arguments of its branches were inferred without a
+                // target. Primitives must be converted branch by branch.
                 let may_convert_whole = branches
                     .iter()
-                    .all(|of| of.is_reference() && parameter.is_reference());
-                let mark = inference.mark();
-                if may_convert_whole && inference.is_convertible(symbols, of, parameter, may_box) {
+                    .all(|branch| branch.is_reference() && parameter.is_reference());
+                let snapshot = inference.snapshot();
+                if may_convert_whole && inference.is_convertible(symbols, ty, parameter, may_box) {
                     return true;
                 }
 
-                inference.undo(mark);
+                inference.roll_back(snapshot);
                 !branches.is_empty()
                     && branches
                         .iter()
-                        .all(|of| inference.is_convertible(symbols, of, parameter, may_box))
+                        .all(|branch| inference.is_convertible(symbols, branch, parameter, may_box))
             }
             ArgumentType::Function(shape) => match inference.function_type(symbols, parameter) {
                 Some(signature) => shape.fits(&signature),
+                // An unknown may still become a functional interface.
                 None => matches!(parameter, Type::Unknown(_)),
             },
-            ArgumentType::Call(of) if parameter.is_reference() => {
-                inference.is_convertible(symbols, of, parameter, may_box)
+            ArgumentType::Call(ty) if parameter.is_reference() => {
+                inference.is_convertible(symbols, ty, parameter, may_box)
             }
             // A primitive parameter cannot be a bound. So the call's result is resolved tentatively, to see if it
             // unboxes.
-            ArgumentType::Call(of) => {
-                let mark = inference.mark();
-                let is_open = inference.is_open(of);
-                let result = inference.resolve(symbols, of);
-                inference.undo(mark);
+            ArgumentType::Call(ty) => {
+                let snapshot = inference.snapshot();
+                let is_unconstrained = inference.is_unconstrained(ty);
+                let result = inference.resolve(symbols, ty);
+                inference.roll_back(snapshot);
 
-                let may_be_any_type = is_open && matches!(of, Type::Unknown(_));
+                let may_be_any_type = is_unconstrained && matches!(ty, Type::Unknown(_));
                 may_box && (may_be_any_type || inference.is_convertible_with_boxing(symbols, &result, parameter))
             }
         }
@@ -152,7 +177,7 @@ impl Candidates {
         Candidates { methods, receiver, type_arguments }
     }
 
-    /// The candidates that Kafka 4 still has, or `None` if it has all of them or none.
+    /// The candidates without the methods that Kafka has removed. Returns `None` if none is removed, or all are.
     pub fn without_removed(&self, symbols: &Symbols<'_>) -> Option<Candidates> {
         let methods: Vec<_> = self
             .methods
@@ -177,14 +202,14 @@ impl Candidates {
         for phase in [Phase::Strict, Phase::Boxing, Phase::Spread] {
             let mut applicable = Vec::new();
             for method in &self.methods {
-                let mark = inference.mark();
+                let snapshot = inference.snapshot();
                 match self.apply(symbols, inference, *method, arguments, phase) {
                     // A sole candidate needs no comparison, so its bounds are kept.
                     Some(selected) if self.methods.len() == 1 => return Ok(Resolution::Selected(selected)),
                     Some(_) => applicable.push(*method),
                     None => {}
                 }
-                inference.undo(mark);
+                inference.roll_back(snapshot);
             }
             if !applicable.is_empty() {
                 return self.choose_among(symbols, inference, &applicable, arguments, phase);
@@ -194,7 +219,7 @@ impl Candidates {
         let found = arguments.iter().map(|argument| {
             argument
                 .known()
-                .map_or_else(|| "lambda".into(), |of| symbols.text(of))
+                .map_or_else(|| "lambda".into(), |ty| symbols.text(ty))
         });
         let found = found.collect::<Vec<_>>().join(", ");
         let methods = self.list(symbols, &self.methods);
@@ -213,7 +238,7 @@ impl Candidates {
         phase: Phase,
     ) -> Result<Resolution, Message> {
         let methods = self.most_specific(symbols, applicable, arguments, phase);
-        let [(_, method)] = methods[..] else {
+        let [RankedMethod { method, .. }] = methods[..] else {
             // Without lambdas the tie cannot be broken. The call may then mean an overload that our library lacks.
             let has_no_lambda = arguments.iter().all(|argument| argument.known().is_some());
             let absent = if has_no_lambda { self.absent(symbols, arguments) } else { None };
@@ -221,8 +246,8 @@ impl Candidates {
             return Ok(Resolution::Tie(Tie { methods, phase, ambiguity }));
         };
 
-        // The method is applied again, because the search has undone its bounds. If it applies only by a guess, javac
-        // might select another of the applicable methods.
+        // The method is applied again, because the search has rolled back its bounds. If it applies only because a
+        // wildcard was leniently accepted, javac might select another of the applicable methods.
         match self.apply(symbols, inference, method, arguments, phase) {
             Some(selected) if applicable.len() == 1 || !selected.is_guess => Ok(Resolution::Selected(selected)),
             _ => Err(self.ambiguity(symbols, applicable)),
@@ -253,44 +278,19 @@ impl Candidates {
     ) -> Option<Selected> {
         let method = symbols.method(id);
         let is_spread = phase == Phase::Spread;
-        let guesses = inference.guesses();
-        let count = method.signature.parameters.len();
+        let guesses_before = inference.guesses();
+        let parameter_count = method.signature.parameters.len();
         let arity_fits = if is_spread {
-            method.declaration.is_variadic && arguments.len() + 1 >= count
+            // The variadic parameter may get no argument.
+            method.declaration.is_variadic && arguments.len() + 1 >= parameter_count
         } else {
-            arguments.len() == count
+            arguments.len() == parameter_count
         };
         if !arity_fits {
             return None;
         }
 
-        let mut signature = symbols.signature(id, &self.receiver);
-        if !method.type_parameters.is_empty() {
-            // The method's type parameters are replaced first, and the receiver's afterwards. In a recursive call, the
-            // receiver's type arguments may mention the method's own parameters, which must then not be replaced.
-            let as_member = |declared: &Type| {
-                if method.is_static() {
-                    declared.clone()
-                } else {
-                    symbols.member_type(declared, method.owner, &self.receiver)
-                }
-            };
-            if symbols
-                .violated_bound(&method.type_parameters, &self.type_arguments)
-                .is_some()
-            {
-                return None;
-            }
-
-            let values = if self.type_arguments.len() == method.type_parameters.len() {
-                self.type_arguments.clone()
-            } else {
-                inference.unknowns_for(symbols, &method.type_parameters, &as_member)
-            };
-            signature = method
-                .signature
-                .map(&mut |declared| as_member(&symbols.substitute(declared, &method.type_parameters, &values)));
-        }
+        let signature = self.instantiate(symbols, inference, id)?;
 
         let may_box = phase != Phase::Strict;
         for (index, argument) in arguments.iter().enumerate() {
@@ -298,19 +298,55 @@ impl Candidates {
                 return None;
             }
         }
-        Some(Selected { method: id, signature, is_spread, is_guess: inference.guesses() > guesses })
+        Some(Selected { method: id, signature, is_spread, is_guess: inference.guesses() > guesses_before })
+    }
+
+    /// The method's signature in this call. Its type parameters are replaced by the explicit type arguments, or else by
+    /// new unknowns. Returns `None` if an explicit type argument is outside its bounds.
+    fn instantiate(&self, symbols: &Symbols<'_>, inference: &mut Inference, id: MethodId) -> Option<Signature> {
+        let method = symbols.method(id);
+        let type_parameters = &method.type_parameters;
+        if type_parameters.is_empty() {
+            return Some(symbols.signature(id, &self.receiver));
+        }
+        if symbols
+            .violated_bound(type_parameters, &self.type_arguments)
+            .is_some()
+        {
+            return None;
+        }
+
+        // This replaces the type parameters of the method's class by the receiver's type arguments.
+        let as_member = |declared: &Type| {
+            if method.is_static() {
+                declared.clone()
+            } else {
+                symbols.member_type(declared, method.owner, &self.receiver)
+            }
+        };
+        let type_arguments = if self.type_arguments.len() == type_parameters.len() {
+            self.type_arguments.clone()
+        } else {
+            inference.unknowns_for(symbols, type_parameters, &as_member)
+        };
+
+        // The method's type parameters are replaced first, and those of its class afterwards. In a recursive call, the
+        // receiver's type arguments may mention the method's own type parameters, which must then not be replaced.
+        let mut instantiate =
+            |declared: &Type| as_member(&symbols.substitute(declared, type_parameters, &type_arguments));
+        Some(method.signature.map(&mut instantiate))
     }
 
     /// The most specific methods: those whose parameters every other applicable method would accept (JLS 15.12.2.5).
     ///
-    /// They are ranked as in [`Tie::methods`].
+    /// They are sorted by their rank.
     fn most_specific(
         &self,
         symbols: &Symbols<'_>,
         applicable: &[MethodId],
         arguments: &[ArgumentType<'_>],
         phase: Phase,
-    ) -> Vec<(usize, MethodId)> {
+    ) -> Vec<RankedMethod> {
         let is_spread = phase == Phase::Spread;
         let signatures: Vec<Signature> = applicable
             .iter()
@@ -325,28 +361,26 @@ impl Candidates {
                 .max(other.parameters.len());
             (0..count).all(|index| {
                 let parameter = parameter_at(signature, index, is_spread);
-                let other = parameter_at(other, index, is_spread);
+                let other_parameter = parameter_at(other, index, is_spread);
                 // For a lambda, unrelated interfaces such as `Runnable` and `Callable` are equally specific.
-                symbols.is_erased_subtype(parameter, other)
-                    || (is_function(index) && !symbols.is_erased_subtype(other, parameter))
+                symbols.is_erased_subtype(parameter, other_parameter)
+                    || (is_function(index) && !symbols.is_erased_subtype(other_parameter, parameter))
             })
         };
 
-        let best = applicable
-            .iter()
-            .zip(&signatures)
-            .filter(|(_, signature)| signatures.iter().all(|other| is_as_specific(signature, other)));
-
-        // A lambda with a value prefers `Callable` to `Runnable`, so fewer `void` interfaces rank first.
-        let voids = |signature: &Signature| {
-            let functions = signature.parameters.iter().filter_map(|of| symbols.function_type(of));
-            functions.filter(|function| function.result == Type::Void).count()
-        };
-        let mut best: Vec<(usize, MethodId)> = best.map(|(method, signature)| (voids(signature), *method)).collect();
-        best.shared_sort();
-        best
+        let mut ranked = Vec::new();
+        for (method, signature) in applicable.iter().zip(&signatures) {
+            if signatures.iter().all(|other| is_as_specific(signature, other)) {
+                let functions = signature.parameters.iter().filter_map(|ty| symbols.function_type(ty));
+                let rank = functions.filter(|function| function.result == Type::Void).count();
+                ranked.push(RankedMethod { rank, method: *method });
+            }
+        }
+        ranked.shared_sort();
+        ranked
     }
 
+    /// The methods as a list for an error message.
     fn list(&self, symbols: &Symbols<'_>, methods: &[MethodId]) -> Message {
         const SHOWN_MAX: usize = 8;
         let texts = methods
@@ -373,17 +407,17 @@ impl Candidates {
         arguments: &[ArgumentType<'_>],
     ) -> Option<Message> {
         let method = symbols.method(id);
-        let of = &self.receiver;
+        let receiver = &self.receiver;
         if method.is_removed() {
             let passed: Vec<_> = method.signature.parameters.iter().map(Passed::Value).collect();
             let release = symbols
-                .removed_in(of, &method.declaration.name, &passed)
+                .removed_in(receiver, &method.declaration.name, &passed)
                 .unwrap_or_default();
-            return Some(message!("java-removed", release, name = symbols.method_text(id, of)));
+            return Some(message!("java-removed", release, name = symbols.method_text(id, receiver)));
         }
 
-        if !symbols.is_library(place.unit) && is_missing_clone(symbols, id, of) {
-            return Some(message!("java-absent", name = format!("{}.clone", symbols.text(&symbols.erasure(of)))));
+        if !symbols.is_library(place.unit) && is_missing_clone(symbols, id, receiver) {
+            return Some(message!("java-absent", name = format!("{}.clone", symbols.text(&symbols.erasure(receiver)))));
         }
 
         // If an argument's type is a type variable that is out of scope, its real type is unknown here. The wrong one
@@ -393,7 +427,7 @@ impl Candidates {
             && arguments
                 .iter()
                 .filter_map(ArgumentType::known)
-                .any(|of| is_out_of_scope(symbols, place, of));
+                .any(|ty| is_out_of_scope(symbols, place, ty));
         is_unsure.then(|| self.ambiguity(symbols, &self.methods))
     }
 }
@@ -413,13 +447,16 @@ fn is_missing_clone(symbols: &Symbols<'_>, method: MethodId, receiver: &Type) ->
         && symbols.owners(receiver).into_iter().any(may_override)
 }
 
-/// Whether `of` is a type variable that is not in scope at `place`.
+/// Whether `ty` is a type variable that is not in scope at `place`.
 ///
 /// That happens because the type of an inner class does not record the type arguments of its outer class. Its members'
 /// types therefore keep the outer class's variables.
-fn is_out_of_scope(symbols: &Symbols<'_>, place: &Place, of: &Type) -> bool {
-    let Type::Variable(variable) = of else { return false };
-    symbols.find_simple(&symbols.variable(*variable).name, place).as_ref() != Some(of)
+fn is_out_of_scope(symbols: &Symbols<'_>, place: &Place, ty: &Type) -> bool {
+    let Type::Variable(variable) = ty else { return false };
+    symbols
+        .find_simple(&symbols.type_variable(*variable).name, place)
+        .as_ref()
+        != Some(ty)
 }
 
 #[cfg(test)]
@@ -434,7 +471,10 @@ mod tests {
                 .split_whitespace()
                 .map(|name| fixture.type_of(name))
                 .collect();
-            let values: Vec<_> = types.iter().map(|of| ArgumentType::Value(of, &[])).collect();
+            let values: Vec<_> = types
+                .iter()
+                .map(|ty| ArgumentType::Value { ty, branches: &[] })
+                .collect();
             let candidates = Candidates::new(fixture.methods("m"), fixture.type_of("Test"), Vec::new());
             let mut inference = Inference::default();
             let result = match candidates.resolve(fixture.symbols, &mut inference, &values) {

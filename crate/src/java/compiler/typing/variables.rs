@@ -25,10 +25,17 @@ struct LocalState {
     constant: Option<Constant>,
     /// Whether the variable gets a new value after its first, so that it is not effectively final.
     is_changed: bool,
-    /// The unit, position and name of the variable's first use in a lambda or class.
-    captured_at: Option<(usize, Position, Name)>,
+    /// The variable's first use in a lambda or local class.
+    first_capture: Option<Capture>,
     /// The checked exceptions that can reach the variable, if it is a `catch` parameter.
     caught: Option<Vec<Type>>,
+}
+
+#[derive(Clone)]
+struct Capture {
+    unit: usize,
+    at: Position,
+    name: Name,
 }
 
 impl Variables {
@@ -70,11 +77,13 @@ impl Variables {
 
     /// Records that a lambda or local class uses the variable. Only the first such use is kept.
     pub fn capture(&mut self, id: VariableId, place: &Place, at: Position, name: Name) {
-        self.locals[id].captured_at.get_or_insert((place.unit, at, name));
+        self.locals[id]
+            .first_capture
+            .get_or_insert(Capture { unit: place.unit, at, name });
     }
 
     pub fn captured_at(&self, id: VariableId) -> Option<Position> {
-        self.locals[id].captured_at.as_ref().map(|(_, at, _)| *at)
+        self.locals[id].first_capture.as_ref().map(|capture| capture.at)
     }
 
     /// An error for each captured variable that is not effectively final.
@@ -83,8 +92,10 @@ impl Variables {
             .locals
             .iter()
             .filter(|state| state.is_changed)
-            .flat_map(|state| &state.captured_at);
-        changed.map(|(unit, at, name)| Error::new(*unit, *at, message!("java-not-effectively-final", name = &**name)))
+            .flat_map(|state| &state.first_capture);
+        changed.map(|Capture { unit, at, name }| {
+            Error::new(*unit, *at, message!("java-not-effectively-final", name = &**name))
+        })
     }
 
     pub fn set_caught(&mut self, id: VariableId, exceptions: Vec<Type>) {
