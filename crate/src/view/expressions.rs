@@ -1,4 +1,16 @@
-//! Evaluates narration expressions from the simulator. `docs/reference/narration.md` describes each function.
+//! Evaluates the functions that a lesson's narration can call, such as `leader(t-0)`, from the simulator's state.
+//!
+//! The expression language reads a run through its [`Context`] trait, which this file implements for [`Observer`].
+//! `observe` dispatches each function to a method below. `None` always means that the function has no value at this
+//! position. `docs/reference/narration.md` describes each function.
+//!
+//! This file uses these terms:
+//!
+//! - An *id* is the number of a send. A record has *landed* if it is in a log.
+//! - A partition's *reference log* is the replica that decides which records count. It is usually the leader's.
+//! - A *summarized* history is that of a long live run. It keeps only the recent sends, and counts the older ones.
+//! - In the sequence view, each process has a *lane*, and a *mark* is an event on a lane. A [`RecordMark`] is something
+//!   else: the state of a record, such as lost or duplicate.
 
 use bytes::Bytes;
 
@@ -30,21 +42,13 @@ impl Context for Observer<'_> {
             // These lists need every send, and a summarized history (a long live run) has only counted the older ones.
             Ids::Log | Ids::Landed | Ids::FailedButLanded if self.history.is_summarized => return None,
             Ids::Log => self.ids_in_logs().collect(),
-            Ids::Landed => {
-                let mut seen = BTreeSet::new();
-                let mut first_copies = Vec::new();
-                for id in self.ids_in_logs() {
-                    if seen.insert(id) {
-                        first_copies.push(id);
-                    }
-                }
-                first_copies
-            }
+            Ids::Landed => self.distinct_ids_in_logs(),
             Ids::LandedTwice => padded(self.duplicate_ids(), self.log_totals().duplicates),
             Ids::Lost => padded(self.ids_of_sends(&|send| self.logs().is_lost(send.id)), self.log_totals().lost),
             Ids::FailedButLanded => {
                 self.ids_of_sends(&|send| send.state == SendState::Failed && self.logs().is_in_log(send.id))
             }
+            // The programs record the other lists themselves.
             _ => return Context::ids(self.measures(), ids),
         })
     }
@@ -67,6 +71,7 @@ impl Context for Observer<'_> {
 
     fn observe(&self, observation: Observation, arguments: &[Argument]) -> Option<Value> {
         use Argument::{ApiKey, MarkKind, Name, Partition};
+        // The partition and the party (a node or a client) that the call names, wherever they are among its arguments.
         let partition = arguments.iter().find_map(|argument| match argument {
             Partition(partition) => Some(partition),
             _ => None,
@@ -78,15 +83,10 @@ impl Context for Observer<'_> {
 
         match (observation, arguments) {
             (Observation::Now, _) => number(self.snapshot.lab.elapsed().as_ms()),
-            (Observation::Status, _) => {
-                let status = match party? {
-                    Party::Node(node) => self.node_status(*node)?,
-                    client => self.client_status(self.client(client)?),
-                };
-                Some(Value::Text(status.name().to_string()))
-            }
+            (Observation::Status, _) => self.status_value(party?),
             (Observation::Cluster(field), []) => self.quorum_field(field),
             (Observation::Cluster(field), _) => self.partition_field(field, partition?),
+            // A second argument selects the replica on that node, instead of the reference log.
             (Observation::Log(wanted), [_, Argument::Value(node)]) => {
                 let log = self.logs().partitions.get(partition?)?;
                 let node = node.node_id(self)?;
@@ -95,18 +95,20 @@ impl Context for Observer<'_> {
             (Observation::Log(wanted), _) => log_value(wanted, self.logs().partitions.get(partition?)?.reference()),
             (Observation::Files(wanted), _) => crate::view::files::narration::observe(self, wanted, arguments),
             (Observation::Group(wanted), [Name(id), ..]) => self.group_value(wanted, id, partition),
-            (Observation::Share(wanted), [Name(id), .., last]) => self.share_value(wanted, id, partition?, last),
+            (Observation::Share(wanted), [Name(id), .., last_argument]) => {
+                self.share_value(wanted, id, partition?, last_argument)
+            }
             (Observation::Transaction(wanted), [Name(id)]) => self.transaction_value(wanted, id),
             (Observation::Client(ClientObservation::Restarts), [Argument::Party(Party::Node(node))]) => {
+                // Each start of a node's process is one run, and the first is no restart.
                 let lab = self.snapshot.lab;
-                number(lab.world().runs(*lab.servers().get(node)?).len().saturating_sub(1))
+                let runs = lab.world().runs(*lab.servers().get(node)?);
+                number(runs.len().saturating_sub(1))
             }
-            (Observation::Setting, [_, Name(key)]) => {
-                Some(Value::Text(self.config(self.client(party?)?).remove(key).unwrap_or_default()))
-            }
+            (Observation::Setting, [_, Name(key)]) => self.setting_value(party?, key),
             (Observation::Total(wanted), [Name(group)]) => self.total(wanted, Some(group)),
             (Observation::Total(wanted), _) => self.total(wanted, None),
-            (Observation::Client(wanted), _) => self.client_value(wanted, self.client(party?)?, partition),
+            (Observation::Client(wanted), _) => self.client_value(wanted, self.client_index(party?)?, partition),
             (Observation::Sends(wanted), []) => self.sends_value(wanted, &[]),
             (Observation::Sends(wanted), [Argument::Value(ids)]) => match ids.evaluate(self)? {
                 Value::List(ids) => self.sends_value(wanted, &ids),
@@ -128,6 +130,12 @@ impl Observer<'_> {
     /// The id of each record's send, in the order of the logs.
     fn ids_in_logs(&self) -> impl Iterator<Item = i64> {
         self.logs().entries().filter_map(|entry| Some(entry.send? as i64))
+    }
+
+    /// The ids in the order of the logs, without the later copies of a record.
+    fn distinct_ids_in_logs(&self) -> Vec<i64> {
+        let mut listed = BTreeSet::new();
+        self.ids_in_logs().filter(|id| listed.insert(*id)).collect()
     }
 
     /// The id of each duplicate in the logs. A record that the application sent again counts as its first send.
@@ -152,13 +160,28 @@ impl Observer<'_> {
         self.logs().totals(self.snapshot.lab)
     }
 
-    fn client(&self, party: &Party) -> Option<usize> {
+    fn client_index(&self, party: &Party) -> Option<usize> {
         let clients = &self.snapshot.lab.experiment().clients;
         clients
             .iter()
             .position(|client| matches!(party, Party::Client(name) if *name == client.name))
     }
 
+    /// The value of a key in a client's configuration, which is empty if the key is not set.
+    fn setting_value(&self, party: &Party, key: &str) -> Option<Value> {
+        let mut config = self.config(self.client_index(party)?);
+        Some(Value::Text(config.remove(key).unwrap_or_default()))
+    }
+
+    fn status_value(&self, party: &Party) -> Option<Value> {
+        let status = match party {
+            Party::Node(node) => self.node_status(*node)?,
+            Party::Client(_) => self.client_status(self.client_index(party)?),
+        };
+        Some(Value::Text(status.name().to_string()))
+    }
+
+    /// One of the run's totals. With a `group`, the counts of consumption cover only that group's consumers.
     fn total(&self, wanted: TotalObservation, group: Option<&String>) -> Option<Value> {
         let is_counted = |client: &usize| group.is_none() || self.config(*client).get("group.id") == group;
         let clients: Vec<usize> = (0..self.history.clients.len()).filter(is_counted).collect();
@@ -232,12 +255,13 @@ impl Observer<'_> {
     }
 
     /// A value of a share group in one partition. The lists are empty until the group has fetched from that partition.
+    /// `last_argument` matters only to `delivery_count`, where it is the record's offset.
     fn share_value(
         &self,
         wanted: ShareObservation,
         id: &str,
         partition: &TopicPartition,
-        last: &Argument,
+        last_argument: &Argument,
     ) -> Option<Value> {
         let share = self.history.shares.partition(id, partition);
         let log = self.logs().partitions.get(partition)?;
@@ -245,7 +269,7 @@ impl Observer<'_> {
             .map(|share| share.states(log.reference().high_watermark))
             .unwrap_or_default()
             .into_iter();
-        match (wanted, last) {
+        match (wanted, last_argument) {
             (ShareObservation::StartOffset, _) => number(share?.start_offset),
             (ShareObservation::Offsets(state), _) => {
                 let ranges = states.filter(|(_, delivery)| delivery.state == state);
@@ -279,15 +303,15 @@ impl Observer<'_> {
     ) -> Option<Value> {
         let history = self.history.clients.get(client)?;
 
-        let sends = |state: SendState| {
-            let sends = self.history.sends.recent().iter();
-            let sends = sends.filter(|send| send.sender == Some(Sender::Client(client)) && send.state == state);
-            sends.map(|send| text(&send.value)).collect()
+        let values_in_state = |state: SendState| {
+            let recent = self.history.sends.recent().iter();
+            let matching = recent.filter(|send| send.sender == Some(Sender::Client(client)) && send.state == state);
+            matching.map(|send| text(&send.value)).collect()
         };
 
         Some(Value::Texts(match wanted {
-            ClientObservation::Buffered => sends(SendState::Buffered),
-            ClientObservation::InFlight => sends(SendState::InFlight),
+            ClientObservation::Buffered => values_in_state(SendState::Buffered),
+            ClientObservation::InFlight => values_in_state(SendState::InFlight),
             ClientObservation::Received => history
                 .records
                 .received
@@ -312,33 +336,41 @@ impl Observer<'_> {
         }))
     }
 
+    /// A property of each of the sends with these ids. `reordered()`, `aborted()` and `open()` take no ids, and list
+    /// the ids of the records with that mark.
     fn sends_value(&self, wanted: SendObservation, ids: &[i64]) -> Option<Value> {
-        let ids = || ids.iter().filter_map(|id| usize::try_from(*id).ok());
-        let sends = ids().filter_map(|id| self.history.sends.get(id));
+        // This drops each −1 with which a list was padded.
+        let known_ids = || ids.iter().filter_map(|id| usize::try_from(*id).ok());
+        let sends = known_ids().filter_map(|id| self.history.sends.get(id));
 
-        let marked = |mark| {
+        let ids_with_mark = |mark| {
             let entries = self.logs().entries().filter(|entry| entry.mark == Some(mark));
             list(entries.filter_map(|entry| Some(entry.send? as i64)))
         };
         match wanted {
-            SendObservation::Values => {
-                // A program lists a send a few events before its producer receives the call. Until then, the value
-                // comes from the program's own list.
-                let before_the_call = |id| Some(display_text(self.measures().sends.get::<usize>(id)?.value.as_bytes()));
-                let value = |id| self.history.sends.get(id).map(|send| text(&send.value));
-                let values = ids().filter_map(|id| value(id).or_else(|| before_the_call(id)));
-                Some(Value::Texts(values.collect()))
-            }
+            SendObservation::Values => Some(Value::Texts(known_ids().filter_map(|id| self.sent_value(id)).collect())),
             SendObservation::Keys => Some(Value::Texts(sends.map(|send| text(&send.key)).collect())),
             SendObservation::Partitions => list(sends.filter_map(|send| Some(send.partition.as_ref()?.partition))),
-            SendObservation::Offsets => list(ids().filter_map(|id| match self.logs().presence(id)? {
+            SendObservation::Offsets => list(known_ids().filter_map(|id| match self.logs().presence(id)? {
                 Presence::InLog(offset) => Some(offset),
                 _ => None,
             })),
-            SendObservation::Reordered => marked(RecordMark::Reordered),
-            SendObservation::Aborted => marked(RecordMark::Aborted),
-            SendObservation::Open => marked(RecordMark::Open),
+            SendObservation::Reordered => ids_with_mark(RecordMark::Reordered),
+            SendObservation::Aborted => ids_with_mark(RecordMark::Aborted),
+            SendObservation::Open => ids_with_mark(RecordMark::Open),
         }
+    }
+
+    /// The value of the record that was sent with this id.
+    fn sent_value(&self, id: usize) -> Option<String> {
+        if let Some(send) = self.history.sends.get(id) {
+            return Some(text(&send.value));
+        }
+
+        // A program lists a send a few events before its producer receives the call. Until then, the value comes from
+        // the program's own list.
+        let listed = self.measures().sends.get(id)?;
+        Some(display_text(listed.value.as_bytes()))
     }
 
     /// The lane of a party, if it has one.
@@ -346,7 +378,7 @@ impl Observer<'_> {
         let lab = self.snapshot.lab;
         let process = match party {
             Party::Node(node) => lab.servers().get(node)?,
-            client => lab.clients().get(self.client(client)?)?,
+            Party::Client(_) => lab.clients().get(self.client_index(party)?)?,
         };
         self.snapshot
             .story
@@ -355,6 +387,12 @@ impl Observer<'_> {
             .position(|lane| lane.process == *process)
     }
 
+    /// Whether the event with this ordinal lies between t = 0 and the observer's position.
+    fn has_happened_since_start(&self, event: u64) -> bool {
+        (self.history.first_event..self.snapshot.ordinal).contains(&event)
+    }
+
+    /// Counts the marks of one kind since t = 0, on a party's lane or on all lanes.
     fn count_marks(&self, kind: u8, party: Option<&Party>) -> Option<Value> {
         let lane = match party {
             Some(party) => Some(self.lane_of_party(party)?),
@@ -363,7 +401,7 @@ impl Observer<'_> {
 
         let marks = self.snapshot.story.mark_rows.iter().filter(|mark| {
             mark.what.kind() as u8 == kind
-                && (self.history.first_event..self.snapshot.ordinal).contains(&mark.event)
+                && self.has_happened_since_start(mark.event)
                 && lane.is_none_or(|lane| mark.lane == lane)
         });
         number(marks.count())
@@ -381,7 +419,7 @@ impl Observer<'_> {
             let event = if kind == FrameKind::Request { Some(frame.event) } else { frame.delivered_in() };
             frame.api_key == api_key
                 && frame.kind == kind
-                && event.is_some_and(|event| (self.history.first_event..self.snapshot.ordinal).contains(&event))
+                && event.is_some_and(|event| self.has_happened_since_start(event))
                 && lane.is_none_or(|lane| frame.from == lane || frame.to == lane)
         });
         number(frames.count())

@@ -1,4 +1,10 @@
-//! An application at one position: which clients write and read each topic, how much and how fast.
+//! The data flow of an application at one position: which clients write and read each topic, how much and how fast.
+//!
+//! The flow is a graph. Its vertices are the topics and the *client sets* ([`FlowClients`]), such as all members of one
+//! group. A *link* is an edge between a client set and a topic.
+//!
+//! A set also says where the other views show its clients: on which *cards* of the cluster view, and in which *lanes*,
+//! which are the columns of the sequence view.
 
 use serde::Serialize;
 
@@ -141,7 +147,7 @@ impl Snapshot<'_> {
     pub(crate) fn flow(&self) -> Flow {
         let observer = Observer::new(*self);
         let now = self.lab.world().now();
-        let mut nodes = groups(&observer);
+        let mut sets = group_sets(&observer);
         for client in clients(&observer) {
             let client_id = &self.story.lanes[client.lane].name;
             let (kind, name) = match (client.kind, &client.group) {
@@ -151,42 +157,43 @@ impl Snapshot<'_> {
                 (_, None) => (FlowKind::Consumer, client_id),
             };
 
-            let index = nodes
-                .iter()
-                .position(|node| node.kind == kind && node.name == *name)
-                .unwrap_or(nodes.len());
-            if index == nodes.len() {
-                nodes.push(FlowClients::new(kind, name.clone()));
+            match sets.iter_mut().find(|set| set.kind == kind && set.name == *name) {
+                Some(set) => set.add(&client, now),
+                None => {
+                    let mut set = FlowClients::new(kind, name.clone());
+                    set.add(&client, now);
+                    sets.push(set);
+                }
             }
-            nodes[index].add(&client, now);
         }
 
-        Flow { topics: topics(&observer, now), clients: nodes }
+        Flow { topics: topics(&observer, now), clients: sets }
     }
 }
 
-fn groups(observer: &Observer<'_>) -> Vec<FlowClients> {
-    let mut nodes = Vec::new();
+/// A client set for each group, with what its coordinator knows. The group's clients are not added yet.
+fn group_sets(observer: &Observer<'_>) -> Vec<FlowClients> {
+    let mut sets = Vec::new();
     for group in observer.groups() {
-        let mut node = FlowClients::new(FlowKind::Group, group.id.clone());
-        node.active = group.members.len();
-        node.state = Some(group.state);
+        let mut set = FlowClients::new(FlowKind::Group, group.id.clone());
+        set.active = group.members.len();
+        set.state = Some(group.state);
         for offset in &group.offsets {
-            let link = node.link(&offset.partition.topic);
+            let link = set.link(&offset.partition.topic);
             if let Some(lag) = offset.lag {
                 *link.lag.get_or_insert(0) += lag.max(0);
             }
         }
-        nodes.push(node);
+        sets.push(set);
     }
-    nodes
+    sets
 }
 
+/// All clients, in the order of their lanes. A lane has the real clients with one `client.id`, or one simulated client.
 fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
     let Snapshot { lab, story, .. } = observer.snapshot;
-    let history = observer.history;
     let mut clients = Vec::new();
-    for (lane, &Lane { process, client: declared, .. }) in story.lanes.iter().enumerate() {
+    for (lane, &Lane { process, client: simulated_client, .. }) in story.lanes.iter().enumerate() {
         let real_clients = lab.frame_observer(process).map_or(&[][..], |frames| frames.clients());
         for (index, client) in real_clients.iter().enumerate() {
             clients.push(Client {
@@ -197,13 +204,13 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
                 is_connected: !client.connections.is_empty(),
                 error: client.error.map(|(_, error)| error.name()),
                 assignment: client.assignment.iter().collect(),
-                history: history.undeclared.get(&Sender::Real(process, index)),
+                history: observer.history.undeclared.get(&Sender::Real(process, index)),
             });
         }
 
-        let Some(index) = declared else { continue };
+        let Some(index) = simulated_client else { continue };
         let Some(client) = lab.experiment().clients.get(index) else { continue };
-        let history = history.clients.get(index);
+        let history = observer.history.clients.get(index);
         clients.push(Client {
             lane,
             card: &client.name,
@@ -226,8 +233,8 @@ fn topics(observer: &Observer<'_>, now: Instant) -> Vec<FlowTopic> {
     for (name, log) in &observer.logs().partitions {
         let Some(history) = observer.history.partitions.get(name) else { continue };
         // The partitions of one topic are consecutive, so only the last topic can be this partition's.
-        let same = topics.pop_if(|last| last.name == name.topic);
-        let mut topic = same.unwrap_or_else(|| FlowTopic { name: name.topic.clone(), ..FlowTopic::default() });
+        let same_topic = topics.pop_if(|last| last.name == name.topic);
+        let mut topic = same_topic.unwrap_or_else(|| FlowTopic { name: name.topic.clone(), ..FlowTopic::default() });
 
         topic.partitions += 1;
         if log.metadata.leadership.leader.is_none() {

@@ -1,4 +1,9 @@
 //! Maps the bytes of a frame or a segment to named fields, down to the fields of each record.
+//!
+//! The result is a flat list of [`Field`]s, whose `depth` gives their nesting. The wire decoder supplies the fields of
+//! a request or a response as a [`Tree`]. A tree does not look inside record batches, so this file decodes those.
+//!
+//! Each `add_` function appends to that list. Its `start` is the position of its subject in the whole frame or file.
 
 use bytes::Bytes;
 
@@ -84,15 +89,14 @@ pub(crate) fn tree(bytes: &Bytes, row: &FrameRow) -> Tree {
 
 /// The typed value of one of a frame's fields. `None` for the size prefix, and inside a batch.
 pub(super) fn leaf<'a>(tree: &'a Tree, field: &Field) -> Option<&'a Leaf> {
-    let position = (field.depth, field.start.checked_sub(SIZE_PREFIX_BYTES)?, field.end - SIZE_PREFIX_BYTES);
-    let node = tree
-        .nodes
-        .iter()
-        .find(|node| (node.depth, node.start as usize, node.end as usize) == position)?;
-    Some(&node.value)
+    let start = field.start.checked_sub(SIZE_PREFIX_BYTES)?;
+    let end = field.end - SIZE_PREFIX_BYTES;
+    let is_same_field =
+        |node: &&Node| node.depth == field.depth && node.start as usize == start && node.end as usize == end;
+    Some(&tree.nodes.iter().find(is_same_field)?.value)
 }
 
-/// The bytes of one of the story's frames, with their fields.
+/// The bytes of the frame that has this id in the sequence view, with their fields.
 pub(crate) fn frame_of(run: &Run, id: usize) -> Option<Inspected> {
     let row = run.story().frame(id)?;
     Some(frame(run.frame_bytes(row)?, row))
@@ -130,6 +134,7 @@ fn add_tree(fields: &mut Vec<Field>, bytes: &Bytes, tree: &Tree, from: usize) {
         let start = from + node.start as usize;
         let end = from + node.end as usize;
         fields.push(Field { name: name(node.label), value: value(node), start, end, depth: node.depth });
+        // The batches are the last `length` bytes of their field, after its length prefix.
         if let Leaf::Records { length } = node.value {
             add_batches(fields, bytes, end.saturating_sub(length as usize), end, node.depth + 1);
         }
@@ -164,51 +169,47 @@ fn value(node: &Node) -> String {
 
 /// Adds the batches in a byte range, up to the first incomplete or invalid one.
 fn add_batches(fields: &mut Vec<Field>, bytes: &Bytes, start: usize, end: usize, depth: u8) {
-    let mut at = start;
+    let mut batch_start = start;
     for batch in Batches::new(bytes.slice(start.min(end)..end.min(bytes.len()))) {
         let Ok(batch) = batch else { return };
-        let size = batch.size_in_bytes() as usize;
-        add_batch(fields, &batch, at, depth, i32::MAX);
-        at += size;
+        add_batch(fields, &batch, batch_start, depth, i32::MAX);
+        batch_start += batch.size_in_bytes() as usize;
     }
 }
 
 /// Adds the fields of a batch's header, as far as `bytes` go.
-pub(super) fn add_batch_header(fields: &mut Vec<Field>, bytes: &[u8], at: usize, depth: u8) {
+pub(super) fn add_batch_header(fields: &mut Vec<Field>, bytes: &[u8], batch_start: usize, depth: u8) {
     for (name, offset, length) in BATCH_HEADER {
         let Some(number) = bytes.get(offset..offset + length).map(signed) else { return };
         // The CRC is the only unsigned field.
         let number = if name == "crc" { i64::from(number as u32) } else { number };
-        let start = at + offset;
+        let start = batch_start + offset;
         fields.push(Field { name: name.to_owned(), value: number.to_string(), start, end: start + length, depth });
     }
 }
 
+/// Adds a batch, its header, and at most `records_max` of its records.
 pub(super) fn add_batch(
     fields: &mut Vec<Field>,
     batch: &Batch<impl AsRef<[u8]>>,
-    at: usize,
+    start: usize,
     depth: u8,
     records_max: i32,
 ) {
     let bytes = batch.bytes().as_ref();
+    let end = start + bytes.len();
     let crc = if batch.is_crc_valid() { "CRC ok" } else { "CRC wrong" };
-    fields.push(Field {
-        name: "batch".to_owned(),
-        value: format!("{} B, {crc}", bytes.len()),
-        start: at,
-        end: at + bytes.len(),
-        depth,
-    });
-    add_batch_header(fields, bytes, at, depth + 1);
+    fields.push(Field { name: "batch".to_owned(), value: format!("{} B, {crc}", bytes.len()), start, end, depth });
+    add_batch_header(fields, bytes, start, depth + 1);
 
     // Compressed records have no byte ranges of their own.
     if batch.compression_type() != CompressionType::None {
+        let compressed_size = batch.compressed_records().len();
         fields.push(Field {
             name: "records".to_owned(),
-            value: format!("{}, {} B", batch.compression_type().name(), batch.compressed_records().len()),
-            start: at + bytes.len() - batch.compressed_records().len(),
-            end: at + bytes.len(),
+            value: format!("{}, {compressed_size} B", batch.compression_type().name()),
+            start: end - compressed_size,
+            end,
             depth: depth + 1,
         });
         return;
@@ -216,8 +217,8 @@ pub(super) fn add_batch(
 
     let mut rest = bytes.get(RECORD_BATCH_OVERHEAD..).unwrap_or_default();
     for index in 0..batch.record_count().min(records_max) {
-        let start = at + bytes.len() - rest.len();
-        if add_record(fields, &mut rest, start, index, depth + 1).is_none() {
+        let record_start = end - rest.len();
+        if add_record(fields, &mut rest, record_start, index, depth + 1).is_none() {
             return;
         }
     }
@@ -231,26 +232,31 @@ pub(super) fn signed(bytes: &[u8]) -> i64 {
         .fold(if negative { -1 } else { 0 }, |value: i64, byte| value << 8 | i64::from(*byte))
 }
 
-fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], mut start: usize, index: i32, depth: u8) -> Option<()> {
+/// Adds the first record of `rest`, and removes it from `rest`. Returns `None` if that record is invalid.
+fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], start: usize, index: i32, depth: u8) -> Option<()> {
     let (record, after) = split_record(rest)?;
     *rest = after;
 
     let name = format!("record [{index}]");
     let size = record.len();
     fields.push(Field { name, value: format!("{size} B"), start, end: start + size, depth });
+
+    let mut field_start = start;
     visit_fields(record, &mut |field, bytes, number| {
+        let name = RECORD_FIELDS[field].to_owned();
         let value = number.map_or_else(|| text(bytes), |number| number.to_string());
-        let end = start + bytes.len();
-        fields.push(Field { name: RECORD_FIELDS[field].to_owned(), value, start, end, depth: depth + 1 });
-        start = end;
+        let end = field_start + bytes.len();
+        fields.push(Field { name, value, start: field_start, end, depth: depth + 1 });
+        field_start = end;
     })
 }
 
 /// The first record with its length prefix, and the bytes after it.
 pub(super) fn split_record(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
-    let mut rest = bytes;
-    let length = usize::try_from(read_varint(&mut rest)?).ok()?;
-    bytes.split_at_checked((bytes.len() - rest.len()).checked_add(length)?)
+    let mut after_prefix = bytes;
+    let length = usize::try_from(read_varint(&mut after_prefix)?).ok()?;
+    let prefix_size = bytes.len() - after_prefix.len();
+    bytes.split_at_checked(prefix_size.checked_add(length)?)
 }
 
 /// Receives a field's index in [`RECORD_FIELDS`], its bytes, and its value if it is a number.

@@ -1,4 +1,11 @@
 //! Finds the event of each step of a lesson while the run is computed, and fills in the step's text.
+//!
+//! Each step has an *anchor*: the start of the run, its end, or a condition such as `leader(t-0) == 2`. The
+//! [`Narrator`] waits for the anchor of one step at a time. When that is reached, it evaluates the placeholders in the
+//! step's text, and records a [`StepView`].
+//!
+//! A *problem* is a mistake of the lesson's author that the run reveals, such as a `check` that is false. Problems are
+//! collected, and do not stop the narration.
 
 use serde::Serialize;
 
@@ -61,6 +68,7 @@ pub(crate) struct Narrator {
     /// The end of the newest committed metadata when the current step's condition was last evaluated.
     last_evaluated_metadata_end: Option<i64>,
     steps: Vec<StepView>,
+    /// The index of the right choice of the lesson's question.
     answer: Option<usize>,
     outcome: Option<Outcome>,
     problems: Vec<Message>,
@@ -78,8 +86,8 @@ impl Narrator {
             Some(Anchor::When(condition)) => {
                 // Evaluating is costly, so it is skipped if nothing that the condition reads can have changed.
                 let metadata_end = newest_metadata_end(snapshot);
-                if self.last_evaluated_metadata_end == metadata_end && is_unaffected_by_last_event(condition, snapshot)
-                {
+                let is_metadata_unchanged = self.last_evaluated_metadata_end == metadata_end;
+                if is_metadata_unchanged && is_unaffected_by_last_event(condition, snapshot) {
                     return;
                 }
 
@@ -143,6 +151,7 @@ impl Narrator {
         let mut problems = Vec::new();
         let view = self.step_view(step, &observer, &mut problems);
         self.steps.push(view);
+        // The next step's condition has not been evaluated yet.
         self.last_evaluated_metadata_end = None;
 
         let number = self.steps.len();
@@ -156,6 +165,7 @@ impl Narrator {
         }
     }
 
+    /// Builds the view of a step that has just been reached, and adds the step's problems to `problems`.
     fn step_view(&self, step: &NarrationStep, observer: &Observer<'_>, problems: &mut Vec<Message>) -> StepView {
         let snapshot = &observer.snapshot;
         if let Some(check) = &step.check {
@@ -199,7 +209,7 @@ impl Narrator {
             question: step
                 .question
                 .as_ref()
-                .map(|prediction| question(prediction, &self.presentation)),
+                .map(|prediction| question_view(prediction, &self.presentation)),
             action: step_action::of(snapshot, &self.presentation, first_event),
         }
     }
@@ -211,7 +221,7 @@ impl Narrator {
             return;
         };
 
-        match answer(question, observer) {
+        match right_choice(question, observer) {
             Ok(answer) => self.answer = Some(answer),
             Err(problem) => self
                 .problems
@@ -235,14 +245,14 @@ fn newest_metadata_end(snapshot: &Snapshot<'_>) -> Option<i64> {
         .max()
 }
 
-/// Whether the last event was only traffic, and the condition reads neither traffic nor the clock.
+/// Whether the last event has only moved frames or the clock, and the condition reads neither of those.
 fn is_unaffected_by_last_event(condition: &Expr, snapshot: &Snapshot<'_>) -> bool {
-    let last = snapshot
+    let last_event = snapshot
         .ordinal
         .checked_sub(1)
         .and_then(|ordinal| snapshot.event(ordinal));
-    let traffic = [Observation::Now, Observation::Requests, Observation::Responses, Observation::Events];
-    last.is_some_and(is_only_traffic) && !condition.calls(&traffic)
+    let traffic_functions = [Observation::Now, Observation::Requests, Observation::Responses, Observation::Events];
+    last_event.is_some_and(is_only_traffic) && !condition.calls(&traffic_functions)
 }
 
 /// Whether an event only moves frames or the clock. Most events do, and they cannot change a log, a group or a client.
@@ -341,7 +351,7 @@ fn display(expression: &Expr, value: &Value, presentation: &Presentation) -> Tex
     with_labels(expression, value, presentation).unwrap_or_else(|| format_value(value))
 }
 
-fn question(question: &Prediction, presentation: &Presentation) -> QuestionView {
+fn question_view(question: &Prediction, presentation: &Presentation) -> QuestionView {
     let choices = question.choices.iter();
     let choices = choices.map(|choice| {
         choice
@@ -352,7 +362,8 @@ fn question(question: &Prediction, presentation: &Presentation) -> QuestionView 
     QuestionView { text: question.text.clone(), choices: choices.collect() }
 }
 
-fn answer(question: &Prediction, observer: &Observer<'_>) -> Result<usize, Message> {
+/// The index of the choice whose value equals that of the question's `answer` expression.
+fn right_choice(question: &Prediction, observer: &Observer<'_>) -> Result<usize, Message> {
     let value = question
         .answer
         .evaluate(observer)

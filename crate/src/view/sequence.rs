@@ -1,4 +1,8 @@
-//! The sequence view: frames and marks up to the position.
+//! The sequence view up to the run's position.
+//!
+//! Each process has a vertical line, its *lane*. A frame is an arrow between two lanes, and a *mark* is an event on one
+//! lane. The run's *story* has a row for each frame and mark, including those after the position. This file selects
+//! rows, and adds the names and values that the page shows. *Background* rows are routine traffic.
 
 use serde::Serialize;
 
@@ -97,10 +101,11 @@ pub struct MarkView {
     pub background: bool,
 }
 
-/// The value that a program passed to `send`.
-fn record_value(run: &Run, record: i64) -> Option<String> {
-    let sent = run.story().record(usize::try_from(record).ok()?)?.sent;
-    let EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } = &run.event(sent)?.what else {
+/// The value that a program passed to `send`, for the record with this id. An id of −1 means no record.
+fn record_value(run: &Run, record_id: i64) -> Option<String> {
+    let send_event = run.story().record(usize::try_from(record_id).ok()?)?.sent;
+    let EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } = &run.event(send_event)?.what
+    else {
         return None;
     };
     Some(
@@ -112,8 +117,9 @@ fn record_value(run: &Run, record: i64) -> Option<String> {
 }
 
 fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
-    // No fault can affect a frame of the warm-up.
-    let write = if frame.sent >= 0 { frame.write().and_then(WriteId::of) } else { None };
+    // A frame is named after the write that sent it. No fault can affect a frame of the warm-up, so that has no name.
+    let is_warm_up = frame.sent < 0;
+    let write = if is_warm_up { None } else { frame.write().and_then(WriteId::of) };
 
     // A share consumer's frame names its records by their offsets. Any other frame has their ids in its row.
     let share_records = run.share_records(frame).unwrap_or_default();
@@ -219,33 +225,37 @@ fn mark_count(run: &Run) -> usize {
 /// `steps` has selected either of them.
 pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, from_us: i64, fold: bool) -> SequenceView {
     let story = run.story();
-    let is_selected = |frame: &FrameRow| {
-        let steps = steps.iter().filter(|step| step.event < run.ordinal());
-        let mut selected = steps.filter_map(|step| story.frame(step.frame.as_ref()?.id));
-        selected.any(|other| (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id))
+    let is_selected_by_step = |frame: &FrameRow| {
+        let reached_steps = steps.iter().filter(|step| step.event < run.ordinal());
+        let mut selected = reached_steps.filter_map(|step| story.frame(step.frame.as_ref()?.id));
+        selected.any(|other| other.conn == frame.conn && other.correlation_id == frame.correlation_id)
     };
-    let is_folded = |frame: &FrameRow| fold && frame.background && !is_selected(frame);
-
-    let frames = story
-        .numbered_frames()
-        .filter(|(_, frame)| frame.event < run.ordinal() && frame.end >= from_us && !is_folded(frame));
-    let mut frames = frames.map(|(id, _)| id).collect();
+    let is_frame_shown = |frame: &FrameRow| {
+        let is_in_time_span = frame.event < run.ordinal() && frame.end >= from_us;
+        is_in_time_span && (!fold || !frame.background || is_selected_by_step(frame))
+    };
+    let shown_frames = story.numbered_frames().filter(|(_, frame)| is_frame_shown(frame));
+    let mut frame_ids = shown_frames.map(|(id, _)| id).collect();
     if let Some(scope) = scope {
-        scope.retain_frames(run, &mut frames);
+        scope.retain_frames(run, &mut frame_ids);
     }
-    let frames = story.in_sending_order(frames).into_iter();
 
-    let marks = story.mark_rows.partition_point(|mark| mark.at < from_us)..mark_count(run);
-    let marks = marks.filter(|index| !(fold && story.mark_rows[*index].background));
-    let marks = marks.filter(|index| scope.is_none_or(|scope| scope.has_mark(run, &story.mark_rows[*index])));
+    let is_mark_shown = |mark: &MarkRow| {
+        let is_folded = fold && mark.background;
+        !is_folded && scope.is_none_or(|scope| scope.has_mark(run, mark))
+    };
+    let first_mark = story.mark_rows.partition_point(|mark| mark.at < from_us);
+    let mark_indices = (first_mark..mark_count(run)).filter(|index| is_mark_shown(&story.mark_rows[*index]));
 
     SequenceView {
         us: run.at(),
         event: run.last_event(),
-        frames: frames
+        frames: story
+            .in_sending_order(frame_ids)
+            .into_iter()
             .filter_map(|id| Some(frame_view(run, id, story.frame(id)?)))
             .collect(),
-        marks: marks.map(|index| mark_view(run, index)).collect(),
+        marks: mark_indices.map(|index| mark_view(run, index)).collect(),
     }
 }
 
@@ -253,7 +263,8 @@ pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, fro
 pub(crate) fn latest_marks(run: &Run) -> Vec<MarkView> {
     let marks = &run.story().mark_rows[..mark_count(run)];
     let Some(last) = marks.iter().rfind(|mark| !mark.background) else { return Vec::new() };
-    if last.at < 0 {
+    let is_warm_up = last.at < 0;
+    if is_warm_up {
         return Vec::new();
     }
 

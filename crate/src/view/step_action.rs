@@ -1,5 +1,8 @@
 //! Finds the action with which a step of a lesson begins: a fault, a send or a join. The page offers that action to
 //! the reader, who then causes the step instead of only watching it.
+//!
+//! The action is read from the rows of the sequence view. There each process has a *lane*, and a *mark* is a notable
+//! event on one lane. A *card* is the box that shows a client or a broker in the cluster view.
 
 use std::ops::Range;
 
@@ -43,21 +46,28 @@ pub(crate) enum StepAction {
 /// The action of the step that has the events from `first_event` to the snapshot. A fault or a new member counts even
 /// after other events, because it is then what the step is about.
 pub(crate) fn of(snapshot: &Snapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
-    let index = |ordinal| snapshot.story.mark_rows.partition_point(|mark| mark.event < ordinal);
-    let step = Step { snapshot, presentation, marks: index(first_event)..index(snapshot.ordinal) };
+    let first_mark_from = |ordinal| snapshot.story.mark_rows.partition_point(|mark| mark.event < ordinal);
+    let step =
+        Step { snapshot, presentation, mark_indices: first_mark_from(first_event)..first_mark_from(snapshot.ordinal) };
     step.fault().or_else(|| step.send()).or_else(|| step.join())
 }
 
 struct Step<'a, 'b> {
     snapshot: &'a Snapshot<'b>,
     presentation: &'a Presentation,
-    /// Indices into the story's marks.
-    marks: Range<usize>,
+    /// The indices of the step's marks among those of the whole run.
+    mark_indices: Range<usize>,
 }
 
 impl Step<'_, '_> {
-    fn marks(&self, indices: Range<usize>) -> impl DoubleEndedIterator<Item = &MarkRow> {
-        self.snapshot.story.mark_rows[indices].iter()
+    /// The marks of this step.
+    fn marks(&self) -> &[MarkRow] {
+        &self.snapshot.story.mark_rows[self.mark_indices.clone()]
+    }
+
+    /// All marks of the run before the one with this index.
+    fn marks_before(&self, index: usize) -> &[MarkRow] {
+        &self.snapshot.story.mark_rows[..index]
     }
 
     /// The card of a mark's lane, if that lane is drawn.
@@ -85,25 +95,30 @@ impl Step<'_, '_> {
 
     /// Whether the mark at `index` is a real fault, and not just how a program starts or ends a client.
     fn is_fault(&self, index: usize, mark: &MarkRow, verb: Verb) -> bool {
-        let in_lane = self.marks(0..index).filter(|earlier| earlier.lane == mark.lane);
-        let mut earlier = in_lane.map(|earlier| earlier.what.kind());
+        let earlier_in_lane = self
+            .marks_before(index)
+            .iter()
+            .filter(|earlier| earlier.lane == mark.lane);
+        let mut earlier_kinds = earlier_in_lane.map(|earlier| earlier.what.kind());
         match verb {
             Verb::Kill if self.ends_by_itself(mark) => false,
             // A program's `restart` kills its client even after `close`. That kill is no fault.
             Verb::Kill => {
-                let last_start_or_close = earlier.rfind(|kind| matches!(kind, MarkKind::Closed | MarkKind::Started));
+                let last_start_or_close =
+                    earlier_kinds.rfind(|kind| matches!(kind, MarkKind::Closed | MarkKind::Started));
                 last_start_or_close != Some(MarkKind::Closed)
             }
             // A start that is the lane's first mark is a Java program creating its client, and no restart.
-            Verb::Restart => earlier.next().is_some(),
+            Verb::Restart => earlier_kinds.next().is_some(),
             _ => true,
         }
     }
 
-    /// The step's first fault that ends a process, or else its first fault.
+    /// The step's first fault that ends a process, or else its first fault. The action has every card that a fault with
+    /// the same verb affects in this step.
     fn fault(&self) -> Option<StepAction> {
         let mut faults = Vec::new();
-        for (index, mark) in self.marks.clone().zip(self.marks(self.marks.clone())) {
+        for (index, mark) in self.mark_indices.clone().zip(self.marks()) {
             // Faults of single frames, which have a span or an error, are not offered as actions.
             let MarkEvent::Fault { fault: FaultEvent { verb, ms: None, error: None, .. }, .. } = &mark.what else {
                 continue;
@@ -116,17 +131,12 @@ impl Step<'_, '_> {
         }
 
         let ends_process = |verb: Verb| matches!(verb, Verb::Kill | Verb::PowerCut | Verb::DiskLost);
-        let &(verb, _) = faults
-            .iter()
-            .find(|(verb, _)| ends_process(*verb))
-            .or(faults.first())?;
-        let cards = distinct(
-            faults
-                .into_iter()
-                .filter(|(other, _)| *other == verb)
-                .map(|(_, card)| card),
-        );
-        Some(StepAction::Fault { cards, verb })
+        let first_fatal = faults.iter().find(|(verb, _)| ends_process(*verb));
+        let &(chosen_verb, _) = first_fatal.or(faults.first())?;
+
+        let same_faults = faults.into_iter().filter(|(verb, _)| *verb == chosen_verb);
+        let cards = distinct(same_faults.map(|(_, card)| card));
+        Some(StepAction::Fault { cards, verb: chosen_verb })
     }
 
     /// The sends with which the step begins. Returns `None` if the step first shows a result of something earlier, such
@@ -143,16 +153,16 @@ impl Step<'_, '_> {
             | SessionTimedOut { .. } => !mark.background && self.card(mark).is_some(),
             _ => false,
         };
-        let first = self.marks(self.marks.clone()).find(is_send_or_visible_result)?;
+        let first = self.marks().iter().find(is_send_or_visible_result)?;
         if !matches!(first.what, SendCalled { .. }) {
             return None;
         }
 
-        let send = |mark: &MarkRow| match mark.what {
+        let send_of_same_client = |mark: &MarkRow| match mark.what {
             SendCalled { record_id } if mark.lane == first.lane => self.snapshot.history.sends.get(record_id?),
             _ => None,
         };
-        let sends: Vec<_> = self.marks(self.marks.clone()).filter_map(send).collect();
+        let sends: Vec<_> = self.marks().iter().filter_map(send_of_same_client).collect();
         let records = sends.iter().take(RECORDS_MAX).map(|send| RecordView {
             key: send.key.as_deref().map(display_text),
             value: send.value.as_deref().map(value_text),
@@ -161,16 +171,26 @@ impl Step<'_, '_> {
         Some(StepAction::Send { cards: vec![self.card(first)?], records: records.collect(), count: sends.len() })
     }
 
+    /// The drawn consumers that join a group in this step, and have never joined one before.
     fn join(&self) -> Option<StepAction> {
-        let members = |indices| {
-            self.marks(indices).filter_map(|mark| match &mark.what {
-                MarkEvent::MemberJoined { member } if self.presentation.clients.contains(member) => Some(member),
-                _ => None,
-            })
+        let earlier_marks = self.marks_before(self.mark_indices.start);
+        let has_joined_before = |member| {
+            earlier_marks
+                .iter()
+                .any(|mark| self.joining_member(mark) == Some(member))
         };
-        let is_new = |member: &&String| members(0..self.marks.start).all(|known| known != *member);
-        let cards = distinct(members(self.marks.clone()).filter(is_new).cloned());
+
+        let joining = self.marks().iter().filter_map(|mark| self.joining_member(mark));
+        let cards = distinct(joining.filter(|member| !has_joined_before(*member)).cloned());
         (!cards.is_empty()).then_some(StepAction::Join { cards })
+    }
+
+    /// The name of the drawn consumer that joins a group in this mark, if any.
+    fn joining_member<'m>(&self, mark: &'m MarkRow) -> Option<&'m String> {
+        match &mark.what {
+            MarkEvent::MemberJoined { member } if self.presentation.clients.contains(member) => Some(member),
+            _ => None,
+        }
     }
 }
 

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::inspect::{self, Field, Inspected};
 use crate::experiment::{Direction, FrameFocus};
 use crate::history::observer::Observer;
-use crate::history::story::FrameKind;
+use crate::history::story::{FrameKind, FrameRow};
 use crate::message::{Message, message};
 use crate::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
 use crate::wire::prefixed::decode_versioned;
@@ -29,21 +29,15 @@ pub struct StepFrame {
 pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<StepFrame, Message> {
     let snapshot = observer.snapshot;
     let api = ApiKey(focus.api_key);
+    // `name` describes the frame in messages, as in "Fetch request".
     let (kind, name) = match focus.direction {
         Direction::Request => (FrameKind::Request, message!("narration-request", api = api.name())),
         Direction::Response => (FrameKind::Response, message!("narration-response", api = api.name())),
     };
 
     let matching = snapshot.story.numbered_frames().filter(|(_, frame)| {
-        let is_end = |lane| frame.from == lane || frame.to == lane;
-        let has_ends = || {
-            focus
-                .ends
-                .iter()
-                .all(|end| observer.lane_of_party(end).is_some_and(is_end))
-        };
         let has_happened = (observer.history.first_event..snapshot.ordinal).contains(&frame.event);
-        frame.api_key == api.0 && frame.kind == kind && has_happened && has_ends()
+        frame.api_key == api.0 && frame.kind == kind && has_happened && has_ends(observer, frame, focus)
     });
     let (id, frame) = matching.last().ok_or_else(|| message!("narration-no-frame", name))?;
     let bytes = snapshot
@@ -54,8 +48,11 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
     let tree = inspect::tree(&inspected.bytes, frame);
     let mut fields = Vec::new();
     for path in &focus.fields {
-        let found = (0..inspected.fields.len()).filter(|index| has_path(&inspected.fields[..=*index], path));
-        let values: Vec<String> = found.map(|index| value(&inspected, &tree, index, api)).collect();
+        // A path that leads through an array matches a field in each of its items.
+        let indices = (0..inspected.fields.len()).filter(|index| has_path(&inspected.fields, *index, path));
+        let values: Vec<String> = indices
+            .map(|index| field_text(&inspected, &tree, index, api))
+            .collect();
         if values.is_empty() {
             let known = inspected.fields.iter().map(|field| field.name.as_str());
             return Err(message!("narration-no-frame-field", name, path).suggesting(path, known));
@@ -67,19 +64,27 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
     Ok(StepFrame { id, fields, summary: format!("{name}, {} → {}", lanes[frame.from].name, lanes[frame.to].name) })
 }
 
-/// Whether the path of the last of `fields` ends with the dotted `path`. Array indices and `tagged_fields` are not part
-/// of a path, so `partitions.error_code` matches `body.responses.[0].partitions.[1].error_code`.
-fn has_path(fields: &[Field], path: &str) -> bool {
+/// Whether each node or client that the step names is the frame's sender or its receiver. A frame refers to those by
+/// their lanes, which are the columns of the sequence view.
+fn has_ends(observer: &Observer<'_>, frame: &FrameRow, focus: &FrameFocus) -> bool {
+    focus.ends.iter().all(|party| {
+        let lane = observer.lane_of_party(party);
+        lane == Some(frame.from) || lane == Some(frame.to)
+    })
+}
+
+/// Whether the path of `fields[index]` ends with the dotted `path`. Array indices and `tagged_fields` are not part of a
+/// path, so `partitions.error_code` matches `body.responses.[0].partitions.[1].error_code`.
+fn has_path(fields: &[Field], index: usize, path: &str) -> bool {
     let is_named = |field: &Field| !field.name.ends_with(']') && field.name != "tagged_fields";
-    let Some(last) = fields.last() else { return false };
-    if !is_named(last) || !path.ends_with(last.name.as_str()) {
+    if !is_named(&fields[index]) || !path.ends_with(fields[index].name.as_str()) {
         return false;
     }
 
     // A parent comes before its children, so going backwards, each field that is less deep is the next ancestor.
     let mut innermost_first = Vec::new();
     let mut depth = u8::MAX;
-    for field in fields.iter().rev() {
+    for field in fields[..=index].iter().rev() {
         if field.depth >= depth {
             continue;
         }
@@ -93,31 +98,30 @@ fn has_path(fields: &[Field], path: &str) -> bool {
     innermost_first.starts_with(&wanted)
 }
 
-/// A field's value, with the contents of an array or a struct.
-fn value(frame: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> String {
+/// The value of the field with this index, as text. An array is written as `[1, 2]`, and a struct as `{name: 1}`.
+fn field_text(frame: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> String {
     let field = &frame.fields[index];
     let is_array = match inspect::leaf(tree, field) {
         Some(Leaf::Array(_)) => true,
         Some(Leaf::Struct) => false,
-        leaf => {
-            return leaf
-                .and_then(|leaf| decoded(frame, field, leaf, api))
-                .unwrap_or_else(|| field.value.clone());
-        }
+        Some(leaf) => return decoded(frame, field, leaf, api).unwrap_or_else(|| field.value.clone()),
+        None => return field.value.clone(),
     };
 
     let mut items = Vec::new();
-    let later = frame.fields.iter().enumerate().skip(index + 1);
-    for (at, child) in later.take_while(|(_, later)| later.depth > field.depth) {
+    let later_fields = frame.fields.iter().enumerate().skip(index + 1);
+    let descendants = later_fields.take_while(|(_, later)| later.depth > field.depth);
+    for (child_index, child) in descendants {
         if child.depth == field.depth + 1 && child.name != "tagged_fields" {
-            let value = value(frame, tree, at, api);
-            items.push(if is_array { value } else { format!("{}: {value}", child.name) });
+            let text = field_text(frame, tree, child_index, api);
+            items.push(if is_array { text } else { format!("{}: {text}", child.name) });
         }
     }
     if is_array { format!("[{}]", items.join(", ")) } else { format!("{{{}}}", items.join(", ")) }
 }
 
-/// The name of an error code, or the topics or partitions in a payload of the consumer protocol.
+/// A more readable form of a value, if it has one: the name of an error code, or the topics or partitions in a payload
+/// of the consumer protocol.
 fn decoded(frame: &Inspected, field: &Field, leaf: &Leaf, api: ApiKey) -> Option<String> {
     let length = match *leaf {
         Leaf::Int(code) if field.name.ends_with("error_code") => return Some(ErrorCode(code as i16).name().to_owned()),

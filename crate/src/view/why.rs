@@ -1,4 +1,8 @@
-//! A record's chain of causes, with the names and lines that the page shows.
+//! Prepares the page's explanation of a record, such as "Why was it lost?".
+//!
+//! `history::why` finds the chain of causes, whose items are *links*. This file turns each link into a [`WhyStep`], by
+//! adding the names of its partition and its real client, and its line of Java. A *lane* is the column of one process
+//! in the sequence view. The real clients with one `client.id` share a lane, so a lane does not tell which one acted.
 
 use serde::Serialize;
 
@@ -63,6 +67,7 @@ fn java_line(run: &Run, event: u64) -> Option<(String, u32)> {
         .then(|| (programs.program_name(program as usize).clone(), line + 1))
 }
 
+/// The step for a link, without the name of a real client.
 pub(crate) fn step(run: &Run, Link { event, at, lane, what, frame }: Link) -> WhyStep {
     let partition = match what {
         LinkEvent::Appended { partition_index, .. } => run.story().partitions.get(partition_index),
@@ -84,23 +89,21 @@ pub(crate) fn step(run: &Run, Link { event, at, lane, what, frame }: Link) -> Wh
 /// The name of the real client in a link's lane that fetched or sent the record.
 fn real_client(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
     let process = run.story().lanes.get(link.lane?)?.process;
+    // Only a lane of real clients has a frame observer.
     let clients = run.lab().frame_observer(process)?.clients();
-    if link.what == LinkEvent::Polled {
-        return query.client.clone();
-    }
-    if let LinkEvent::Acquired { .. }
-    | LinkEvent::Accepted { .. }
-    | LinkEvent::Released { .. }
-    | LinkEvent::Rejected { .. }
-    | LinkEvent::LockExpired { .. }
-    | LinkEvent::ShareSessionClosed { .. } = link.what
-    {
-        return share_member(run, link, query);
-    }
-
-    match run.snapshot().history.sends.get(query.record?)?.sender? {
-        Sender::Real(gateway, client) if gateway == process => Some(clients.get(client)?.name.clone()),
-        _ => None,
+    match link.what {
+        LinkEvent::Polled => query.client.clone(),
+        LinkEvent::Acquired { .. }
+        | LinkEvent::Accepted { .. }
+        | LinkEvent::Released { .. }
+        | LinkEvent::Rejected { .. }
+        | LinkEvent::LockExpired { .. }
+        | LinkEvent::ShareSessionClosed { .. } => share_member(run, link, query),
+        // Any other link is attributed to the record's producer, if that is in this lane.
+        _ => match run.snapshot().history.sends.get(query.record?)?.sender? {
+            Sender::Real(gateway, client) if gateway == process => Some(clients.get(client)?.name.clone()),
+            _ => None,
+        },
     }
 }
 

@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::segment::visit_records;
 use super::{Directory, File, js_safe};
+use crate::record::Batch;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -52,45 +53,64 @@ pub struct Found {
     pub offset: i64,
 }
 
+/// The batch at which a scan has stopped.
+struct ScanResult<'a> {
+    batch: Batch<&'a [u8]>,
+    position: usize,
+    /// How many batches were read, including this one.
+    scanned: usize,
+}
+
+/// Scans a segment for the first wanted batch. It starts at the index entry's position, or at 0 without an entry.
+fn scan_for<'a>(
+    segment: &'a File,
+    index_entry: Option<IndexEntry>,
+    is_wanted: &dyn Fn(&Batch<&[u8]>) -> bool,
+) -> Option<ScanResult<'a>> {
+    let start = index_entry.map_or(0, |entry| entry.position);
+    for (skipped, (position, batch)) in segment.scan(start).enumerate() {
+        if is_wanted(&batch) {
+            return Some(ScanResult { batch, position, scanned: skipped + 1 });
+        }
+    }
+    None
+}
+
 impl Directory {
     /// Finds the first batch that ends at or after `offset`. `None` if the offset is outside the segments.
     pub fn find_offset(&self, offset: i64) -> Option<Lookup> {
-        let last_at_or_below = self
-            .segments()
-            .filter(|segment| segment.info.base_offset <= offset)
-            .count()
-            .checked_sub(1)?;
+        // The search starts in the last segment whose base offset is not above `offset`.
+        let candidates = self.segments().filter(|segment| segment.info.base_offset <= offset);
+        let first_searched = candidates.count().checked_sub(1)?;
 
         // If compaction has removed the end of that segment, the search continues in the next one.
-        self.segments().skip(last_at_or_below).find_map(|segment| {
+        self.segments().skip(first_searched).find_map(|segment| {
             let index_entry = self.index_entry(segment, offset);
-            let mut scan = segment
-                .scan(index_entry.map_or(0, |entry| entry.position))
-                .enumerate();
-            let (skipped, (position, batch)) = scan.find(|(_, (_, batch))| batch.last_offset() >= offset)?;
+            let ScanResult { batch, position, scanned } =
+                scan_for(segment, index_entry, &|batch| batch.last_offset() >= offset)?;
             let found = Found { position, offset: js_safe(offset.max(batch.base_offset())) };
-            Some(Lookup::new(segment, None, index_entry, skipped + 1, found))
+            Some(Lookup::new(segment, None, index_entry, scanned, found))
         })
     }
 
     /// Finds the first record whose timestamp is at least `timestamp`.
     pub fn find_timestamp(&self, timestamp: i64) -> Option<Lookup> {
+        let reaches_timestamp = |batch: &Batch<&[u8]>| batch.max_timestamp() >= timestamp;
+
         // A broker finds the segment from the largest timestamps that it keeps in memory. Here they are read from the
         // batches, and that does not count as scanning.
         let segment = self
             .segments()
-            .find(|segment| segment.scan(0).any(|(_, batch)| batch.max_timestamp() >= timestamp))?;
+            .find(|segment| segment.scan(0).any(|(_, batch)| reaches_timestamp(&batch)))?;
 
+        // The time index gives an offset, and the offset index gives the position at which to start scanning for it.
         let time_index_entry = self
             .time_index(segment)
             .into_iter()
             .rfind(|entry| entry.timestamp <= timestamp);
-        let index_entry = self.index_entry(segment, time_index_entry.map_or(segment.info.base_offset, |at| at.offset));
-
-        let mut scan = segment
-            .scan(index_entry.map_or(0, |entry| entry.position))
-            .enumerate();
-        let (skipped, (position, batch)) = scan.find(|(_, (_, batch))| batch.max_timestamp() >= timestamp)?;
+        let start_offset = time_index_entry.map_or(segment.info.base_offset, |entry| entry.offset);
+        let index_entry = self.index_entry(segment, start_offset);
+        let ScanResult { batch, position, scanned } = scan_for(segment, index_entry, &reaches_timestamp)?;
 
         // The visit stops at the batch's first record with a large enough timestamp, which leaves its offset here.
         let mut offset = batch.base_offset();
@@ -99,7 +119,7 @@ impl Directory {
             record.timestamp < timestamp
         });
         let found = Found { position, offset: js_safe(offset) };
-        Some(Lookup::new(segment, time_index_entry, index_entry, skipped + 1, found))
+        Some(Lookup::new(segment, time_index_entry, index_entry, scanned, found))
     }
 
     fn index_entry(&self, segment: &File, offset: i64) -> Option<IndexEntry> {

@@ -53,74 +53,83 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
     let mut replicas = Vec::new();
     for (node, server) in servers(snapshot.lab) {
         let disk = readable(server);
-        let lane = snapshot
-            .story
-            .lanes
-            .iter()
-            .find(|lane| node_of(snapshot.lab, lane.process) == Some(node));
-        let now_ms = lane.map(|lane| js_safe(snapshot.lab.world().clock(lane.process).wall_ms));
-
         for name in log_dirs(server).flat_map(|log_dir| disk.list(log_dir).unwrap_or_default()) {
-            let Some((topic, partition)) = parse_log_directory_name(&name) else { continue };
-            let ends = server.partition_ends(topic, partition);
-            let is_leader = ends.is_some_and(|ends| ends.registration.leader == node);
-
-            let configs = server
-                .metadata()
-                .map(|image| image.topic_configs(topic, server.config()));
-            let policies = configs
-                .as_ref()
-                .map(|configs| configs.get(topic_key!("cleanup.policy" as Vec<String>)));
-            let is_compacted = policies.iter().flatten().any(|policy| policy == "compact");
-
-            let history = snapshot
-                .history
-                .partitions
-                .get(&TopicPartition { topic: topic.to_owned(), partition });
-            let truncated_bytes = history
-                .and_then(|history| history.replicas.get(&node))
-                .map_or(0, |replica| replica.truncated_bytes);
-
-            let deletes = policies.iter().flatten().any(|policy| policy == "delete");
-            let limits = configs.zip(now_ms).map(|(configs, now_ms)| SegmentLimits {
-                now_ms,
-                segment_bytes: configs.resolve().segment_bytes.into(),
-                segment_ms: js_safe(configs.get(topic_key!("segment.ms" as i64))),
-                retention_ms: if deletes { js_safe(configs.get(topic_key!("retention.ms" as i64))) } else { -1 },
-            });
-            replicas.push(ReplicaDirectory { node, name, is_leader, is_compacted, truncated_bytes, limits });
+            replicas.extend(describe(snapshot, node, server, name));
         }
     }
-
     replicas
 }
 
-/// The files of a partition, and those of the log directory that holds it.
-pub(crate) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
+/// Describes a node's directory with this name. Returns `None` if the name is not that of a partition's directory.
+fn describe(snapshot: &Snapshot<'_>, node: i32, server: &Server<MemoryDisk>, name: String) -> Option<ReplicaDirectory> {
+    let (topic, partition) = parse_log_directory_name(&name)?;
+    let ends = server.partition_ends(topic, partition);
+    let is_leader = ends.is_some_and(|ends| ends.registration.leader == node);
+
+    // A node that is down has no metadata, and so no configs.
+    let configs = server
+        .metadata()
+        .map(|image| image.topic_configs(topic, server.config()));
+    let policies = configs
+        .as_ref()
+        .map(|configs| configs.get(topic_key!("cleanup.policy" as Vec<String>)));
+    let has_policy = |wanted: &str| policies.iter().flatten().any(|policy| policy == wanted);
+    let is_compacted = has_policy("compact");
+    let is_deleted_by_age = has_policy("delete");
+
+    let now_ms = wall_clock_ms(snapshot, node);
+    let limits = configs.zip(now_ms).map(|(configs, now_ms)| SegmentLimits {
+        now_ms,
+        segment_bytes: configs.resolve().segment_bytes.into(),
+        segment_ms: js_safe(configs.get(topic_key!("segment.ms" as i64))),
+        retention_ms: if is_deleted_by_age { js_safe(configs.get(topic_key!("retention.ms" as i64))) } else { -1 },
+    });
+
+    let history = snapshot
+        .history
+        .partitions
+        .get(&TopicPartition { topic: topic.to_owned(), partition });
+    let truncated_bytes = history
+        .and_then(|history| history.replicas.get(&node))
+        .map_or(0, |replica| replica.truncated_bytes);
+
+    Some(ReplicaDirectory { node, name, is_leader, is_compacted, truncated_bytes, limits })
+}
+
+/// The time on a node's own clock.
+fn wall_clock_ms(snapshot: &Snapshot<'_>, node: i32) -> Option<i64> {
+    let mut processes = snapshot.story.lanes.iter().map(|lane| lane.process);
+    let process = processes.find(|process| node_of(snapshot.lab, *process) == Some(node))?;
+    Some(js_safe(snapshot.lab.world().clock(process).wall_ms))
+}
+
+/// The files in a node's partition directory with this name, and those of the log directory that holds it.
+pub(crate) fn read(lab: &Lab, node: i32, directory_name: &str) -> Option<Directory> {
     let (_, server) = servers(lab).find(|(id, _)| *id == node)?;
-    let mut written = readable(server);
+    let mut disk = readable(server);
     // To learn how much of each file is flushed, cut the power of a second copy of the disk and see what survives.
-    let mut flushed = written.clone();
-    flushed.power_cut();
-    let log_dir = log_dirs(server).find(|log_dir| written.exists(&join(log_dir, name)))?;
+    let mut after_power_cut = disk.clone();
+    after_power_cut.power_cut();
+    let log_dir = log_dirs(server).find(|log_dir| disk.exists(&join(log_dir, directory_name)))?;
 
     let mut directory = Directory::default();
-    for (parent, prefix) in [(join(log_dir, name), ""), (log_dir.to_owned(), "../")] {
-        for name in written.list(&parent).ok()? {
-            let path = join(&parent, &name);
+    for (parent, shown_prefix) in [(join(log_dir, directory_name), ""), (log_dir.to_owned(), "../")] {
+        for file_name in disk.list(&parent).ok()? {
+            let path = join(&parent, &file_name);
             // A subdirectory cannot be opened.
-            let Ok(file) = written.open(&path, false) else { continue };
-            let size = written.len(file).ok()?;
-            let durable = flushed
+            let Ok(file) = disk.open(&path, false) else { continue };
+            let size = disk.len(file).ok()?;
+            let flushed_size = after_power_cut
                 .open(&path, false)
-                .and_then(|file| flushed.len(file))
+                .and_then(|survivor| after_power_cut.len(survivor))
                 .unwrap_or(0);
-            let info = FileInfo::new(&format!("{prefix}{name}"), size, durable.min(size));
+
+            let info = FileInfo::new(&format!("{shown_prefix}{file_name}"), size, flushed_size.min(size));
             let length = match info.kind {
-                FileKind::Index | FileKind::TimeIndex => used_length(&written, file),
+                FileKind::Index | FileKind::TimeIndex => used_length(&disk, file),
                 _ => size,
             };
-            directory.insert(File { info, bytes: written.read(file, 0, length).ok()? });
+            directory.insert(File { info, bytes: disk.read(file, 0, length).ok()? });
         }
     }
 

@@ -1,4 +1,7 @@
-//! The batches of a `.log` file. Only headers are read, except for the requested page.
+//! Lists the batches of a `.log` file, one page at a time. Only headers are read, except for the requested page.
+//!
+//! The file may hold any bytes. A [`Scan`] stops at the first ones that are not a whole batch, and reports them as
+//! [`Damage`].
 
 use std::num::NonZeroUsize;
 
@@ -6,12 +9,15 @@ use serde::Serialize;
 
 use super::{Directory, File, js_safe};
 use crate::record::payload::{as_text, display_text};
-use crate::record::{Batch, EndTransactionMarker, LOG_OVERHEAD, MAGIC_VALUE_V2, RECORD_BATCH_OVERHEAD, Record};
+use crate::record::{
+    Batch, EndTransactionMarker, LOG_OVERHEAD, MAGIC_VALUE_V2, MIN_RECORD_OVERHEAD, RECORD_BATCH_OVERHEAD, Record,
+};
 
 /// The records that are listed for one batch.
 const RECORDS_MAX: usize = 6;
 /// A batch that decompresses to more is listed without its records.
 const DECOMPRESSED_BYTES_MAX: usize = 16 << 20;
+/// Where the length field and the magic byte are in a batch, and in a message of the older formats.
 const LENGTH_POSITION: usize = 8;
 const MAGIC_POSITION: usize = 16;
 
@@ -122,8 +128,10 @@ impl<'a> Scan<'a> {
         let (Some(length), Some(&magic)) = (length, rest.get(MAGIC_POSITION)) else {
             return out_of_bytes(RECORD_BATCH_OVERHEAD as u64);
         };
+        // The length field does not count the base offset and itself, which together are the `LOG_OVERHEAD`.
         let size = i64::from(i32::from_be_bytes(*length)) + LOG_OVERHEAD as i64;
-        if magic < 2 && size >= (LOG_OVERHEAD as i64 + i64::from(crate::record::MIN_RECORD_OVERHEAD)) {
+        let smallest_old_message = LOG_OVERHEAD as i64 + i64::from(MIN_RECORD_OVERHEAD);
+        if magic < 2 && size >= smallest_old_message {
             return Err(DamageKind::OldFormat);
         }
         if magic as i8 != MAGIC_VALUE_V2 || size < RECORD_BATCH_OVERHEAD as i64 {
@@ -169,12 +177,14 @@ impl Directory {
         let length = length.get();
         let mut scan = file.scan(0);
         let positions: Vec<usize> = scan.by_ref().map(|(position, _)| position).collect();
+        // The scan has stopped at the end of the last whole batch.
         let is_within_batches = position < scan.position;
         let skipped = if is_within_batches {
-            let holder = positions
+            let batch_index = positions
                 .partition_point(|start| *start <= position)
                 .saturating_sub(1);
-            holder / length * length
+            let page_index = batch_index / length;
+            page_index * length
         } else {
             positions.len().saturating_sub(length)
         };
@@ -182,22 +192,25 @@ impl Directory {
         let index = self.index(file);
         let time_index = self.time_index(file);
 
-        let batches = file.scan(positions.get(skipped).copied().unwrap_or(0)).take(length);
-        let batches = batches.map(|(position, batch)| BatchInfo {
-            position,
-            size: batch.bytes().len(),
-            base_offset: js_safe(batch.base_offset()),
-            last_offset: js_safe(batch.last_offset()),
-            record_count: batch.record_count(),
-            max_timestamp: js_safe(batch.max_timestamp()),
-            is_crc_valid: batch.is_crc_valid(),
-            commits: EndTransactionMarker::of(&batch).map(|marker| marker.committed),
-            records: records(&batch),
-            in_index: index.iter().any(|entry| entry.position == position),
-            in_time_index: time_index
-                .iter()
-                .any(|entry| (batch.base_offset()..=batch.last_offset()).contains(&entry.offset)),
-        });
+        let page_start = positions.get(skipped).copied().unwrap_or(0);
+        let batches = file
+            .scan(page_start)
+            .take(length)
+            .map(|(batch_start, batch)| BatchInfo {
+                position: batch_start,
+                size: batch.bytes().len(),
+                base_offset: js_safe(batch.base_offset()),
+                last_offset: js_safe(batch.last_offset()),
+                record_count: batch.record_count(),
+                max_timestamp: js_safe(batch.max_timestamp()),
+                is_crc_valid: batch.is_crc_valid(),
+                commits: EndTransactionMarker::of(&batch).map(|marker| marker.committed),
+                records: records(&batch),
+                in_index: index.iter().any(|entry| entry.position == batch_start),
+                in_time_index: time_index
+                    .iter()
+                    .any(|entry| (batch.base_offset()..=batch.last_offset()).contains(&entry.offset)),
+            });
 
         Some(SegmentPage {
             batches: batches.collect(),

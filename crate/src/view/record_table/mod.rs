@@ -1,4 +1,10 @@
-//! The newest records of the leaders' logs at one position, or those that a search finds.
+//! The table of the newest records of the leaders' logs at one position, or of those that a search finds.
+//!
+//! Making a row is costly, so a table is built in three steps:
+//!
+//! 1. List the offsets of the newest matching records in each partition. Without a search, every record matches.
+//! 2. Keep only those that were appended last, among all partitions.
+//! 3. Make a row for each of those.
 
 mod pattern;
 
@@ -13,14 +19,15 @@ use crate::history::observer::Observer;
 use crate::history::observer::logs::{PartitionLog, ReplicaLog, visit_records};
 use crate::history::run::Snapshot;
 use crate::history::story::since;
-use crate::node::TopicPartition;
+use crate::node::{Instant, TopicPartition};
 use crate::record::Record;
 use crate::record::payload::{Payload, display_text, value_text};
 use crate::sorting::SharedSort;
 
 /// How much of a key or a header a row has.
 const ROW_BYTES_MAX: usize = 200;
-/// Values often differ only after a long envelope, which the page leaves out.
+/// How much of a value a row has. It is larger, because values often differ only after a long common envelope, which
+/// the page leaves out.
 const ROW_VALUE_BYTES_MAX: usize = 4 << 10;
 /// How much of a key, a value or a header is returned if one record is requested.
 const RECORD_BYTES_MAX: usize = 64 << 10;
@@ -75,11 +82,12 @@ pub(crate) struct RowHeader {
     value: Option<Payload>,
 }
 
-/// The end of a partition's log, and the offsets in it that match.
-struct Found<'a> {
+/// The records of one partition that match a query.
+struct Matches<'a> {
     name: &'a TopicPartition,
     partition: &'a PartitionLog,
     history: &'a PartitionHistory,
+    /// The part of the log that was read for the query. It reaches to the log's end.
     log: ReplicaLog,
     /// The matching offsets, ascending.
     offsets: Vec<i64>,
@@ -90,34 +98,25 @@ impl Snapshot<'_> {
         let observer = Observer::new(*self);
         let pattern = Pattern::new(&query.text, query.is_whole_word);
         let mut table = RecordTable::default();
-        let mut all = Vec::new();
+        let mut partitions = Vec::new();
         let names = observer.logs().partitions.keys();
 
         for name in names.filter(|name| query.topics.is_empty() || query.topics.contains(&name.topic)) {
-            let Some(mut found) = newest(&observer, name, pattern.as_ref(), query.rows) else { continue };
-            let count = found.partition.count(self.lab, found.history, name);
-            table.matches += if pattern.is_some() { found.offsets.len() } else { count.in_log };
+            let Some(mut matches) = newest_matches(&observer, name, pattern.as_ref(), query.rows) else { continue };
+            let count = matches.partition.count(self.lab, matches.history, name);
+            // Without a search, only the end of the log was read, but all of its records match.
+            table.matches += if pattern.is_some() { matches.offsets.len() } else { count.in_log };
             table.deleted += count.deleted;
-            found.offsets.drain(..found.offsets.len().saturating_sub(query.rows));
-            all.push(found);
+
+            let surplus = matches.offsets.len().saturating_sub(query.rows);
+            matches.offsets.drain(..surplus);
+            partitions.push(matches);
         }
 
-        // Making a row is costly, so first select the newest `query.rows` records of all partitions by append time.
-        let mut order = Vec::new();
-        for (index, found) in all.iter().enumerate() {
-            for offset in &found.offsets {
-                order.push((found.history.append_times.get(*offset), index, *offset));
-            }
+        keep_last_appended(&mut partitions, query.rows);
+        for matches in &partitions {
+            table.rows.extend(matches.rows(&observer, ROW_BYTES_MAX));
         }
-        order.shared_sort_by_key(|key| Reverse(*key));
-        order.truncate(query.rows);
-
-        for (index, found) in all.iter_mut().enumerate() {
-            let selected = order.iter().rev().filter(|(_, partition, _)| *partition == index);
-            found.offsets = selected.map(|(.., offset)| *offset).collect();
-            table.rows.extend(found.rows(&observer, ROW_BYTES_MAX));
-        }
-
         table.rows.shared_sort_by_key(|row| Reverse((row.us, row.offset)));
         table
     }
@@ -125,50 +124,82 @@ impl Snapshot<'_> {
     /// One record, with more of its key, value and headers than in a table.
     pub(crate) fn record_row(&self, name: &TopicPartition, offset: i64) -> Option<RecordRow> {
         let observer = Observer::new(*self);
-        let found = Found { offsets: vec![offset], ..Found::read(&observer, name, |_| offset)? };
-        found.rows(&observer, RECORD_BYTES_MAX).pop()
+        let mut matches = Matches::read(&observer, name, |_| offset)?;
+        matches.offsets.push(offset);
+        matches.rows(&observer, RECORD_BYTES_MAX).pop()
     }
 }
 
 /// Finds the newest matches in a partition. A search reads the whole log. Without one, the log is read backwards until
 /// it has `rows` records.
-fn newest<'a>(
+fn newest_matches<'a>(
     observer: &'a Observer<'_>,
     name: &'a TopicPartition,
     pattern: Option<&Pattern>,
     rows: usize,
-) -> Option<Found<'a>> {
+) -> Option<Matches<'a>> {
     // How many offsets are read from the end. Markers and compacted offsets have no record, so it may have to grow.
     let mut span = if pattern.is_some() { i64::MAX } else { rows as i64 + 1 };
     loop {
-        let mut found = Found::read(observer, name, |end| end - span)?;
-        for batch in &found.log.batches {
+        let mut matches = Matches::read(observer, name, |end| end - span)?;
+        for batch in &matches.log.batches {
             visit_records(batch, &mut |record| {
-                if record.offset >= found.log.start && pattern.is_none_or(|pattern| pattern.matches(&record)) {
-                    found.offsets.push(record.offset);
+                if record.offset >= matches.log.start && pattern.is_none_or(|pattern| pattern.matches(&record)) {
+                    matches.offsets.push(record.offset);
                 }
             });
         }
 
-        if found.offsets.len() >= rows || span >= found.log.end - found.log.start {
-            return Some(found);
+        let is_wholly_read = span >= matches.log.end - matches.log.start;
+        if matches.offsets.len() >= rows || is_wholly_read {
+            return Some(matches);
         }
         span = span.saturating_mul(4);
     }
 }
 
-impl<'a> Found<'a> {
-    /// Reads the end of a partition's log. `from` maps the log end offset to the first offset to read.
-    fn read(observer: &'a Observer<'_>, name: &'a TopicPartition, from: impl Fn(i64) -> i64) -> Option<Found<'a>> {
+/// A matching record. The order of the fields is the order in which records are sorted.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Candidate {
+    appended_at: Option<Instant>,
+    partition_index: usize,
+    offset: i64,
+}
+
+/// Removes all offsets from the partitions, except those of the `count` records that were appended last.
+fn keep_last_appended(partitions: &mut [Matches<'_>], count: usize) {
+    let mut newest_first = Vec::new();
+    for (partition_index, matches) in partitions.iter().enumerate() {
+        for &offset in &matches.offsets {
+            let appended_at = matches.history.append_times.get(offset);
+            newest_first.push(Candidate { appended_at, partition_index, offset });
+        }
+    }
+    newest_first.shared_sort_by_key(|candidate| Reverse(*candidate));
+    newest_first.truncate(count);
+
+    for (index, matches) in partitions.iter_mut().enumerate() {
+        let oldest_first = newest_first.iter().rev();
+        let kept = oldest_first.filter(|candidate| candidate.partition_index == index);
+        matches.offsets = kept.map(|candidate| candidate.offset).collect();
+    }
+}
+
+impl<'a> Matches<'a> {
+    /// Reads the end of a partition's log, and lists no offset yet. `from` maps the log end offset to the first offset
+    /// to read.
+    fn read(observer: &'a Observer<'_>, name: &'a TopicPartition, from: impl Fn(i64) -> i64) -> Option<Matches<'a>> {
         let partition = observer.logs().partitions.get(name)?;
         let history = observer.history.partitions.get(name)?;
         let ReplicaLog { node, end, .. } = *partition.reference();
         let log = ReplicaLog::read(observer.snapshot.lab, history, name, node, from(end))?;
-        Some(Found { name, partition, history, log, offsets: Vec::new() })
+        Some(Matches { name, partition, history, log, offsets: Vec::new() })
     }
 
+    /// A row for each of the offsets.
     fn rows(&self, observer: &Observer<'_>, bytes_max: usize) -> Vec<RecordRow> {
         let mut rows = Vec::new();
+        // An entry has what is known of one offset besides its bytes, such as the send that has written it.
         let entries = if self.offsets.is_empty() { Vec::new() } else { self.log.entries(self.history) };
         for batch in &self.log.batches {
             // Decode only the batches that contain one of the offsets.
@@ -191,11 +222,12 @@ impl<'a> Found<'a> {
                 let read_entry = index.and_then(|index| entries.get(index));
                 let Some(entry) = self.partition.entry_at(offset).or(read_entry) else { return };
 
-                let is_explained = |id: &usize| {
-                    observer.history.sends.get(*id).is_some() && observer.snapshot.story.record(*id).is_some()
+                // The page offers to explain a record that has a send id, which needs the events of that send.
+                let can_be_explained = |send_id: &usize| {
+                    observer.history.sends.get(*send_id).is_some() && observer.snapshot.story.record(*send_id).is_some()
                 };
                 let view = RecordView {
-                    record: entry.send.filter(is_explained),
+                    record: entry.send.filter(can_be_explained),
                     key: record.key.map(display_text),
                     value: record.value.map(value_text),
                     partition: Some(self.name.clone()),

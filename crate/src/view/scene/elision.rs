@@ -1,7 +1,11 @@
 //! Shortens a sequence of records to a given number of columns, its *width*.
 //!
 //! A column is a *cell*, which shows one record, or a *gap*, which stands for several. For example, 100 records at
-//! width 5 become `0, 1..97, 97, 98, 99`. An [`Interest`] says which positions deserve a cell.
+//! width 5 become `0, 1..97, 97, 98, 99`.
+//!
+//! A record is named by its *position*, which is its offset in a log or its index in a list. [`elide`] tries positions
+//! in the order of their importance, and gives each a cell if the result still fits. An [`Interest`] says which
+//! positions are important, such as those of records with a *mark*, like lost or duplicate.
 
 use std::ops::Range;
 
@@ -12,14 +16,14 @@ use crate::ordered::BTreeSet;
 const WIDTH_MIN: usize = 4;
 
 /// How many of the newest records are preferred to boundaries.
-const NEWEST: i64 = 2;
+const NEWEST_BEFORE_BOUNDARIES: usize = 2;
 
 /// Which positions matter, other than the newest and the oldest.
 #[derive(Default)]
 pub(super) struct Interest {
     /// The first position of a gap that the reader has opened. The positions from there on get cells first.
     pub opened: Option<i64>,
-    /// Consecutive positions with the same mark.
+    /// The *runs*, each of which is a range of consecutive positions with the same mark.
     pub runs: Vec<(Range<i64>, RecordMark)>,
     /// A column should start at each of these.
     pub boundaries: Vec<i64>,
@@ -32,7 +36,7 @@ impl Interest {
     pub fn add_marks(&mut self, marks: impl Iterator<Item = (i64, Option<RecordMark>)>) {
         for (position, mark) in marks.filter_map(|(position, mark)| Some((position, mark?))) {
             match self.runs.last_mut() {
-                Some((run, last)) if run.end == position && *last == mark => run.end += 1,
+                Some((run, run_mark)) if run.end == position && *run_mark == mark => run.end += 1,
                 _ => self.runs.push((position..position + 1, mark)),
             }
         }
@@ -45,7 +49,7 @@ impl Interest {
     }
 }
 
-fn is_marker(mark: RecordMark) -> bool {
+fn is_transaction_marker(mark: RecordMark) -> bool {
     matches!(mark, RecordMark::CommitMarker | RecordMark::AbortMarker)
 }
 
@@ -54,25 +58,31 @@ pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<R
     let width = width.max(WIDTH_MIN);
     let first_allowed = if interest.first_cell > all.start + 1 { interest.first_cell } else { all.start };
     let allowed = first_allowed..all.end;
-    if allowed == all && usize::try_from(all.end - all.start).is_ok_and(|len| len <= width) {
+    let fits_without_gaps = usize::try_from(all.end - all.start).is_ok_and(|len| len <= width);
+    if allowed == all && fits_without_gaps {
         return all.map(|position| position..position + 1).collect();
     }
 
+    // An opened gap may take half of the columns.
     let opened = interest
         .opened
         .into_iter()
         .flat_map(|first| (first..all.end).take(width / 2));
-    let newest = || all.clone().rev();
-    // The most important positions come first. Each gets a cell if the result still fits.
-    let candidates = newest()
-        .take(1)
+    let newest = |count| all.clone().rev().take(count);
+    // A log can have many runs, and only the latest ones are tried.
+    let marked_records = interest.run_ends(|mark| !is_transaction_marker(mark)).take(4 * width);
+    let transaction_markers = interest.run_ends(is_transaction_marker).take(width);
+    let oldest = all.start;
+
+    // The most important positions come first. The last step fills the remaining columns.
+    let candidates = newest(1)
         .chain(opened)
-        .chain(interest.run_ends(|mark| !is_marker(mark)).take(4 * width))
-        .chain(newest().take(NEWEST as usize))
+        .chain(marked_records)
+        .chain(newest(NEWEST_BEFORE_BOUNDARIES))
         .chain(interest.boundaries.iter().copied())
-        .chain(interest.run_ends(is_marker).take(width))
-        .chain([all.start])
-        .chain(newest().take(width));
+        .chain(transaction_markers)
+        .chain([oldest])
+        .chain(newest(width));
 
     let mut cells = BTreeSet::new();
     for position in candidates.filter(|position| allowed.contains(position)) {
@@ -89,6 +99,9 @@ pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<R
 ///
 /// The result has an element for each smaller width, from [`WIDTH_MIN`] up. That element lists the indices of the
 /// columns of `wide` that still start a column at that width. Returns `None` if there is no smaller width.
+///
+/// For example, if `wide` is `0, 1..97, 97, 98, 99` and width 4 gives `0, 1..98, 98, 99`, the element for width 4 is
+/// `[0, 1, 3, 4]`.
 pub(super) fn narrower(wide: &[Range<i64>], elide_to: impl Fn(usize) -> Vec<Range<i64>>) -> Option<Vec<Vec<usize>>> {
     let starts = |width| {
         let narrow = elide_to(width);

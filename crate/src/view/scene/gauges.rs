@@ -60,11 +60,13 @@ pub(crate) struct Level {
     limit: i64,
 }
 
+/// A level that has reached `value`, of the `limit` that the setting with this name gives.
 pub(super) fn level(setting: &'static str, value: i64, limit: impl Into<i64>) -> Level {
     // The limit is capped, because `linger.ms` can be too large for a JavaScript number.
     Level { setting, value, limit: limit.into().min(i32::MAX.into()) }
 }
 
+/// The gauges that the lesson shows on a client's card.
 pub(super) fn of(observer: &Observer<'_>, client: usize, presentation: &Presentation) -> Vec<Gauge> {
     let shown = presentation.details.0.iter().filter_map(|detail| match detail {
         Detail::Partitioner | Detail::Batching | Detail::SizeLimits => {
@@ -79,10 +81,10 @@ pub(super) fn of(observer: &Observer<'_>, client: usize, presentation: &Presenta
 
 /// The level of a timer: how much of its interval has passed.
 pub(super) fn elapsed(setting: &'static str, Timer { due_ms, interval_ms }: Timer, now: Instant) -> Level {
-    let left_ms = due_ms
-        .saturating_sub((now.0 / 1000).cast_signed())
-        .clamp(0, interval_ms);
-    level(setting, (interval_ms - left_ms).min(i32::MAX.into()), interval_ms)
+    let now_ms = (now.0 / 1000).cast_signed();
+    let remaining_ms = due_ms.saturating_sub(now_ms).clamp(0, interval_ms);
+    let elapsed_ms = interval_ms - remaining_ms;
+    level(setting, elapsed_ms.min(i32::MAX.into()), interval_ms)
 }
 
 /// Who commits the consumer's offsets, and when.
@@ -91,29 +93,32 @@ fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     let history = observer.history.clients.get(client)?;
     let now = observer.snapshot.lab.world().now();
 
-    let last = history
+    // A record from before the consumer's last restart does not count.
+    let last_record = history
         .records
         .received
         .last()
         .filter(|record| record.restarts == history.restarts);
     let mut offsets = observer.group_of(client)?.offsets.iter();
-    let is_last_record_committed = last.is_some_and(|last| {
-        offsets.any(|offset| offset.partition == last.partition && offset.committed > Some(last.offset))
+    let is_last_record_committed = last_record.is_some_and(|record| {
+        offsets.any(|offset| offset.partition == record.partition && offset.committed > Some(record.offset))
     });
 
-    let interval = consumer
+    let auto_commit_timer = consumer
         .auto_commit
         .map(|timer| elapsed("auto.commit.interval.ms", timer, now));
-    let (kind, ms) = match interval {
+    let (kind, ms) = match auto_commit_timer {
         None => (GaugeKind::ManualCommit, None),
-        Some(level) if !is_last_record_committed => (GaugeKind::AutoCommit, Some(level)),
+        Some(timer) if !is_last_record_committed => (GaugeKind::AutoCommit, Some(timer)),
         Some(_) if history.is_closing() => (GaugeKind::CommittedByClose, None),
-        Some(level) => (GaugeKind::CommittedByPoll, Some(Level { value: level.limit, ..level })),
+        // The timer is drawn full, because its expiry has caused the commit.
+        Some(timer) => (GaugeKind::CommittedByPoll, Some(Level { value: timer.limit, ..timer })),
     };
     Some(Gauge { kind, partition: None, bytes: Vec::new(), ms })
 }
 
-/// A producer's gauge of the sticky partition, of batching or of size limits, as `detail` selects.
+/// A producer's gauge of the sticky partition, of batching or of size limits, as `detail` selects. It is about the
+/// producer's last send.
 pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detail) -> Option<Gauge> {
     let lab = observer.snapshot.lab;
     let send = observer
@@ -143,6 +148,7 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
             bytes: of_batch_size(batch.bytes),
             ms: Some(level("linger.ms", batch.age_ms, config.linger_ms)),
         }),
+        // The remaining detail is `SizeLimits`.
         _ => {
             let mut bytes = vec![level("max.request.size", send.bytes as i64, config.max_request_size)];
             // The topic's limit applies to the compressed size, so it is comparable only without compression.
@@ -162,45 +168,71 @@ fn topic_size_level(observer: &Observer<'_>, send: &Send) -> Option<Level> {
     Some(level("max.message.bytes", send.bytes as i64, configs.get(topic_key!("max.message.bytes" as i32))))
 }
 
-/// The gauge of the consumer's last Fetch that has reached a broker.
+/// A Fetch request that has reached a broker, and the response once the broker has sent it.
+struct FetchExchange<'a> {
+    request: &'a FrameRow,
+    response: Option<&'a FrameRow>,
+}
+
+/// Finds the consumer's last Fetch that has reached a broker.
+fn last_fetch<'a>(observer: &Observer<'a>, client: usize) -> Option<FetchExchange<'a>> {
+    let story = observer.snapshot.story;
+    // A frame names its two ends by their lanes, which are the columns of the sequence view.
+    let lane = story.lanes.iter().position(|lane| lane.client == Some(client))?;
+
+    // The frames can reach beyond the scene's position.
+    let has_happened = |event: u64| event < observer.snapshot.ordinal;
+    let newest_first = || {
+        let frames = story.frames.iter().rev();
+        frames.filter(|frame| has_happened(frame.event) && ApiKey(frame.api_key) == ApiKey::FETCH)
+    };
+
+    let request = newest_first().find(|frame| {
+        frame.kind == FrameKind::Request && frame.from == lane && frame.delivered_in().is_some_and(has_happened)
+    })?;
+    let mut after_request = newest_first().take_while(|frame| frame.event > request.event);
+    let response = after_request.find(|frame| {
+        frame.kind == FrameKind::Response
+            && frame.conn == request.conn
+            && frame.correlation_id == request.correlation_id
+    });
+    Some(FetchExchange { request, response })
+}
+
+/// The gauge of the consumer's last Fetch: the bytes that the broker has for it against `fetch.min.bytes`, and the time
+/// that it has waited there against `fetch.max.wait.ms`.
 pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     let snapshot = observer.snapshot;
     let lab = snapshot.lab;
-    let story = snapshot.story;
-    let lane = story.lanes.iter().position(|lane| lane.client == Some(client))?;
+    let FetchExchange { request, response } = last_fetch(observer, client)?;
+    let broker = snapshot.story.lanes.get(request.to)?.process;
+    let unread = unread_bytes(observer, client, broker);
 
-    let has_arrived = |frame: &FrameRow| frame.delivered_in().is_some_and(|event| event < snapshot.ordinal);
-    let fetches = || {
-        let frames = story.frames.iter().rev();
-        frames.filter(|frame| frame.event < snapshot.ordinal && ApiKey(frame.api_key) == ApiKey::FETCH)
-    };
-    let request =
-        fetches().find(|frame| frame.kind == FrameKind::Request && frame.from == lane && has_arrived(frame))?;
-    let response = fetches()
-        .take_while(|frame| frame.event > request.event)
-        .find(|frame| {
-            frame.kind == FrameKind::Response
-                && (frame.conn, frame.correlation_id) == (request.conn, request.correlation_id)
-        });
+    let kind;
+    let bytes;
+    let waited_until_us;
+    if let Some(response) = response {
+        let is_unpolled = unread > 0 && !is_blocked(observer, client);
+        kind = if is_unpolled { GaugeKind::UnpolledFetch } else { GaugeKind::CompletedFetch };
+        bytes = fetched_bytes(observer, response)?;
+        waited_until_us = response.sent;
+    } else if observer.client_status(client) == Status::Running {
+        kind = GaugeKind::HeldFetch;
+        bytes = unread;
+        waited_until_us = since(lab.begun()?, lab.world().now());
+    } else {
+        return None;
+    }
 
-    let unread = unread_bytes(observer, client, story.lanes.get(request.to)?.process);
-    let (kind, bytes, until_us) = match response {
-        None if observer.client_status(client) != Status::Running => return None,
-        None => (GaugeKind::HeldFetch, unread, since(lab.begun()?, lab.world().now())),
-        Some(frame) => {
-            let is_unpolled = unread > 0 && !is_blocked(observer, client);
-            let kind = if is_unpolled { GaugeKind::UnpolledFetch } else { GaugeKind::CompletedFetch };
-            (kind, fetched_bytes(observer, frame)?, frame.sent)
-        }
-    };
-
+    let arrived_us = request.end;
+    let waited_ms = (waited_until_us - arrived_us) / 1000;
     let payload = without_prefix(&snapshot.frame_bytes(request)?);
     let body: FetchRequest = RequestFrame::new(payload).ok()?.read()?;
     Some(Gauge {
         kind,
         partition: None,
         bytes: vec![level("fetch.min.bytes", bytes.cast_signed(), body.min_bytes)],
-        ms: Some(level("fetch.max.wait.ms", (until_us - request.end) / 1000, body.max_wait_ms)),
+        ms: Some(level("fetch.max.wait.ms", waited_ms, body.max_wait_ms)),
     })
 }
 
@@ -223,15 +255,22 @@ fn unread_bytes(observer: &Observer<'_>, client: usize, broker: ProcessId) -> u6
         .config(client)
         .get("isolation.level")
         .is_some_and(|level| level == "read_committed");
-    let in_partition = |(partition, position): (TopicPartition, i64)| {
-        let log = observer.logs().partitions.get(&partition)?.reference();
+    let node = node_of(observer.snapshot.lab, broker);
+
+    let mut bytes = 0;
+    for (partition, position) in observer.positions(client) {
+        // A partition's reference log is usually its leader's.
+        let Some(log) = observer.logs().partitions.get(&partition).map(|log| log.reference()) else { continue };
+        if node != Some(log.node) {
+            continue;
+        }
+
         let end = if is_read_committed { log.last_stable_offset() } else { log.high_watermark };
-        let batches = log
-            .batches
-            .iter()
-            .filter(|batch| (position..end).contains(&batch.last_offset()));
-        let bytes: u64 = batches.map(|batch| batch.size_in_bytes()).sum();
-        (node_of(observer.snapshot.lab, broker) == Some(log.node)).then_some(bytes)
-    };
-    observer.positions(client).into_iter().filter_map(in_partition).sum()
+        for batch in &log.batches {
+            if (position..end).contains(&batch.last_offset()) {
+                bytes += batch.size_in_bytes();
+            }
+        }
+    }
+    bytes
 }

@@ -1,15 +1,25 @@
 //! What the cluster view draws at one position. It is computed from the simulator's state alone, for any experiment.
+//!
+//! [`Snapshot::scene`] decides what is drawn, and the submodules build the parts. They use these terms:
+//!
+//! - A *card* is the box that shows one client.
+//! - The [`Presentation`] of a lesson selects its topics, clients and details. A *live* run has no fixed end, and the
+//!   reader selects what it shows, through [`SceneOptions`].
+//! - A *real* client is a Kafka client outside the simulator, and a *tool* is a command in the console.
 
 mod clients;
 mod elision;
 mod gauges;
 mod key_paths;
+mod network;
 mod partitions;
 mod quorum;
 mod real_clients;
 mod reasons;
+mod record_lists;
 pub(crate) mod shares;
 mod tools;
+mod totals;
 pub(crate) mod types;
 
 use self::partitions::Partitions;
@@ -19,9 +29,8 @@ pub(crate) use self::types::*;
 use super::format::{format_value, with_labels};
 use crate::config::broker_key;
 use crate::experiment::{ClientKind, Detail, Presentation, Role, Text};
-use crate::history::accumulated::{OlderRecords, Sender};
+use crate::history::accumulated::Sender;
 use crate::history::observer::Observer;
-use crate::history::observer::consumption::Consumed;
 use crate::history::run::Snapshot;
 use crate::history::state::{self, GroupView, client_of, node_of};
 use crate::history::status::Status;
@@ -42,16 +51,18 @@ type TopicFilter<'a> = &'a dyn Fn(&str) -> bool;
 impl Snapshot<'_> {
     pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
         let mut observer = Observer::new(*self);
-        let names = partitions::names(self);
+        let partition_names = partitions::names(self);
+        // In a long run, the observer reads only the end of each log. A gap that the reader has opened is read too.
         observer.opened = options
             .around
-            .and_then(|around| Some((names.get(around.partition)?.clone(), around.offset)));
+            .and_then(|around| Some((partition_names.get(around.partition)?.clone(), around.offset)));
 
         let topics = if options.topics.is_empty() && !self.is_live() { &presentation.topics } else { &options.topics };
         let is_drawn = |topic: &str| topics.is_empty() || topics.iter().any(|drawn| drawn == topic);
-        // In a live run, the topics are a filter that the reader has set. The cards list only the records of those
-        // topics if the filter also selects clients, and all records otherwise.
-        let is_on_cards = |topic: &str| (self.is_live() && options.cards.is_none()) || is_drawn(topic);
+        // In a live run, the topics are a filter that the reader has set. That filter applies to the records on the
+        // cards only if it also selects clients.
+        let cards_list_all_topics = self.is_live() && options.cards.is_none();
+        let is_on_cards = |topic: &str| cards_list_all_topics || is_drawn(topic);
 
         let clients = observer.drawn_clients(presentation);
         let tools = tools::drawn(&observer, options);
@@ -73,11 +84,6 @@ impl Snapshot<'_> {
             .filter_map(|tool| tool.card(&observer, &is_on_cards, options));
         let cards = declared_cards.chain(real_cards).chain(tool_cards);
 
-        let output = self.lab.programs().output();
-        let older_lines = output.len().saturating_sub(OUTPUT_LINES_MAX);
-        let output = output
-            .skip(older_lines)
-            .map(|(at, text)| OutputLine { us: at.0, text: text.to_string() });
         let bars = presentation
             .bars
             .iter()
@@ -86,14 +92,14 @@ impl Snapshot<'_> {
         Scene {
             reasons,
             nodes: observer.nodes(),
-            partitions: partitions.all(&names, &is_drawn),
+            partitions: partitions.all(&partition_names, &is_drawn),
             clients: cards.filter(|card| options.has_card(&card.name)).collect(),
             cut_links: observer.cut_links(),
             groups: observer.groups().to_vec(),
             transactions: state::transactions(self.lab),
             begun_transactions: observer.history.begun_transactions.iter().cloned().collect(),
             database: state::database(self.lab),
-            output: output.collect(),
+            output: self.newest_output(),
             counters,
             bars: bars.collect(),
             totals,
@@ -102,7 +108,17 @@ impl Snapshot<'_> {
         }
     }
 
-    /// The name and sender of each client and tool that has a card.
+    /// The last lines that the programs have printed.
+    fn newest_output(&self) -> Vec<OutputLine> {
+        let lines = self.lab.programs().output();
+        let older_count = lines.len().saturating_sub(OUTPUT_LINES_MAX);
+        lines
+            .skip(older_count)
+            .map(|(at, text)| OutputLine { us: at.0, text: text.to_string() })
+            .collect()
+    }
+
+    /// The name and the identity of each client and tool that has a card.
     fn senders<'b>(
         &'b self,
         clients: &[usize],
@@ -165,16 +181,16 @@ impl Observer<'_> {
         drawn
     }
 
-    /// Whether this is an additional client of a Java program that has ended, and after which the program has created
-    /// another of the same kind. It is not drawn, because a program that creates a client for each record would
-    /// otherwise fill the scene.
+    /// Whether a program has replaced this client: the client has ended, and the program has created another of the
+    /// same kind since. Such a client is not drawn, because a program that creates a client for each record would
+    /// otherwise fill the scene. The program's own client, which is the owner of the others, is always drawn.
     fn is_replaced(&self, client: usize) -> bool {
         let clients = &self.snapshot.lab.experiment().clients;
         let programs = self.snapshot.lab.programs();
-        let is_successor = |later: usize| {
-            (programs.owner_of(later), clients[later].kind) == (programs.owner_of(client), clients[client].kind)
-        };
-        programs.owner_of(client) != client
+        let owner = programs.owner_of(client);
+        let is_successor =
+            |later: usize| programs.owner_of(later) == owner && clients[later].kind == clients[client].kind;
+        owner != client
             && matches!(self.client_status(client), Status::Closed | Status::Crashed)
             && (client + 1..clients.len()).any(is_successor)
     }
@@ -261,66 +277,5 @@ impl Observer<'_> {
         });
 
         Reading { label: label.clone(), value, labeled, unit: unit.to_string(), alarm: false }
-    }
-
-    /// Counts the records of the run. The counts of consumption cover only the `drawn` clients and the real ones.
-    pub(super) fn totals(&self, drawn: &[usize]) -> Totals {
-        let history = self.history;
-        let (acknowledged, failed) = history.sends.results();
-
-        let mut clients: Vec<_> = drawn
-            .iter()
-            .filter_map(|client| history.clients.get(*client))
-            .collect();
-        for (sender, client) in &history.undeclared {
-            if matches!(sender, Sender::Real(..)) {
-                clients.push(client);
-            }
-        }
-        let older = |count: fn(&OlderRecords) -> usize| {
-            clients
-                .iter()
-                .flat_map(|client| client.records.older.values())
-                .map(count)
-                .sum::<usize>()
-        };
-        let received = clients.iter().map(|client| client.records.received.len());
-
-        let consumed: Vec<_> = drawn
-            .iter()
-            .filter_map(|client| self.consumed(*client))
-            .flatten()
-            .collect();
-        let skipped = consumed
-            .iter()
-            .filter(|record| matches!(record, Consumed::Skipped(_)))
-            .count();
-        let repeated = consumed
-            .iter()
-            .filter(|record| matches!(record, Consumed::Processed(processed) if processed.is_repeated));
-        let missed_ranges = self.missed_offsets(drawn).into_values().flatten();
-
-        let logs = self.logs().totals(self.snapshot.lab);
-        Totals {
-            sent: history.sends.count(),
-            acknowledged,
-            has_acks_zero: history.sends.has_acks_zero,
-            failed,
-            in_log: logs.in_log,
-            deleted: self.snapshot.lab.is_hosted().then_some(logs.deleted),
-            lost: logs.lost,
-            lost_with_acks_all: logs.lost_with_acks_all,
-            duplicates: logs.duplicates,
-            received: received.sum::<usize>() + older(|older| older.received),
-            processed: consumed.len() - skipped + older(|older| older.processed),
-            skipped,
-            repeated: repeated.count() + older(|older| older.repeated),
-            missed: missed_ranges.map(Iterator::count).sum(),
-            lag: self
-                .groups()
-                .iter()
-                .filter_map(GroupView::lag)
-                .reduce(i64::saturating_add),
-        }
     }
 }

@@ -1,10 +1,29 @@
-//! The partitions of a scene: one row of cells for each replica, under shared columns.
+//! The partitions of a scene. A partition is drawn as a table, with a row for each replica.
+//!
+//! All rows of a partition share its *columns*. A column is a *cell*, which shows the record at one offset, or a *gap*,
+//! which stands for several offsets. [`super::elision`] chooses the columns, from the offsets that this file lists as
+//! interesting. Here are five columns of a partition whose follower lacks the last record:
+//!
+//! ```text
+//! columns:    0    1..97   97   98   99
+//! leader:     a     ...    x    y    z
+//! follower:   a     ...    x    y
+//! ```
+//!
+//! This file uses these terms:
+//!
+//! - The *reference log* is the replica that decides which records count as present. It is usually the leader's.
+//! - An [`Entry`] is what is known about one offset of a replica, including its *mark*, such as lost or duplicate.
+//! - A record is *missed* if it was deleted before a consumer that was reading the partition had received it.
+//!
+//! In a long live run, only the end of each log is read from the disk. The offsets before that part get no cells.
 
 use std::ops::Range;
 
 use bytes::Bytes;
 
 use super::elision::{Interest, elide, narrower, shared_mark};
+use super::shares::ShareView;
 use super::tools::DrawnTool;
 use super::types::{
     BatchView, Column, PartitionView, PositionView, ReassignmentView, RecordView, ReplicaView, SceneOptions,
@@ -13,7 +32,7 @@ use super::{TopicFilter, shares};
 use crate::experiment::{Detail, Presentation};
 use crate::history::accumulated::PartitionHistory;
 use crate::history::observer::Observer;
-use crate::history::observer::logs::{Decoded, Entry, PartitionLog, ReplicaLog, decode};
+use crate::history::observer::logs::{Decoded, Entry, Metadata, PartitionLog, ReplicaLog, decode};
 use crate::history::run::Snapshot;
 use crate::history::state::servers;
 use crate::history::status::RecordMark;
@@ -26,11 +45,12 @@ use crate::view::files::narration::{directory, flushed_offset};
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
 type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
 
-/// The names of all partitions, in the order of their indices in a scene. The story's partitions come first.
+/// The names of all partitions, in the order of their indices in a scene. The partitions that the sequence view lists
+/// (`story.partitions`) come first, so that they have the same indices in both views.
 pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
-    let shown = snapshot.story.partitions.iter();
-    let mut names: Vec<_> = shown
-        .map(|shown| TopicPartition { topic: shown.topic.clone(), partition: shown.partition })
+    let listed = snapshot.story.partitions.iter();
+    let mut names: Vec<_> = listed
+        .map(|partition| TopicPartition { topic: partition.topic.clone(), partition: partition.partition })
         .collect();
     for name in snapshot.history.partitions.keys() {
         if !names.contains(name) {
@@ -44,22 +64,37 @@ pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
 pub(super) struct Partitions<'a, 'b> {
     pub observer: &'a Observer<'b>,
     pub presentation: &'a Presentation,
-    /// The clients that are drawn.
+    /// The indices of the clients that are drawn.
     pub clients: &'a [usize],
+    /// The console tools that are drawn.
     pub tools: &'a [DrawnTool<'b>],
     pub options: &'a SceneOptions,
+}
+
+/// What is known about one partition.
+struct Partition<'a> {
+    /// The partition's index in [`names`].
+    index: usize,
+    name: &'a TopicPartition,
+    log: &'a PartitionLog,
+    history: &'a PartitionHistory,
+    /// The entries of each replica, in the order of `log.replicas`.
+    entries: Vec<Vec<Entry>>,
+    /// The offsets that the drawn consumers have missed.
+    missed: &'a [Range<i64>],
 }
 
 impl Partitions<'_, '_> {
     /// The partitions of the drawn topics.
     pub fn all(&self, names: &[TopicPartition], is_drawn: TopicFilter<'_>) -> Vec<PartitionView> {
         let mut positions = if self.presentation.shows(Detail::Positions) { self.positions() } else { BTreeMap::new() };
-        let missed = self.observer.missed_offsets(self.clients);
+        let missed_by_partition = self.observer.missed_offsets(self.clients);
 
         let mut views = Vec::new();
         for (index, name) in names.iter().enumerate().filter(|(_, name)| is_drawn(&name.topic)) {
-            let missed = missed.get(name).map_or(&[][..], Vec::as_slice);
-            views.extend(self.view(index, name, positions.remove(name).unwrap_or_default(), missed));
+            let missed = missed_by_partition.get(name).map_or(&[][..], Vec::as_slice);
+            let Some(partition) = self.read(index, name, missed) else { continue };
+            views.extend(self.view(&partition, positions.remove(name).unwrap_or_default()));
         }
         views
     }
@@ -67,9 +102,9 @@ impl Partitions<'_, '_> {
     /// The positions of the drawn consumers and tools in each partition.
     fn positions(&self) -> BTreeMap<TopicPartition, Vec<PositionView>> {
         let mut positions: BTreeMap<TopicPartition, Vec<PositionView>> = BTreeMap::new();
-        for client in self.clients {
-            for (partition, offset) in self.observer.positions(*client) {
-                let client = self.observer.snapshot.lab.experiment().clients[*client].name.clone();
+        for &index in self.clients {
+            for (partition, offset) in self.observer.positions(index) {
+                let client = self.observer.snapshot.lab.experiment().clients[index].name.clone();
                 positions
                     .entry(partition)
                     .or_default()
@@ -86,68 +121,32 @@ impl Partitions<'_, '_> {
         positions
     }
 
-    fn view(
-        &self,
-        index: usize,
-        name: &TopicPartition,
-        positions: Vec<PositionView>,
-        missed: &[Range<i64>],
-    ) -> Option<PartitionView> {
-        let Partitions { observer, options, .. } = *self;
-        let logs = observer.logs();
-        let history = observer.history.partitions.get(name)?;
+    /// Looks up a partition, and lists the entries of its replicas. Returns `None` if it does not exist.
+    fn read<'p>(&'p self, index: usize, name: &'p TopicPartition, missed: &'p [Range<i64>]) -> Option<Partition<'p>> {
+        let logs = self.observer.logs();
+        let history = self.observer.history.partitions.get(name)?;
         let log = logs.partitions.get(name)?;
+
         let entries_of =
-            |replica| if options.without_cells { Vec::new() } else { log.entries_of(logs, replica, history) };
-        let entries: Vec<_> = log.replicas.iter().map(entries_of).collect();
-        let last_stable_offset = last_stable_offset(observer, name, log, history);
-        let high_watermark = log.reference().high_watermark;
-        let shares = shares::of_partition(observer, name, high_watermark);
+            |replica| if self.options.without_cells { Vec::new() } else { log.entries_of(logs, replica, history) };
+        let entries = log.replicas.iter().map(entries_of).collect();
+        Some(Partition { index, name, log, history, entries, missed })
+    }
 
-        // The offsets at which a column should start, with the most important first.
-        let mut boundaries = vec![high_watermark];
-        boundaries.extend(last_stable_offset);
-        boundaries.extend(self.committed_offsets(name));
-        boundaries.extend(positions.iter().map(|position| position.offset));
-        boundaries.extend(shares::notable_offsets(&shares).take(options.columns));
-        for replica in &log.replicas {
-            boundaries.extend([replica.high_watermark, replica.end, replica.start]);
-        }
+    /// Chooses a partition's columns, and fills them for each replica. Returns `None` if it has no replica.
+    fn view(&self, partition: &Partition<'_>, positions: Vec<PositionView>) -> Option<PartitionView> {
+        let Partitions { observer, presentation, options, .. } = *self;
+        let Partition { index, name, log, history, .. } = *partition;
+        let last_stable_offset = partition.last_stable_offset(observer);
+        let shares = shares::of_partition(observer, name, log.reference().high_watermark);
 
-        let opened = options
-            .around
-            .filter(|around| around.partition == index)
-            .map(|around| around.offset);
-        let mut interest = Interest { opened, runs: Vec::new(), first_cell: log.shown_from, boundaries };
-        add_runs(&mut interest, &entries, missed);
-
-        let starts = log.replicas.iter().map(|replica| replica.start);
-        let start = starts.chain(missed.iter().map(|offsets| offsets.start)).min()?;
-        let end = log.replicas.iter().map(|replica| replica.end).max()?;
-        let elide_to = |width| columns(start..end, width, &interest);
-        let columns = if options.without_cells { Vec::new() } else { elide_to(options.columns) };
-
-        let mut decoded = DecodedBatches::new();
-        let replicas = log.replicas.iter().zip(&entries);
-        let mut replicas: Vec<_> = replicas
-            .map(|(log, entries)| replica(name, log, history, entries, &columns, &mut decoded))
-            .collect();
-        let reference = replicas
-            .iter_mut()
-            .find(|replica| replica.node == log.reference().node);
-        if let Some(reference) = reference {
-            self.mark_missed(name, reference, &columns, missed);
-        }
-        if self.presentation.shows(Detail::FlushedOffsets) {
-            for view in &mut replicas {
-                let directory = directory(observer, name, Some(view.node));
-                view.flushed_offset = directory.as_ref().and_then(flushed_offset);
-            }
-        }
+        let offsets = partition.drawn_offsets()?;
+        let boundaries = self.boundaries(partition, last_stable_offset, &positions, &shares);
+        let interest = self.interest(partition, boundaries);
+        let columns_for_width = |width| split_into_columns(offsets.clone(), width, &interest);
+        let columns = if options.without_cells { Vec::new() } else { columns_for_width(options.columns) };
 
         let leadership = log.metadata.leadership.clone();
-        let adding = log.metadata.adding.clone();
-        let removing = log.metadata.removing.clone();
         Some(PartitionView {
             index,
             topic: name.topic.clone(),
@@ -155,20 +154,39 @@ impl Partitions<'_, '_> {
             leader: leadership.leader,
             leader_epoch: leadership.leader_epoch,
             isr: leadership.isr,
-            elr: if self.presentation.shows(Detail::Elr) { leadership.elr } else { Vec::new() },
+            elr: if presentation.shows(Detail::Elr) { leadership.elr } else { Vec::new() },
             min_isr: log.metadata.min_isr,
-            reassignment: (!adding.is_empty() || !removing.is_empty()).then_some(ReassignmentView { adding, removing }),
+            reassignment: reassignment(&log.metadata),
             columns: columns
                 .iter()
                 .map(|column| Column { from: column.start, to: column.end })
                 .collect(),
             last_stable_offset,
-            replicas,
+            replicas: self.rows(partition, &columns),
             shares,
             positions,
-            rejection: if self.presentation.shows(Detail::SequenceNumbers) { history.rejection } else { None },
-            narrower: if options.is_narrowable { narrower(&columns, elide_to) } else { None },
+            rejection: if presentation.shows(Detail::SequenceNumbers) { history.rejection } else { None },
+            narrower: if options.is_narrowable { narrower(&columns, columns_for_width) } else { None },
         })
+    }
+
+    /// The offsets at which a column should start, with the most important first.
+    fn boundaries(
+        &self,
+        partition: &Partition<'_>,
+        last_stable_offset: Option<i64>,
+        positions: &[PositionView],
+        shares: &[ShareView],
+    ) -> Vec<i64> {
+        let mut boundaries = vec![partition.log.reference().high_watermark];
+        boundaries.extend(last_stable_offset);
+        boundaries.extend(self.committed_offsets(partition.name));
+        boundaries.extend(positions.iter().map(|position| position.offset));
+        boundaries.extend(shares::notable_offsets(shares).take(self.options.columns));
+        for replica in &partition.log.replicas {
+            boundaries.extend([replica.high_watermark, replica.end, replica.start]);
+        }
+        boundaries
     }
 
     /// The offset that each group has committed in a partition.
@@ -179,22 +197,66 @@ impl Partitions<'_, '_> {
             .filter_map(|offset| offset.committed)
     }
 
-    /// Marks the columns that consumers have missed. The log no longer has those records, so their texts are those of
-    /// their sends.
-    fn mark_missed(&self, name: &TopicPartition, log: &mut ReplicaView, columns: &[Range<i64>], missed: &[Range<i64>]) {
+    /// The offsets that deserve a cell: a gap that the reader has opened, the boundaries, and the records with a mark.
+    fn interest(&self, partition: &Partition<'_>, boundaries: Vec<i64>) -> Interest {
+        let opened = match self.options.around {
+            Some(around) if around.partition == partition.index => Some(around.offset),
+            _ => None,
+        };
+        let mut interest = Interest { opened, runs: Vec::new(), first_cell: partition.log.shown_from, boundaries };
+
+        for entries in &partition.entries {
+            // Offsets that compaction has removed are left out, so that the cells go to the records that remain.
+            let remaining = entries
+                .iter()
+                .filter(|entry| entry.mark != Some(RecordMark::Compacted));
+            interest.add_marks(remaining.map(|entry| (entry.offset, entry.mark)));
+        }
+        for offsets in partition.missed {
+            interest.runs.push((offsets.clone(), RecordMark::Missed));
+        }
+        interest
+    }
+
+    /// The row of each replica. Missed records are drawn only in the row of the reference log.
+    fn rows(&self, partition: &Partition<'_>, columns: &[Range<i64>]) -> Vec<ReplicaView> {
+        let mut decoded = DecodedBatches::new();
+        let mut rows = Vec::new();
+        for (replica, entries) in partition.log.replicas.iter().zip(&partition.entries) {
+            rows.push(partition.row(replica, entries, columns, &mut decoded));
+        }
+
+        let reference_node = partition.log.reference().node;
+        if let Some(row) = rows.iter_mut().find(|row| row.node == reference_node) {
+            self.mark_missed(partition, row, columns);
+        }
+
+        if self.presentation.shows(Detail::FlushedOffsets) {
+            for row in &mut rows {
+                let files = directory(self.observer, partition.name, Some(row.node));
+                row.flushed_offset = files.as_ref().and_then(flushed_offset);
+            }
+        }
+        rows
+    }
+
+    /// Marks the columns that consumers have missed. The log no longer has those records, so each cell takes its key
+    /// and value from the history of the producer's send.
+    fn mark_missed(&self, partition: &Partition<'_>, row: &mut ReplicaView, columns: &[Range<i64>]) {
+        let Partition { name, missed, .. } = *partition;
         let is_missed = |column: &Range<i64>| {
             missed
                 .iter()
                 .any(|range| range.start <= column.start && column.end <= range.end)
         };
         for (index, column) in columns.iter().enumerate().filter(|(_, column)| is_missed(column)) {
-            if column.end - column.start > 1 {
-                log.gap_marks[index] = Some(RecordMark::Missed);
+            if is_gap(column) {
+                row.gap_marks[index] = Some(RecordMark::Missed);
                 continue;
             }
 
-            let send = self.observer.history.send_in_replica(name, log.node, column.start);
-            log.cells[index] = Some(RecordView {
+            let send = self.observer.history.send_in_replica(name, row.node, column.start);
+            row.cells[index] = Some(RecordView {
                 record: send.map(|send| send.id),
                 key: send.and_then(|send| send.key.as_deref()).map(display_text),
                 value: send.and_then(|send| send.value.as_deref()).map(value_text),
@@ -207,89 +269,105 @@ impl Partitions<'_, '_> {
     }
 }
 
-/// Adds the runs of marked records in each replica's entries, and the ranges that consumers have missed.
-fn add_runs(interest: &mut Interest, replicas: &[Vec<Entry>], missed: &[Range<i64>]) {
-    for entries in replicas {
-        // Offsets that compaction has removed are left out, so that the cells go to the records that remain.
-        let kept = entries
-            .iter()
-            .filter(|entry| entry.mark != Some(RecordMark::Compacted));
-        interest.add_marks(kept.map(|entry| (entry.offset, entry.mark)));
-    }
-    for offsets in missed {
-        interest.runs.push((offsets.clone(), RecordMark::Missed));
-    }
-}
-
-/// The last stable offset of a partition, if its log has transactional data.
-fn last_stable_offset(
-    observer: &Observer<'_>,
-    name: &TopicPartition,
-    log: &PartitionLog,
-    history: &PartitionHistory,
-) -> Option<i64> {
-    let log = log.reference();
-    let is_transactional = log.batches.iter().any(Batch::is_transactional);
-    let in_batches = is_transactional.then(|| log.last_stable_offset());
-    // The whole log was read.
-    if log.read_from == log.start {
-        return in_batches;
+impl Partition<'_> {
+    /// The offsets that the columns must cover: those of every replica, and the missed ones.
+    fn drawn_offsets(&self) -> Option<Range<i64>> {
+        let log_starts = self.log.replicas.iter().map(|replica| replica.start);
+        let missed_starts = self.missed.iter().map(|offsets| offsets.start);
+        let start = log_starts.chain(missed_starts).min()?;
+        let end = self.log.replicas.iter().map(|replica| replica.end).max()?;
+        Some(start..end)
     }
 
-    // A transaction that began before the batches that were read is only in the broker's state.
-    let server = servers(observer.snapshot.lab).find(|(node, _)| *node == log.node);
-    let Some(known) = server.and_then(|(_, server)| server.partition_transactions(&name.topic, name.partition)) else {
-        return in_batches;
-    };
-    let has_markers = history.epochs.values().any(|offsets| !offsets.markers.is_empty());
-    (has_markers || !known.open.is_empty()).then_some(known.last_stable_offset)
-}
-
-/// Splits a log into columns. The offsets that were not read, which are those before `interest.first_cell`, form one
-/// gap. If a boundary lies among them, they form two gaps that meet at that boundary.
-fn columns(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>> {
-    // Each of the two gaps must have at least two offsets, because a single offset is a cell.
-    let inside = all.start + 2..interest.first_cell.min(all.end) - 1;
-    let Some(&boundary) = interest.boundaries.iter().find(|boundary| inside.contains(boundary)) else {
-        return elide(all, width, interest);
-    };
-    std::iter::once(all.start..boundary)
-        .chain(elide(boundary..all.end, width.saturating_sub(1), interest))
-        .collect()
-}
-
-fn replica(
-    name: &TopicPartition,
-    log: &ReplicaLog,
-    history: &PartitionHistory,
-    entries: &[Entry],
-    columns: &[Range<i64>],
-    decoded: &mut DecodedBatches,
-) -> ReplicaView {
-    let mut cells = Vec::new();
-    let mut gap_marks = Vec::new();
-    for column in columns {
-        let index = |offset| entries.partition_point(|entry| entry.offset < offset);
-        let entries = &entries[index(column.start)..index(column.end)];
-        let is_gap = column.end - column.start > 1;
-        if is_gap {
-            let is_read = column.start.max(log.start) >= log.read_from;
-            cells.push(None);
-            gap_marks.push(if is_read { shared_mark(entries.iter().map(|entry| entry.mark)) } else { None });
-        } else {
-            cells.push(entries.first().and_then(|entry| cell(name, entry, log, decoded)));
-            gap_marks.push(None);
+    /// The last stable offset, if the log has transactional data.
+    fn last_stable_offset(&self, observer: &Observer<'_>) -> Option<i64> {
+        let reference = self.log.reference();
+        let is_transactional = reference.batches.iter().any(Batch::is_transactional);
+        let from_batches = is_transactional.then(|| reference.last_stable_offset());
+        let is_wholly_read = reference.read_from == reference.start;
+        if is_wholly_read {
+            return from_batches;
         }
+
+        // A transaction may have begun before the batches that were read. Only the broker's state has that one.
+        let TopicPartition { topic, partition } = self.name;
+        let broker = servers(observer.snapshot.lab).find(|(node, _)| *node == reference.node);
+        let Some(transactions) = broker.and_then(|(_, server)| server.partition_transactions(topic, *partition)) else {
+            return from_batches;
+        };
+        let has_markers = self
+            .history
+            .epochs
+            .values()
+            .any(|offsets| !offsets.markers.is_empty());
+        (has_markers || !transactions.open.is_empty()).then_some(transactions.last_stable_offset)
     }
 
-    let ReplicaLog { node, start: log_start, end: log_end, high_watermark, .. } = *log;
-    let is_truncated = history
-        .replicas
-        .get(&node)
-        .is_some_and(|replica| replica.is_truncated);
-    ReplicaView { node, log_start, log_end, high_watermark, is_truncated, flushed_offset: None, cells, gap_marks }
+    /// The row of one replica, whose entries are `entries`. It has a cell or a gap's mark for each column.
+    fn row(
+        &self,
+        replica: &ReplicaLog,
+        entries: &[Entry],
+        columns: &[Range<i64>],
+        decoded: &mut DecodedBatches,
+    ) -> ReplicaView {
+        let index_of = |offset| entries.partition_point(|entry| entry.offset < offset);
+        let mut cells = Vec::new();
+        let mut gap_marks = Vec::new();
+        for column in columns {
+            let in_column = &entries[index_of(column.start)..index_of(column.end)];
+            if is_gap(column) {
+                // A gap has a mark only if all its records share it, which is unknown if some were not read.
+                let is_wholly_read = column.start.max(replica.start) >= replica.read_from;
+                let marks = in_column.iter().map(|entry| entry.mark);
+                cells.push(None);
+                gap_marks.push(if is_wholly_read { shared_mark(marks) } else { None });
+            } else {
+                let entry = in_column.first();
+                cells.push(entry.and_then(|entry| cell(self.name, entry, replica, decoded)));
+                gap_marks.push(None);
+            }
+        }
+
+        let ReplicaLog { node, start: log_start, end: log_end, high_watermark, .. } = *replica;
+        let replica_history = self.history.replicas.get(&node);
+        let is_truncated = replica_history.is_some_and(|history| history.is_truncated);
+        ReplicaView { node, log_start, log_end, high_watermark, is_truncated, flushed_offset: None, cells, gap_marks }
+    }
 }
 
+fn is_gap(column: &Range<i64>) -> bool {
+    column.end - column.start > 1
+}
+
+/// Splits `offsets` into at most `width` columns. The offsets before `interest.first_cell` get no cells, and form one
+/// gap. If a boundary lies among them, they form two gaps that meet at that boundary.
+fn split_into_columns(offsets: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>> {
+    // Each of the two gaps must have at least two offsets, because a single offset is a cell.
+    let gap_end = interest.first_cell.min(offsets.end);
+    let split_points = offsets.start + 2..gap_end - 1;
+    let Some(&boundary) = interest
+        .boundaries
+        .iter()
+        .find(|boundary| split_points.contains(boundary))
+    else {
+        return elide(offsets, width, interest);
+    };
+
+    let first_gap = offsets.start..boundary;
+    let other_columns = elide(boundary..offsets.end, width.saturating_sub(1), interest);
+    std::iter::once(first_gap).chain(other_columns).collect()
+}
+
+/// The reassignment that is in progress, if any.
+fn reassignment(metadata: &Metadata) -> Option<ReassignmentView> {
+    if metadata.adding.is_empty() && metadata.removing.is_empty() {
+        return None;
+    }
+    Some(ReassignmentView { adding: metadata.adding.clone(), removing: metadata.removing.clone() })
+}
+
+/// The cell that shows a replica's entry. The cell of an offset that compaction has removed has only its mark.
 fn cell(name: &TopicPartition, entry: &Entry, log: &ReplicaLog, decoded: &mut DecodedBatches) -> Option<RecordView> {
     let empty = RecordView {
         partition: Some(name.clone()),
@@ -326,6 +404,7 @@ pub(in crate::view) fn batch_view(batch: &Batch<Bytes>, entry: &Entry) -> BatchV
         producer_id: batch.producer_id(),
         producer_epoch: batch.producer_epoch(),
         sequence: match batch.base_sequence() {
+            // A producer without idempotence has no sequence numbers.
             ..0 => -1,
             first => add_to_sequence(first, (entry.offset - batch.base_offset()) as i32),
         },

@@ -1,7 +1,8 @@
 //! The cards of real clients. A real client's state is not visible, so a card has only what its frames show.
 
 use super::TopicFilter;
-use super::clients::{Card, acks_text, network};
+use super::clients::{Card, acks_text};
+use super::network::network;
 use super::types::{ClientView, CommittedView, RealClientView, SceneOptions};
 use crate::experiment::ClientKind;
 use crate::gateway::real_client::RealClient;

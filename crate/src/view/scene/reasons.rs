@@ -1,4 +1,7 @@
-//! Why nothing happens: what each client and log of a live run waits for.
+//! Explains what each client and log of a live run waits for, so that the reader can tell why nothing happens.
+//!
+//! A [`Reason`] is one sentence on a client's card or on a topic. It can have *levels*, each of which compares a value
+//! with the setting that ends the wait, such as a batch's age with `linger.ms`. The first reason that applies is shown.
 
 use serde::Serialize;
 
@@ -33,14 +36,19 @@ pub(crate) struct Reason {
     ms: Option<Level>,
 }
 
+/// These constructors leave the subject empty. [`all`] fills it in.
 impl Reason {
+    /// A reason with at most the level of a time.
     fn timed(why: Message, ms: Option<Level>) -> Reason {
         Reason { subject: String::new(), is_topic: false, why, bytes: Vec::new(), ms }
     }
 
+    /// A reason with the levels of a gauge.
     fn gauged(why: Message, gauge: Option<Gauge>) -> Reason {
-        let (bytes, ms) = gauge.map(|gauge| (gauge.bytes, gauge.ms)).unwrap_or_default();
-        Reason { bytes, ..Reason::timed(why, ms) }
+        match gauge {
+            Some(gauge) => Reason { bytes: gauge.bytes, ..Reason::timed(why, gauge.ms) },
+            None => Reason::timed(why, None),
+        }
     }
 }
 
@@ -86,59 +94,75 @@ impl Finder<'_, '_> {
 
     /// A reason with the time until the client's next metadata refresh, unless that refresh is imminent.
     fn until_refresh(&self, why: Message, refresh: Timer) -> Option<Reason> {
-        let is_far = refresh.due_ms > (self.now.0 / 1000).cast_signed() + REFRESH_MS_MIN;
-        is_far.then(|| Reason::timed(why, Some(elapsed("metadata.max.age.ms", refresh, self.now))))
+        let now_ms = (self.now.0 / 1000).cast_signed();
+        if refresh.due_ms <= now_ms + REFRESH_MS_MIN {
+            return None;
+        }
+        Some(Reason::timed(why, Some(elapsed("metadata.max.age.ms", refresh, self.now))))
     }
 
+    /// The reason why a consumer gets no records.
     fn of_consumer(&self, sender: Sender) -> Option<Reason> {
         let observer = self.observer;
-        let idle = || observer.why_idle(sender).map(|idle| Reason::timed(idle.why, None));
-        let Some(consumer) = observer.running(sender)?.consumer_state() else { return idle() };
+        let Some(consumer) = observer.running(sender)?.consumer_state() else { return self.idle(sender) };
         if let Some(topic) = observer.undiscovered_topic(&consumer) {
             return self.until_refresh(message!("idle-undiscovered", topic), consumer.metadata_refresh);
         }
         self.unassigned(&consumer)
-            .or_else(idle)
+            .or_else(|| self.idle(sender))
             .or_else(|| self.held_fetch(sender, &consumer))
+    }
+
+    /// The reason why a consumer has nothing to read, such as that it has no partition.
+    fn idle(&self, sender: Sender) -> Option<Reason> {
+        let idle = self.observer.why_idle(sender)?;
+        Some(Reason::timed(idle.why, None))
     }
 
     /// The reason why a stable classic group has not assigned a new partition: its members have not refreshed their
     /// metadata yet. In any other kind of group, the broker assigns new partitions itself.
     fn unassigned(&self, consumer: &ConsumerState) -> Option<Reason> {
         let group = self.observer.group(consumer.group.as_ref()?)?;
-        let is_settled = group.protocol == "classic" && group.state == GroupState::Stable;
+        let is_stable_classic = group.protocol == "classic" && group.state == GroupState::Stable;
         let is_member = group
             .members
             .iter()
             .any(|member| Some(&member.id) == consumer.member_id.as_ref());
-        if !is_settled || !is_member {
+        if !is_stable_classic || !is_member {
             return None;
         }
 
-        let partitions = self.observer.logs().partitions.keys();
-        let subscribed = partitions.filter(|partition| consumer.topics.contains(&partition.topic));
-        let mut unread = subscribed.filter(|partition| {
+        let all_partitions = self.observer.logs().partitions.keys();
+        let subscribed = all_partitions.filter(|partition| consumer.topics.contains(&partition.topic));
+        let mut unassigned = subscribed.filter(|partition| {
             group
                 .members
                 .iter()
                 .all(|member| !member.assignment.contains(partition))
         });
-        let first = topics::display(unread.next()?);
-        let last = unread.next_back();
-        let partitions = last.map_or(first.clone(), |last| format!("{first} … {}", topics::display(last)));
+
+        let first = topics::display(unassigned.next()?);
+        let partitions = match unassigned.next_back() {
+            Some(last) => format!("{first} … {}", topics::display(last)),
+            None => first,
+        };
         self.until_refresh(message!("reason-unassigned", partitions), consumer.metadata_refresh)
     }
 
     /// The reason of a consumer that has records to read, while `fetch.min.bytes` holds its fetch back.
     fn held_fetch(&self, sender: Sender, consumer: &ConsumerState) -> Option<Reason> {
-        let gauge = || if let Sender::Client(client) = sender { gauges::fetch(self.observer, client) } else { None };
         let is_behind = |(partition, position): &(TopicPartition, Option<i64>)| {
             let log = self.observer.logs().partitions.get(partition);
             log.zip(*position)
                 .is_some_and(|(log, position)| position < log.reference().high_watermark)
         };
         let is_held = consumer.fetch_min_bytes > 1 && consumer.positions.iter().any(is_behind);
-        is_held.then(|| Reason::gauged(message!("reason-fetch-wait"), gauge()))
+        if !is_held {
+            return None;
+        }
+
+        let gauge = if let Sender::Client(client) = sender { gauges::fetch(self.observer, client) } else { None };
+        Some(Reason::gauged(message!("reason-fetch-wait"), gauge))
     }
 
     /// The reason of a producer: its sends are stalled, or it does not know of new partitions yet, or the sticky
@@ -152,13 +176,9 @@ impl Finder<'_, '_> {
             return Some(Reason::gauged(why, gauge));
         }
 
-        let sends = observer
-            .history
-            .sends
-            .recent()
-            .iter()
-            .filter(|send| send.sender == Some(sender));
-        let newest = Vec::from_iter(sends.rev().take(STICKY_RECORDS_MIN));
+        let newest_first = observer.history.sends.recent().iter().rev();
+        let own_sends = newest_first.filter(|send| send.sender == Some(sender));
+        let newest = Vec::from_iter(own_sends.take(STICKY_RECORDS_MIN));
         let partition = newest.first()?.partition.as_ref()?;
         let topic = &partition.topic;
         if !(self.is_drawn)(topic) {
@@ -175,6 +195,7 @@ impl Finder<'_, '_> {
             return self.until_refresh(why, producer.metadata_refresh);
         }
 
+        // The sticky partitioner needs no explanation if it has no choice, or if the producer has no sticky partition.
         if count <= 1 || producer.is_some_and(|producer| producer.sticky.is_none()) {
             return None;
         }

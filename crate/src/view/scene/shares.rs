@@ -4,7 +4,8 @@ use serde::Serialize;
 
 use crate::history::observer::Observer;
 use crate::history::state::servers;
-use crate::history::story::{Lane, real_member, since};
+use crate::history::story::{real_member, since};
+use crate::lab::Lab;
 use crate::node::{RecordState, TopicPartition};
 
 /// A share group's progress in one partition.
@@ -48,66 +49,61 @@ pub struct LockView {
     pub until_us: i64,
 }
 
-fn lane_of<'a>(observer: &Observer<'a>, member_id: &str) -> Option<&'a Lane> {
-    let process = observer.history.shares.process_of(member_id)?;
-    observer
-        .snapshot
-        .story
-        .lanes
-        .iter()
-        .find(|lane| lane.process == process)
-}
-
+/// The progress of each share group that has fetched from a partition.
 pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_watermark: i64) -> Vec<ShareView> {
     let lab = observer.snapshot.lab;
-    let lock = |(id, until): (String, _)| LockView {
-        holder: real_member(lab, &id)
-            .or_else(|| Some(&lane_of(observer, &id)?.name))
-            .cloned()
-            .unwrap_or(id),
+    let lock_view = |(member_id, until): (String, _)| LockView {
+        holder: card_name(observer, &member_id).cloned().unwrap_or(member_id),
         until_us: since(lab.begun().unwrap_or_default(), until),
     };
 
-    let shares = observer
-        .history
-        .shares
-        .partitions
-        .iter()
-        .filter(|share| share.partition == *name);
-    let views = shares.map(|share| {
-        let ranges = share
-            .states(high_watermark)
-            .into_iter()
-            .map(|(offsets, delivery)| ShareRange {
-                from: offsets.start,
-                to: offsets.end,
-                state: delivery.state,
-                delivery_count: delivery.delivery_count,
-                lock: delivery.lock.map(lock),
-            });
-
-        let delivery_count_limit = servers(lab).find_map(|(_, server)| {
-            let configs = server.metadata()?.group_configs(&share.group, server.config());
-            Some(configs.share().delivery_count_limit)
+    let mut views = Vec::new();
+    let share_partitions = observer.history.shares.partitions.iter();
+    for share in share_partitions.filter(|share| share.partition == *name) {
+        let states = share.states(high_watermark).into_iter();
+        let ranges = states.map(|(offsets, delivery)| ShareRange {
+            from: offsets.start,
+            to: offsets.end,
+            state: delivery.state,
+            delivery_count: delivery.delivery_count,
+            lock: delivery.lock.map(lock_view),
         });
-        ShareView {
-            delivery_count_limit,
+
+        views.push(ShareView {
+            delivery_count_limit: delivery_count_limit(lab, &share.group),
             group: share.group.clone(),
             start_offset: share.start_offset,
             ranges: ranges.collect(),
-        }
-    });
-    views.collect()
+        });
+    }
+    views
+}
+
+/// The name under which the page shows a member, which is a real client or a simulated one.
+fn card_name<'a>(observer: &Observer<'a>, member_id: &str) -> Option<&'a String> {
+    if let Some(name) = real_member(observer.snapshot.lab, member_id) {
+        return Some(name);
+    }
+
+    let process = observer.history.shares.process_of(member_id)?;
+    let lanes = &observer.snapshot.story.lanes;
+    Some(&lanes.iter().find(|lane| lane.process == process)?.name)
+}
+
+/// A group's limit of deliveries, as the first node that has metadata knows it.
+fn delivery_count_limit(lab: &Lab, group: &str) -> Option<i16> {
+    servers(lab).find_map(|(_, server)| {
+        let configs = server.metadata()?.group_configs(group, server.config());
+        Some(configs.share().delivery_count_limit)
+    })
 }
 
 /// The first offsets of the ranges that a shortened log should show: locks first, then the newest failed deliveries.
 pub(super) fn notable_offsets(shares: &[ShareView]) -> impl Iterator<Item = i64> {
     let ranges = || shares.iter().flat_map(|share| &share.ranges);
+    let locked = ranges().filter(|range| range.lock.is_some());
     let failed = ranges()
         .rev()
         .filter(|range| range.delivery_count > 1 || range.state == RecordState::Archived);
-    ranges()
-        .filter(|range| range.lock.is_some())
-        .chain(failed)
-        .map(|range| range.from)
+    locked.chain(failed).map(|range| range.from)
 }

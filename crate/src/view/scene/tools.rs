@@ -1,7 +1,8 @@
 //! The cards of console producers and consumers.
 
 use super::TopicFilter;
-use super::clients::{Card, acks_text, network};
+use super::clients::{Card, acks_text};
+use super::network::network;
 use super::types::{ClientView, SceneOptions};
 use crate::client::ConsumerState;
 use crate::history::accumulated::ToolClient;

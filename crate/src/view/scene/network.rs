@@ -1,0 +1,59 @@
+//! Finds the frame fault that a client's card reports: a frame that the network is holding, or has lost.
+//!
+//! A held frame is reported until it arrives. A lost frame is reported until a later request of the same API has
+//! succeeded. Frames are read from the rows of the sequence view, in which a client's column is its *lane*. Those rows
+//! can reach beyond the scene's position, so each event is compared with `ordinal`, the number of events so far.
+
+use super::types::{NetworkFault, NetworkView};
+use crate::history::observer::Observer;
+use crate::history::story::{FrameKind, FrameRow};
+use crate::ordered::BTreeMap;
+use crate::sim::WriteId;
+use crate::wire::ApiKey;
+
+/// The fault of the latest frame in this lane that is still reported.
+///
+/// A request has succeeded when its response has arrived. If the client `expects_no_response`, as with acks=0, the
+/// arrival of the request is enough.
+pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response: bool) -> Option<NetworkView> {
+    let story = observer.snapshot.story;
+    let ordinal = observer.snapshot.ordinal;
+    let faulted_writes = &observer.history.frame_faults;
+    let is_in_lane = |frame: &&FrameRow| frame.from == lane || frame.to == lane;
+
+    // The search starts at the lane's first frame with a fault.
+    let mut faulted_ids = faulted_writes.iter().filter_map(|write| story.frame_of(*write));
+    let first_id = faulted_ids.find(|id| story.frame(*id).is_some_and(|frame| is_in_lane(&frame)))?;
+    let frames = (first_id..).map_while(|id| story.frame(id)).filter(is_in_lane);
+
+    // For each API key, the event that sent the latest frame that shows a success.
+    let mut last_success_by_api = BTreeMap::new();
+    let mut held_or_lost: Vec<&FrameRow> = Vec::new();
+    for frame in frames {
+        let has_arrived = frame.delivered_in().is_some_and(|event| event < ordinal);
+        if !has_arrived {
+            let write = frame.write().and_then(WriteId::of);
+            if write.is_some_and(|write| faulted_writes.contains(&write)) {
+                held_or_lost.push(frame);
+            }
+        } else if frame.to == lane || expects_no_response {
+            last_success_by_api.insert(frame.api_key, frame.event);
+        }
+    }
+
+    for frame in held_or_lost.into_iter().rev() {
+        // The frame has not arrived. So if its flight has ended, it was lost.
+        let lost_in = frame.ended.filter(|event| *event < ordinal);
+        if let Some(lost_in) = lost_in
+            && let Some(&succeeded_in) = last_success_by_api.get(&frame.api_key)
+            && succeeded_in > lost_in
+        {
+            continue;
+        }
+
+        let fault = if lost_in.is_some() { NetworkFault::Lost } else { NetworkFault::Held };
+        let response = frame.kind == FrameKind::Response;
+        return Some(NetworkView { fault, api: ApiKey(frame.api_key).name(), response });
+    }
+    None
+}

@@ -1,0 +1,212 @@
+//! The lists on a client's card: the records that it has sent, received and processed, and those of its worker threads.
+//!
+//! Each list is made in two steps. First every record gets its *mark*, if it has one, such as lost or duplicate. Then
+//! [`shorten`] fits the list into a number of items, which are called *chips*. A chip shows one record, or is a *gap*
+//! that stands for several.
+//!
+//! A long live run keeps only its recent records, and counts the *older* ones. Those become a gap at the list's start.
+
+use std::cmp::Reverse;
+
+use super::elision::{Interest, elide, narrower, shared_mark};
+use super::types::{ListItem, RecordList, RecordView, ThreadView};
+use crate::history::accumulated::{Processed, Received, Send, SendState, Sender};
+use crate::history::observer::Observer;
+use crate::history::observer::consumption::Consumed;
+use crate::history::observer::logs::Presence;
+use crate::history::status::RecordMark;
+use crate::node::{ConsumerRecord, TopicPartition};
+use crate::record::payload::{display_text, value_text};
+use crate::runner::Thread;
+use crate::sorting::SharedSort;
+
+/// How many worker threads fit on a card, each on one line.
+const THREADS_MAX: usize = 4;
+const THREAD_LIMITS: ListLimits = ListLimits { chips: 3, is_narrowable: false, older: 0 };
+
+#[derive(Clone, Copy)]
+pub(super) struct ListLimits {
+    /// The most items that the list may have.
+    pub chips: usize,
+    /// Whether the list also gets layouts with fewer items.
+    pub is_narrowable: bool,
+    /// How many older records come before the listed ones.
+    pub older: usize,
+}
+
+/// Fits marked records into a list. `view` is called only for the records that get a chip of their own.
+fn shorten<T>(
+    records: &[(T, Option<RecordMark>)],
+    ListLimits { chips, is_narrowable, older }: ListLimits,
+    view: impl Fn(&T) -> RecordView,
+) -> RecordList {
+    let mut interest = Interest::default();
+    interest.add_marks((0..).zip(records.iter().map(|(_, mark)| *mark)));
+
+    let elide_to = |width| elide(0..records.len() as i64, width, &interest);
+    // The gap of the older records takes the place of one chip.
+    let ranges = elide_to(if older > 0 { chips.saturating_sub(1) } else { chips });
+    let narrower = if is_narrowable { narrower(&ranges, elide_to) } else { None };
+
+    let items = ranges
+        .into_iter()
+        .map(|range| match &records[range.start as usize..range.end as usize] {
+            [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
+            gap => ListItem::Gap { gap: gap.len(), mark: shared_mark(gap.iter().map(|(_, mark)| *mark)) },
+        });
+
+    let mut items: Vec<_> = items.collect();
+    if older > 0 {
+        match items.first_mut() {
+            Some(ListItem::Gap { gap, mark: None }) => *gap += older,
+            _ => items.insert(0, ListItem::Gap { gap: older, mark: None }),
+        }
+    }
+    RecordList { total: older + records.len(), items, narrower }
+}
+
+// --- producers ---
+
+/// The list of the sends that pass `is_listed`. The caller selects sends of one producer, in one stage of their
+/// delivery, such as those in flight.
+pub(super) fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, limits: ListLimits) -> RecordList {
+    let recent = observer.history.sends.recent().iter();
+    // A real client's record can have several sends, of which only one represents it.
+    let listed = recent.filter(|send| !send.is_extra_attempt && is_listed(send));
+    let mut marked: Vec<_> = listed.map(|send| (send, send_mark(observer, send))).collect();
+
+    // A producer without idempotence puts a failed batch back at the front of its queue. So its pending records are
+    // listed with the most recently retried ones first.
+    if let Some((first, _)) = marked.first()
+        && matches!(first.state, SendState::Buffered | SendState::InFlight)
+        && let Some(Sender::Client(client)) = first.sender
+        && let Some(producer) = observer.snapshot.lab.running_client(client)
+        && producer.producer_id_and_epoch().is_none()
+    {
+        marked.shared_sort_by_key(|(send, _)| Reverse(send.last_retry));
+    }
+
+    shorten(&marked, limits, |send| RecordView {
+        record: Some(send.id),
+        key: send.key.as_deref().map(display_text),
+        value: send.value.as_deref().map(value_text),
+        partition: send.partition.clone(),
+        offset: send.appends.last().map(|append| append.offset),
+        ..RecordView::default()
+    })
+}
+
+/// The mark of a send whose record is lost, is in the log although the send has failed, or is aborted.
+fn send_mark(observer: &Observer<'_>, send: &Send) -> Option<RecordMark> {
+    let logs = observer.logs();
+    match logs.presence(send.id)? {
+        Presence::Lost => Some(RecordMark::Lost),
+        Presence::InLog(_) if matches!(send.state, SendState::Failed | SendState::Abandoned) => {
+            Some(RecordMark::Written)
+        }
+        Presence::InLog(offset) => {
+            let entry = logs.partitions.get(send.partition.as_ref()?)?.entry_at(offset)?;
+            entry.mark.filter(|mark| *mark == RecordMark::Aborted)
+        }
+        Presence::Absent | Presence::Deleted => None,
+    }
+}
+
+// --- consumers ---
+
+/// The list of the records that `consumer` has received.
+pub(super) fn received(
+    observer: &Observer<'_>,
+    consumer: Sender,
+    records: Vec<&Received>,
+    limits: ListLimits,
+) -> RecordList {
+    let mark = |record: &Received| {
+        if !record.is_repeated {
+            mark_in_log(observer, &record.partition, record.leader_epoch, record.offset)
+        } else if matches!(consumer, Sender::Real(..)) {
+            // Only the fetches of a real client are known, and not what its application gets.
+            Some(RecordMark::FetchedAgain)
+        } else {
+            Some(RecordMark::Duplicate)
+        }
+    };
+    let marked: Vec<_> = records.into_iter().map(|record| (record, mark(record))).collect();
+    shorten(&marked, limits, |record| received_view(observer, record))
+}
+
+/// The mark that a received record has in the log now, or `Lost` if it has disappeared since it was read.
+fn mark_in_log(
+    observer: &Observer<'_>,
+    partition: &TopicPartition,
+    leader_epoch: i32,
+    offset: i64,
+) -> Option<RecordMark> {
+    let logs = observer.logs();
+    if let Some(entry) = logs.partitions.get(partition)?.entry(leader_epoch, offset) {
+        return entry
+            .mark
+            .filter(|mark| !matches!(mark, RecordMark::Written | RecordMark::Compacted));
+    }
+
+    let send_id = observer.history.send_at(partition, leader_epoch, offset)?;
+    logs.is_lost(send_id).then_some(RecordMark::Lost)
+}
+
+fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
+    RecordView {
+        record: observer
+            .history
+            .send_at(&record.partition, record.leader_epoch, record.offset),
+        key: record.key.as_deref().map(display_text),
+        value: record.value.as_deref().map(value_text),
+        partition: Some(record.partition.clone()),
+        offset: Some(record.offset),
+        ..RecordView::default()
+    }
+}
+
+/// The list of the records that a program has processed or skipped.
+///
+/// A program can also process a row that it has selected from its database. Such a row has no leader epoch, and is
+/// shown without a partition or an offset.
+pub(super) fn processed(observer: &Observer<'_>, records: Vec<Consumed<'_>>, limits: ListLimits) -> RecordList {
+    let mark = |consumed: Consumed<'_>| match consumed {
+        Consumed::Skipped(_) => Some(RecordMark::Skipped),
+        Consumed::Processed(Processed { is_repeated: true, .. }) => Some(RecordMark::Duplicate),
+        Consumed::Processed(Processed { record, leader_epoch, .. }) => {
+            mark_in_log(observer, &record.partition, (*leader_epoch)?, record.offset)
+        }
+    };
+    let marked: Vec<_> = records
+        .into_iter()
+        .map(|consumed| (consumed, mark(consumed)))
+        .collect();
+    shorten(&marked, limits, |consumed| match *consumed {
+        Consumed::Skipped(record) => received_view(observer, record),
+        Consumed::Processed(Processed { record, leader_epoch, .. }) => RecordView {
+            record: leader_epoch.and_then(|epoch| observer.history.send_at(&record.partition, epoch, record.offset)),
+            key: record.key.as_deref().map(display_text),
+            value: record.value.as_deref().map(value_text),
+            partition: leader_epoch.map(|_| record.partition.clone()),
+            offset: leader_epoch.map(|_| record.offset),
+            ..RecordView::default()
+        },
+    })
+}
+
+/// The first worker threads of a client, each with the list of its unfinished records.
+pub(super) fn threads(observer: &Observer<'_>, client: usize) -> Vec<ThreadView> {
+    let record_view = |record: &&ConsumerRecord| received_view(observer, &Received::new(record));
+    let thread_view = |Thread { records, percent }| {
+        let unmarked: Vec<_> = records.into_iter().map(|record| (record, None)).collect();
+        ThreadView { records: shorten(&unmarked, THREAD_LIMITS, record_view), percent }
+    };
+    let lab = observer.snapshot.lab;
+    lab.programs()
+        .worker_threads(client, lab.world().now())
+        .into_iter()
+        .take(THREADS_MAX)
+        .map(thread_view)
+        .collect()
+}

@@ -1,0 +1,83 @@
+//! Counts the records of a run: those that were sent, those in the logs, and those that were consumed.
+//!
+//! A long live run keeps only each client's recent records, and has counts of the *older* ones. The totals include
+//! both.
+
+use super::types::Totals;
+use crate::history::accumulated::{ClientHistory, OlderRecords, Sender};
+use crate::history::observer::Observer;
+use crate::history::observer::consumption::Consumed;
+use crate::history::state::GroupView;
+
+/// What programs have done with their recent records.
+#[derive(Default)]
+struct Processing {
+    /// The records that were processed, including the repeated ones.
+    processed: usize,
+    repeated: usize,
+    skipped: usize,
+}
+
+impl Observer<'_> {
+    /// The totals at this position. The counts of consumption cover only the `drawn` clients and the real ones.
+    pub(in crate::view) fn totals(&self, drawn: &[usize]) -> Totals {
+        let sends = &self.history.sends;
+        let (acknowledged, failed) = sends.results();
+        let logs = self.logs().totals(self.snapshot.lab);
+
+        let clients = self.drawn_and_real_clients(drawn);
+        let older = |count: fn(&OlderRecords) -> usize| -> usize {
+            let older_by_topic = clients.iter().flat_map(|client| client.records.older.values());
+            older_by_topic.map(count).sum()
+        };
+        let recently_received: usize = clients.iter().map(|client| client.records.received.len()).sum();
+        let recent = self.recent_processing(drawn);
+        let missed_ranges = self.missed_offsets(drawn).into_values().flatten();
+        let group_lags = self.groups().iter().filter_map(GroupView::lag);
+
+        Totals {
+            sent: sends.count(),
+            acknowledged,
+            has_acks_zero: sends.has_acks_zero,
+            failed,
+            in_log: logs.in_log,
+            deleted: self.snapshot.lab.is_hosted().then_some(logs.deleted),
+            lost: logs.lost,
+            lost_with_acks_all: logs.lost_with_acks_all,
+            duplicates: logs.duplicates,
+            received: recently_received + older(|counts| counts.received),
+            processed: recent.processed + older(|counts| counts.processed),
+            skipped: recent.skipped,
+            repeated: recent.repeated + older(|counts| counts.repeated),
+            missed: missed_ranges.map(Iterator::count).sum(),
+            lag: group_lags.reduce(i64::saturating_add),
+        }
+    }
+
+    fn drawn_and_real_clients(&self, drawn: &[usize]) -> Vec<&ClientHistory> {
+        let mut clients: Vec<_> = drawn
+            .iter()
+            .filter_map(|client| self.history.clients.get(*client))
+            .collect();
+        for (sender, client) in &self.history.undeclared {
+            if matches!(sender, Sender::Real(..)) {
+                clients.push(client);
+            }
+        }
+        clients
+    }
+
+    fn recent_processing(&self, clients: &[usize]) -> Processing {
+        let mut counts = Processing::default();
+        for record in clients.iter().filter_map(|client| self.consumed(*client)).flatten() {
+            match record {
+                Consumed::Skipped(_) => counts.skipped += 1,
+                Consumed::Processed(processed) => {
+                    counts.processed += 1;
+                    counts.repeated += usize::from(processed.is_repeated);
+                }
+            }
+        }
+        counts
+    }
+}
