@@ -1,4 +1,7 @@
 //! What a program can do while it runs: give orders to its clients, and record measures.
+//!
+//! An *order* is a command for a client, with the program line that has issued it. The *measures* are the results of
+//! the run, which the [`Recorder`] keeps. Scripts and Java programs both act only through a [`Context`].
 
 use super::database::Database;
 use super::process::{Overrides, Process, Processes};
@@ -16,10 +19,13 @@ use crate::script::suffix::{ID_KEYS, Suffix};
 pub(super) struct Context<'a> {
     pub now: Instant,
     pub experiment: &'a Experiment,
+    /// What this run appends to the names of topics and groups, to make them unique on the cluster.
     pub suffix: &'a Suffix,
     pub recorder: &'a mut Recorder,
+    /// The index of the program's own client.
     client: usize,
     processes: &'a mut Processes,
+    /// The orders so far, which the runner's caller will carry out.
     out: &'a mut Vec<Order>,
 }
 
@@ -53,7 +59,7 @@ impl<'a> Context<'a> {
         client_name(self.experiment, self.processes.producer_of(self.client))
     }
 
-    /// Gives a command to the client that implements it.
+    /// Gives a command to the program's own client, or to its producer if it is a producer's command.
     pub fn order(&mut self, command: Command) -> CallId {
         self.processes.order(self.client_for(&command), command, self.out)
     }

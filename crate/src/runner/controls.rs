@@ -36,9 +36,11 @@ impl Programs {
         let can_close;
         let can_crash;
         if self.is_started_by_program(owner) {
+            // For a Java program, closing means Ctrl-C, which it can get only once.
             can_crash = self.processes[owner].is_running();
             can_close = can_crash && !self.lifecycle(owner).is_interrupted;
         } else {
+            // A client can still crash while its close is only requested or queued.
             can_close = self.is_open(client);
             can_crash = self
                 .direct(client)
@@ -95,6 +97,7 @@ impl Programs {
             .collect()
     }
 
+    /// The last action whose admin request has no response yet.
     pub(crate) fn pending_admin_action(&self) -> Option<usize> {
         self.processes
             .iter()
@@ -120,6 +123,7 @@ impl Programs {
 
     /// Starts the client that was appended to the experiment last.
     pub(crate) fn start_new_client(&mut self, action: usize, out: &mut Vec<Order>) {
+        // Every older client has an entry in `programs`, so the new one has the next index.
         let index = self.programs.len();
         let Some(client) = self.experiment.clients.get(index).cloned() else { return };
         self.load(&client);
@@ -246,6 +250,7 @@ impl Programs {
 
     // --- running ---
 
+    /// Carries out what the reader has requested. It is the last step of each [`Programs::tick`].
     pub(super) fn run_controls(&mut self, now: Instant, out: &mut Vec<Order>) {
         for client in 0..self.programs.len() {
             self.close_if_due(client);
@@ -273,14 +278,15 @@ impl Programs {
         is_due
     }
 
-    /// Kills the process if its program has ended inside an endless loop, which means that it has failed. In Java, such
-    /// an exception would end `main`.
+    /// Kills the process if its program has ended inside an endless loop, which only a failure can cause. A real
+    /// application would exit too, because such an exception would end its `main`.
     fn exit_if_failed(&mut self, client: usize, out: &mut Vec<Order>) {
         let process = &self.processes[client];
         if !process.has_ended() || !self.position(client).is_endless {
             return;
         }
 
+        // If the reader has started this client, that action reports the failure.
         if let Some(action) = process.direct.started_by()
             && let Some(error) = self.recorder.failure_messages().last()
         {
@@ -289,6 +295,7 @@ impl Programs {
         self.kill(client, out);
     }
 
+    /// Passes a reply to the client's [`DirectControl`], and applies its effects beyond that client.
     pub(super) fn complete_direct_call(&mut self, client: usize, call: CallId, reply: &Reply) {
         let Some(process) = self.processes.get_mut(client) else { return };
         match process.direct.reply(call, reply) {

@@ -1,8 +1,12 @@
 //! Calls that the reader (the person who uses the page) makes on a client directly, and not through its program: sends,
 //! streams, transactions and admin requests, and crashing, closing and restarting it.
 //!
-//! Each client makes these calls one at a time, like one application thread. An `action` is the number of the control
-//! that asked for a call; a failure is recorded under that number.
+//! Each client makes these calls one at a time, like one application thread. A call waits in the client's queue, is
+//! made when it reaches the front, and leaves the queue when it returns. A `send` returns early, and gets its result in
+//! a second reply.
+//!
+//! An `action` is the number of the control that asked for a call; a failure is recorded under that number. A *stream*
+//! is a series of sends at a fixed rate.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -93,6 +97,7 @@ struct ClientStatus {
 }
 
 impl ClientStatus {
+    /// The status once this command has been given, assuming that it succeeds.
     fn after(mut self, command: &Command) -> ClientStatus {
         match command {
             Command::Close { .. } => self.is_closed = true,
@@ -283,6 +288,7 @@ impl DirectControl {
         }
 
         let error = match reply {
+            // A rebalance event is no call's result.
             Reply::Rebalance { .. } => return None,
             Reply::Failed(exception) | Reply::Threw(exception) => Some(exception),
             _ => None,

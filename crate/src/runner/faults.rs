@@ -1,5 +1,13 @@
 //! Schedules an experiment's faults. The simulator and the real-time run modes execute the same [`FaultStep`]s.
+//!
+//! A fault of the experiment, such as "pause the leader for a second", is named by its index. It has two *transitions*:
+//! it begins, and it may end. Each happens at a fixed time, or when a condition becomes true. The schedule then turns
+//! it into steps, most of which inject one of the simulator's faults ([`sim::Fault`]), here a stop and a continue.
+//!
+//! A fault names its node with a *selector*, which is a node id or an expression such as `leader(t-0)`. The node that
+//! the selector resolves to is the fault's *target*.
 
+use super::Programs;
 use super::recorder::Recorder;
 use crate::experiment::{Experiment, FaultTransition, NodeSelector, Party, Until, When};
 use crate::node::{Duration, Instant};
@@ -47,6 +55,7 @@ impl RunState<'_> {
     fn resolve(self, index: usize, target: Option<i32>) -> Option<ResolvedFault> {
         let node = |selector: &NodeSelector| match selector {
             NodeSelector::Node(node) => self.ids.servers.get(node).copied(),
+            // The selector is an expression.
             NodeSelector::Told(_) => self.ids.servers.get(&target?).copied(),
         };
         let fault = self.experiment.faults.get(index)?;
@@ -125,7 +134,8 @@ impl FaultSchedule {
         let mut steps = Vec::new();
         for (index, fault) in run.experiment.faults.iter().enumerate() {
             let When::At(offset) = fault.begins else { continue };
-            // A fault whose target depends on the state of the run can be resolved only when it begins.
+            // A fault whose target depends on the state of the run can be resolved only when it begins. With no offset,
+            // that is now.
             if offset == Duration::ZERO || fault.what.is_known_before() {
                 steps.extend(self.start(index, now + offset, run));
             } else {
@@ -191,5 +201,53 @@ impl FaultSchedule {
 
     fn target(&self, index: usize) -> Option<i32> {
         self.targets.get(&index).copied()
+    }
+}
+
+/// The methods through which a run mode uses the schedule.
+impl Programs {
+    /// The steps of all faults that start at a fixed time. `now` is t = 0.
+    pub(crate) fn timed_fault_steps(&mut self, now: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
+        self.faults
+            .timed_steps(now, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
+    }
+
+    /// The steps of the faults whose start or end condition has become true since the last call.
+    pub(crate) fn due_fault_steps(&mut self, now: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
+        self.faults
+            .due_steps(now, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
+    }
+
+    /// The step that starts a fault at `at`, and the one that ends it if it has a fixed duration.
+    pub(crate) fn start_fault(&mut self, index: usize, at: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
+        self.faults
+            .start(index, at, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
+    }
+
+    /// The index of the first fault that has not started and that starts with `fault`.
+    pub(crate) fn pending_fault(&self, fault: sim::Fault, ids: ProcessIds<'_>) -> Option<usize> {
+        self.faults
+            .pending(fault, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
+    }
+
+    pub(crate) fn process_of(&self, party: &Party, ids: ProcessIds<'_>) -> Option<ProcessId> {
+        ids.of(party, &self.experiment)
+    }
+
+    /// The node that the fault with this index affects. A selector keeps the first node that it resolves to.
+    pub fn fault_target(&mut self, index: usize) -> Option<i32> {
+        self.faults.select_target(index, &self.experiment, &self.recorder)
+    }
+
+    /// The indexes of the faults whose start or end condition has become true since the last call.
+    pub fn faults_due(&mut self) -> Vec<(usize, FaultTransition)> {
+        self.faults.take_due(&self.experiment, &self.recorder)
+    }
+
+    /// Records that the fault with this index has started, or has matched its frame.
+    pub fn fault_began(&mut self, now: Instant, index: usize) {
+        if self.recorder.fault_began(now, index) {
+            self.faults.wait_for(index, FaultTransition::Ends, &self.experiment);
+        }
     }
 }

@@ -4,11 +4,21 @@
 //! nodes. Its outputs are [`Order`]s (commands for clients) and the next timeout. All four run modes use it. It sees
 //! only what a client sees, and nothing of the simulator, so a program behaves the same in each mode.
 //!
-//! A `client` is an index into [`Experiment::clients`]. "The reader" is the person who uses the page's controls. The
-//! "measures" are the results of the run, on which the experiment's facts are checked.
+//! A `client` is an index into [`Experiment::clients`]. A client's *owner* is the client whose program drives it, which
+//! usually is the client itself. "The reader" is the person who uses the page's controls. The "measures" are the
+//! results of the run, on which the experiment's facts are checked.
 //!
 //! The caller invokes [`Programs::warm_up`] once the cluster is ready, passes in replies until [`Programs::is_warm`],
 //! and then calls [`Programs::begin`], which is t = 0.
+//!
+//! This file loads and runs the programs. [`Programs`] has further methods in these files:
+//!
+//! | File            | Methods                                            |
+//! |-----------------|----------------------------------------------------|
+//! | `program_state` | The state of each program and client               |
+//! | `controls`      | The reader's actions, such as a crash or a send    |
+//! | `faults`        | The experiment's faults of nodes, links and frames |
+//! | `client_faults` | The experiment's faults that kill a Java program   |
 
 mod client_faults;
 mod context;
@@ -21,6 +31,7 @@ mod limits;
 mod process;
 mod processed;
 mod program;
+mod program_state;
 mod recorder;
 mod script;
 mod stream;
@@ -36,7 +47,7 @@ use self::client_faults::ClientFaults;
 use self::context::{Context, exception_message, without_suffix};
 pub use self::database::DatabaseWrite;
 use self::direct::Actions;
-use self::faults::{FaultSchedule, RunState};
+use self::faults::FaultSchedule;
 pub(crate) use self::faults::{FaultStep, FaultStepKind, ProcessIds};
 pub(crate) use self::java::{
     Activity, ClientCall, ClientLogLine, Deserializers, Effect, HOOKS_MAX, JavaSetup, Operation,
@@ -44,13 +55,13 @@ pub(crate) use self::java::{
 use self::limits::{ITEM_BYTES, Limits, Usage};
 use self::process::{Process, Processes};
 pub use self::processed::ProcessedRecord;
+use self::program::Program;
 pub(crate) use self::program::{Ending, Lifecycle};
-use self::program::{Inspection, Outline, Position, Program};
 pub(crate) use self::recorder::ProgramNote;
 use self::recorder::Recorder;
 use self::warm_up::WarmUp;
 pub(crate) use self::workers::Thread;
-use crate::experiment::{Client, ClientKind, Experiment, FaultTransition, Party};
+use crate::experiment::{Client, ClientKind, Experiment};
 use crate::java::Stream;
 use crate::message::{Message, message};
 use crate::node::{CallId, Command, Duration, Instant, Reply};
@@ -58,8 +69,7 @@ use crate::ordered::BTreeSet;
 use crate::script::Measures;
 use crate::script::expression::Expr;
 use crate::script::program::ProgramSource;
-use crate::script::suffix::{ID_KEYS, Suffix};
-use crate::sim::{self, ProcessId};
+use crate::script::suffix::Suffix;
 
 /// A command for one of the experiment's clients.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -87,12 +97,15 @@ pub struct Programs {
     suffix: Suffix,
     /// The program of each client, in the order of [`Experiment::clients`].
     programs: Vec<Option<Box<dyn Program>>>,
+    /// The application process around each client, in the same order.
     processes: Processes,
+    /// Keeps the measures.
     recorder: Recorder,
     warm_up: WarmUp,
     faults: FaultSchedule,
     client_faults: ClientFaults,
     limits: Limits,
+    /// The errors of the reader's actions.
     actions: Actions,
     java_setup: JavaSetup,
 }
@@ -137,6 +150,7 @@ impl Programs {
     fn load(&mut self, client: &Client) {
         let index = self.programs.len();
         if self.experiment.is_created_by_program(&client.name) {
+            // The client is its own owner, and stays down until its Java program creates it.
             let owner = index;
             self.processes.add(client, None);
             self.processes.reserve(index, owner, client.kind);
@@ -158,6 +172,7 @@ impl Programs {
         Some(match self.experiment.programs[index].source() {
             ProgramSource::Script(_) => Box::new(script::Script::new(index)),
             ProgramSource::Java(source) => {
+                // A program that is loaded after t = 0 is one that the reader has added.
                 let is_added = self.recorder.begun().is_some();
                 Box::new(java::Java::new(source, &self.experiment, client, self.java_setup, is_added))
             }
@@ -187,16 +202,17 @@ impl Programs {
 
     /// Creates the topics, then makes every producer fetch the metadata of those that it sends to.
     pub fn warm_up(&mut self, out: &mut Vec<Order>) {
-        let mut metadata = Vec::new();
+        // Each item is a producer, and a topic whose metadata it must fetch.
+        let mut metadata_fetches = Vec::new();
         for client in 0..self.programs.len() {
             let topics = self.outline(client).topics;
             let topics: BTreeSet<String> = topics.into_iter().map(|topic| self.suffix.topic(topic)).collect();
             for topic in topics {
-                metadata.push((self.processes.producer_of(client), topic));
+                metadata_fetches.push((self.processes.producer_of(client), topic));
             }
         }
 
-        self.warm_up = WarmUp::start(&self.experiment, &self.suffix, metadata, &mut self.processes, out);
+        self.warm_up = WarmUp::start(&self.experiment, &self.suffix, metadata_fetches, &mut self.processes, out);
     }
 
     /// Whether the warm-up is complete, so that the first send does not wait for metadata.
@@ -217,6 +233,7 @@ impl Programs {
 
     /// Handles a client's reply.
     pub fn reply(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
+        // A client's interceptor or partitioner can print at any time, even during the warm-up.
         if let Reply::Printed(line) = reply {
             let line = without_suffix(line, &self.suffix, &self.experiment);
             self.recorder.print(now, line);
@@ -231,7 +248,9 @@ impl Programs {
             return;
         }
 
+        // The reader's calls and the program's share one client. Each side ignores the replies to the other's calls.
         self.complete_direct_call(client, call, reply);
+        // The reply that says that a created client has booted is for the runner, and not for the program.
         let is_boot_reply = self.processes.release_if_booted(client, call, out);
         if !is_boot_reply && let Some((program, mut cx)) = self.program_with_context(now, self.owner_of(client), out) {
             program.reply(client, call, reply, &mut cx);
@@ -253,6 +272,7 @@ impl Programs {
     /// Runs everything that is due at `now`: finished worker tasks, faults of clients, each program until it blocks,
     /// and then the calls that the reader has requested.
     pub fn tick(&mut self, now: Instant, out: &mut Vec<Order>) {
+        // In a run that may be endless, only the usage within this tick counts towards the limits.
         let baseline = self.limits.baseline(&self.recorder);
         for client in 0..self.programs.len() {
             let output = self.processes[client].finish_due_tasks(now, &mut self.recorder);
@@ -279,6 +299,7 @@ impl Programs {
         self.run_controls(now, out);
     }
 
+    /// Runs a client's program, one statement at a time, until it waits for something.
     fn run_until_blocked(&mut self, now: Instant, client: usize, baseline: Usage, out: &mut Vec<Order>) {
         if self.timeout_of(client).is_some_and(|at| at <= now)
             && let Some((program, mut cx)) = self.program_with_context(now, client, out)
@@ -348,177 +369,6 @@ impl Programs {
         if self.processes[client].is_running() { program.next_timeout() } else { None }
     }
 
-    // --- the state of each program ---
-
-    fn program(&self, client: usize) -> Option<&dyn Program> {
-        Some(&**self.programs.get(client)?.as_ref()?)
-    }
-
-    fn position(&self, client: usize) -> Position {
-        self.program(client)
-            .map_or_else(Position::default, |program| program.position())
-    }
-
-    fn outline(&self, client: usize) -> Outline<'_> {
-        self.program(client)
-            .map_or_else(Outline::default, |program| program.outline(&self.experiment))
-    }
-
-    /// The line that a client's program is at, from 0; `None` before its first and after its last.
-    pub fn line_of(&self, client: usize) -> Option<u32> {
-        self.processes.get(client).and_then(Process::line)
-    }
-
-    /// The iteration of the innermost loop that a client's program is in.
-    pub fn turn_of(&self, client: usize) -> Option<u64> {
-        self.position(client).iteration
-    }
-
-    /// The number of lines run so far. Stepping by program line stops when it increases.
-    pub fn lines_run(&self) -> u64 {
-        self.limits.statements()
-    }
-
-    /// Every program has ended or is in `repeat forever`, or one of them has failed.
-    pub fn ended(&self) -> bool {
-        let all_done = self.begun().is_some() && (0..self.programs.len()).all(|client| self.is_done(client));
-        all_done || !self.measures().failures.is_empty()
-    }
-
-    fn is_done(&self, client: usize) -> bool {
-        self.processes[client].has_ended() || self.position(client).is_endless
-    }
-
-    pub(crate) fn has_endless_loop(&self) -> bool {
-        self.programs
-            .iter()
-            .flatten()
-            .any(|program| program.position().is_endless)
-    }
-
-    pub(crate) fn unfinished(&self) -> Vec<Unfinished> {
-        let mut unfinished = Vec::new();
-        for (index, client) in self.experiment.clients.iter().enumerate() {
-            if let Some(line) = self.line_of(index)
-                && !self.is_done(index)
-            {
-                unfinished.push(Unfinished { client: client.name.clone(), line });
-            }
-        }
-        unfinished
-    }
-
-    /// The client whose program drives `client`. It differs for a producer named by `use`, and for a client that a
-    /// program has created.
-    pub fn owner_of(&self, client: usize) -> usize {
-        self.processes.owner_of(client)
-    }
-
-    pub(crate) fn clients_of(&self, owner: usize) -> impl Iterator<Item = usize> + Clone {
-        (0..self.programs.len()).filter(move |client| self.owner_of(*client) == owner)
-    }
-
-    /// Whether the client's program processes records, either as the experiment declares it or as the reader has edited
-    /// it.
-    pub(crate) fn handles_records(&self, client: usize) -> bool {
-        let declared = self.experiment.program_of(client_name(&self.experiment, client));
-        declared.is_some_and(|program| program.handles_records()) || self.calls_handle(client)
-    }
-
-    pub(crate) fn calls_handle(&self, client: usize) -> bool {
-        self.program(client).is_some_and(Program::calls_handle)
-    }
-
-    pub(crate) fn lifecycle(&self, client: usize) -> Lifecycle<'_> {
-        self.program(client)
-            .map_or_else(Lifecycle::default, Program::lifecycle)
-    }
-
-    pub(crate) fn failure(&self, client: usize) -> Option<Message> {
-        self.program(client)?.failure()
-    }
-
-    pub(crate) fn inspect(&self, client: usize, with_threads: bool) -> Option<Inspection<'_>> {
-        self.program(client)?.inspect(with_threads)
-    }
-
-    /// Whether a Java program starts the client. The run mode starts every other one before the warm-up.
-    pub(crate) fn is_started_by_program(&self, client: usize) -> bool {
-        self.processes.get(client).is_some_and(Process::is_started_by_program)
-    }
-
-    /// Whether a Java program has created the client yet.
-    pub(crate) fn has_been_created(&self, client: usize) -> bool {
-        self.processes.get(client).and_then(Process::created_config).is_some()
-    }
-
-    /// Whether the experiment file declares the client, which is false for one that a Java program has added.
-    fn is_declared(&self, client: usize) -> bool {
-        let owner = self.owner_of(client);
-        owner == client || self.declared_producer(owner) == Some(client)
-    }
-
-    /// The name by which a lesson selects the client: its own, or that of the Java program that has added it.
-    pub(crate) fn declared_name(&self, client: usize) -> &String {
-        if self.is_declared(client) { &self.experiment.clients[client].name } else { self.program_name(client) }
-    }
-
-    /// The name of the Java program that starts the client, or else the client's own name.
-    pub(crate) fn program_name(&self, client: usize) -> &String {
-        let named = if self.is_started_by_program(client) { self.owner_of(client) } else { client };
-        &self.experiment.clients[named].name
-    }
-
-    /// What the Java programs have done since [`Programs::clear_notes`], each with its program's client.
-    pub(crate) fn notes(&self) -> &[(usize, ProgramNote)] {
-        &self.recorder.notes
-    }
-
-    pub(crate) fn clear_notes(&mut self) {
-        self.recorder.notes.clear();
-    }
-
-    /// A client as it must be started now: with the overrides of its last `restart`, and the run's suffix on its ids.
-    pub fn client_to_start(&self, index: usize) -> Option<Client> {
-        let process = self.processes.get(index)?;
-        let mut client = process.configure(self.experiment.clients.get(index)?);
-        for key in ID_KEYS {
-            if let Some(id) = client.config.get_mut(key) {
-                *id = self.suffix.id(id);
-            }
-        }
-        Some(client)
-    }
-
-    /// The writes of a program's open database transaction.
-    pub fn uncommitted_writes(&self, client: usize) -> &[DatabaseWrite] {
-        self.processes
-            .get(client)
-            .map_or(&[], |process| process.database.uncommitted_writes())
-    }
-
-    /// The records that a client's program has processed, in order, across restarts. In a run without an end (after a
-    /// `repeat forever` or a reader's control) only the newest are kept, which include all those of the last event.
-    pub fn processed(&self, client: usize) -> &[ProcessedRecord] {
-        self.processes
-            .get(client)
-            .map_or(&[], |process| process.processed.recent())
-    }
-
-    /// How many records a client's program has processed, including those that [`Programs::processed`] has dropped.
-    pub fn processed_count(&self, client: usize) -> usize {
-        self.processes
-            .get(client)
-            .map_or(0, |process| process.processed.count())
-    }
-
-    /// The worker threads of a client, each with the record that it is processing, and then those in its own queue.
-    pub(crate) fn worker_threads(&self, client: usize, now: Instant) -> Vec<Thread<'_>> {
-        self.processes
-            .get(client)
-            .map_or_else(Vec::new, |process| process.workers.threads(now))
-    }
-
     // --- measures ---
 
     pub fn measures(&self) -> &Measures {
@@ -550,6 +400,15 @@ impl Programs {
         self.recorder.fail(client_name(&self.experiment, client), line, what);
     }
 
+    /// What the Java programs have done since [`Programs::clear_notes`], each with its program's client.
+    pub(crate) fn notes(&self) -> &[(usize, ProgramNote)] {
+        &self.recorder.notes
+    }
+
+    pub(crate) fn clear_notes(&mut self) {
+        self.recorder.notes.clear();
+    }
+
     /// Records that a node's process has stopped.
     pub fn on_node_stopped(&mut self, now: Instant, node: i32) {
         self.recorder.node_stopped(now, node);
@@ -571,53 +430,6 @@ impl Programs {
     /// Whether the expression needs items that [`Programs::forget_old_records`] has dropped.
     pub(crate) fn lacks_items_for(&self, expr: &Expr) -> bool {
         self.recorder.lacks_items_for(expr)
-    }
-
-    // --- faults ---
-
-    /// The steps of all faults that start at a fixed time. `now` is t = 0.
-    pub(crate) fn timed_fault_steps(&mut self, now: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
-        self.faults
-            .timed_steps(now, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
-    }
-
-    /// The steps of the faults whose start or end condition has become true since the last call.
-    pub(crate) fn due_fault_steps(&mut self, now: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
-        self.faults
-            .due_steps(now, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
-    }
-
-    /// The step that starts a fault at `at`, and the one that ends it if it has a fixed duration.
-    pub(crate) fn start_fault(&mut self, index: usize, at: Instant, ids: ProcessIds<'_>) -> Vec<FaultStep> {
-        self.faults
-            .start(index, at, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
-    }
-
-    /// The index of the first fault that has not started and that starts with `fault`.
-    pub(crate) fn pending_fault(&self, fault: sim::Fault, ids: ProcessIds<'_>) -> Option<usize> {
-        self.faults
-            .pending(fault, RunState { experiment: &self.experiment, recorder: &self.recorder, ids })
-    }
-
-    pub(crate) fn process_of(&self, party: &Party, ids: ProcessIds<'_>) -> Option<ProcessId> {
-        ids.of(party, &self.experiment)
-    }
-
-    /// The node that the fault with this index affects. A selector keeps the first node that it resolves to.
-    pub fn fault_target(&mut self, index: usize) -> Option<i32> {
-        self.faults.select_target(index, &self.experiment, &self.recorder)
-    }
-
-    /// The indexes of the faults whose start or end condition has become true since the last call.
-    pub fn faults_due(&mut self) -> Vec<(usize, FaultTransition)> {
-        self.faults.take_due(&self.experiment, &self.recorder)
-    }
-
-    /// Records that the fault with this index has started, or has matched its frame.
-    pub fn fault_began(&mut self, now: Instant, index: usize) {
-        if self.recorder.fault_began(now, index) {
-            self.faults.wait_for(index, FaultTransition::Ends, &self.experiment);
-        }
     }
 
     // --- limits ---

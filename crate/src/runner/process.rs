@@ -4,6 +4,15 @@
 //! that a script names with `use`, and the clients that a Java program creates. Every client has a [`Process`] entry,
 //! but the owner's entry says whether the process is down, and numbers the calls of all its clients.
 //!
+//! A Java program starts its clients itself, and each of them has a *slot*. A slot outlives its client: after a
+//! restart, the program's new clients reuse the slots of its old ones, and so keep their indices and names. For
+//! example:
+//!
+//! ```text
+//! client 0   app            the owner; the slot that the experiment declares, which the program's consumer takes
+//! client 1   app/producer   a slot that was added when the program first created a producer
+//! ```
+//!
 //! Every [`Order`] passes through [`Processes`].
 
 use std::ops::{Deref, DerefMut};
@@ -26,10 +35,14 @@ pub(super) type Overrides = BTreeMap<String, Option<String>>;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Process {
+    /// The process's connection to the database that all programs share.
     pub database: Connection,
     pub workers: WorkerPool,
+    /// The records that the program has processed.
     pub processed: Processed,
+    /// The calls that the reader makes on this client directly, and not through its program.
     pub direct: DirectControl,
+    /// The state of the program. It is independent of `is_down`: a script continues after its own `crash` statement.
     phase: Phase,
     /// The line that the program is at, from 0.
     line: Option<u32>,
@@ -37,15 +50,16 @@ pub(super) struct Process {
     producer: Option<usize>,
     /// Set if a Java program starts this client.
     slot: Option<Slot>,
+    /// The settings of the script's last `restart` statement.
     overrides: Overrides,
+    /// Whether the process was killed, and has not been started again.
     is_down: bool,
     restarts: u32,
     /// How many calls the process's clients have been given, which is also the id of the last one.
     calls: u64,
 }
 
-/// The slot of a client that a Java program starts by itself. After a restart, the program's new clients reuse the
-/// slots of its old ones.
+/// The slot of a client that a Java program starts by itself.
 #[derive(Debug, Clone)]
 struct Slot {
     /// The client whose program creates this one. It is this client itself, if the experiment declares it for the
@@ -80,7 +94,7 @@ impl Slot {
 enum Phase {
     #[default]
     NotBegun,
-    /// The reader has started the client, and it has not booted.
+    /// The process is starting, and its client has not booted yet.
     Starting(AfterBoot),
     Running,
     Ended,
@@ -168,6 +182,7 @@ impl Process {
         self.slot.as_ref()?.config.as_ref()
     }
 
+    /// The declared `client` with its current settings: those of the Java code, or else its own with the overrides.
     pub fn configure(&self, client: &Client) -> Client {
         match self.created_config().cloned() {
             Some(config) => Client { name: client.name.clone(), kind: client.kind, config },
@@ -221,6 +236,7 @@ impl DerefMut for Processes {
 }
 
 impl Processes {
+    /// Appends the entry of a client. `producer` is the client that its script names with `use`.
     pub fn add(&mut self, client: &Client, producer: Option<usize>) {
         let mut process = Process { producer, ..Process::default() };
         process
@@ -246,7 +262,7 @@ impl Processes {
             .position(|process| process.slot.as_ref().is_some_and(is_free));
         let client = match free {
             Some(client) => {
-                // If the slot's previous client was closed, `kill` did not crash it. That happens now.
+                // `kill` does not crash a client that was closed. Its old state must go before the slot is reused.
                 if self[client].direct.is_closed() {
                     self.order(client, Command::Crash, out);
                 }
@@ -255,6 +271,7 @@ impl Processes {
             None => self.add_slot(owner, declaration),
         };
 
+        // `Restart` is the command that boots a client, even for the first time.
         let call = self.order(client, Command::Restart, out);
         if let Some(slot) = &mut self[client].slot {
             slot.config = Some(config);
@@ -296,14 +313,14 @@ impl Processes {
         true
     }
 
+    /// The client whose program drives `client`.
     pub fn owner_of(&self, client: usize) -> usize {
-        match self.get(client).and_then(|process| process.slot.as_ref()) {
-            Some(slot) => slot.owner,
-            None => self
-                .iter()
-                .position(|process| process.producer == Some(client))
-                .unwrap_or(client),
+        if let Some(slot) = self.get(client).and_then(|process| process.slot.as_ref()) {
+            return slot.owner;
         }
+
+        let user_of_producer = self.iter().position(|process| process.producer == Some(client));
+        user_of_producer.unwrap_or(client)
     }
 
     pub fn owner(&self, client: usize) -> Option<&Process> {
@@ -348,6 +365,7 @@ impl Processes {
         self.push_order(client, command, None, out)
     }
 
+    /// Numbers a call, and adds its order to `out`. The order of a created client that is still booting waits instead.
     fn push_order(&mut self, client: usize, command: Command, line: Option<u32>, out: &mut Vec<Order>) -> CallId {
         let owner = self.owner_of(client);
         self[owner].calls += 1;
@@ -378,24 +396,29 @@ impl Processes {
         process.is_down = true;
         process.workers.abort();
         process.database = Connection::default();
+        // A script's clients are declared, whereas a Java program's clients are in slots.
         if !process.is_started_by_program() {
             self.order_all(owner, Command::Crash, out);
         }
+        self.free_slots(owner, out);
+        true
+    }
 
-        // Free the slots of the clients that the program has created.
+    /// Crashes the clients that the program of `owner` has created, and frees their slots.
+    fn free_slots(&mut self, owner: usize, out: &mut Vec<Order>) {
         for client in 0..self.len() {
             let Process { slot: Some(slot), direct, .. } = &mut self[client] else { continue };
-            if slot.owner == owner && slot.is_taken {
-                slot.is_taken = false;
-                slot.booting = None;
-                // A closed client is crashed only when its slot is reused, so that the page does not show it as
-                // crashed.
-                if !direct.has_finished_closing() {
-                    self.order(client, Command::Crash, out);
-                }
+            if slot.owner != owner || !slot.is_taken {
+                continue;
+            }
+
+            slot.is_taken = false;
+            slot.booting = None;
+            // A closed client is crashed only when its slot is reused, so that the page does not show it as crashed.
+            if !direct.has_finished_closing() {
+                self.order(client, Command::Crash, out);
             }
         }
-        true
     }
 
     /// Lets a new or killed process run again.
@@ -422,7 +445,8 @@ impl Processes {
         self[owner].direct.enqueue(action, CLOSE);
     }
 
-    /// Makes the reader's next call on every client that is not in one.
+    /// Makes the reader's next call on every client that is not in one. First, each stream of sends queues its next
+    /// record if that is due.
     pub fn make_direct_calls(&mut self, now: Instant, out: &mut Vec<Order>) {
         for client in 0..self.len() {
             let is_record_due = self.stream_timeout(client).is_some_and(|at| at <= now);

@@ -1,4 +1,16 @@
 //! Fills a run's [`Measures`], and keeps the indexes and totals that are derived from them.
+//!
+//! The *measures* are the results of the run as its programs see them: their sends, their output, and the times at
+//! which things happened. The experiment's facts and conditions are expressions over them. Three of their fields hold
+//! what scripts have learned from the cluster:
+//!
+//! | Field     | Contents                                                                                    |
+//! |-----------|---------------------------------------------------------------------------------------------|
+//! | `kept`    | Named results: of a query such as `x = describe(t-0)`, or the *list* of processed records   |
+//! | `asked`   | The latest result of each query inside a condition, such as `leader(t-0)`                   |
+//! | `answers` | The responses to `produce_raw`                                                              |
+//!
+//! The recorder also counts the memory that all this takes, for the run's limits.
 
 use std::sync::Arc;
 
@@ -46,7 +58,9 @@ pub(super) struct Recorder {
     failure_messages: Vec<Message>,
     /// The lists that have lost their oldest items.
     shortened: Vec<Expr>,
+    /// The id of the first send of each topic and value, by which a consumed record is matched with its send.
     send_ids: Arc<SendIds>,
+    /// Running totals of the sends, so that a condition on their number is cheap to evaluate.
     tally: Tally,
     /// The size of all that the programs have sent, printed or kept.
     bytes: u64,
@@ -208,6 +222,8 @@ impl Recorder {
         self.edit().sends[id].returned_at = Some(at);
     }
 
+    /// Records the result of a send. `threw` says that `send` itself has thrown the error, instead of its callback
+    /// getting it.
     pub fn complete_send(&mut self, now: Instant, id: usize, result: Result<Acked, Thrown>, threw: bool) {
         let at = self.since_begin(now);
         let sent = &mut self.edit().sends[id];
@@ -235,6 +251,7 @@ impl Recorder {
         }
     }
 
+    /// Adds what a `drain` statement has read from the log.
     pub fn add_drained(&mut self, read: Drained) {
         let drained = self.edit().drained.get_or_insert_default();
         drained.ids.extend(read.ids);
@@ -316,6 +333,7 @@ impl Recorder {
     }
 
     /// Drops the oldest processed records and printed lines, and remembers in `shortened` which lists have lost items.
+    /// A list is cut only once it has grown long; see [`surplus`].
     pub fn forget_old(&mut self, experiment: &Experiment) {
         let mut newly_shortened = Vec::new();
         for name in record_lists(experiment) {

@@ -6,7 +6,8 @@ use bytes::Bytes;
 
 use super::*;
 use crate::experiment::{
-    ClientKind, Cluster, Fault, FaultKind, Focus, Links, NodeSelector, Opening, Text, Topic, Until, When,
+    ClientKind, Cluster, Fault, FaultKind, FaultTransition, Focus, Links, NodeSelector, Opening, Text, Topic, Until,
+    When,
 };
 use crate::message::Language;
 use crate::node::{

@@ -1,4 +1,10 @@
 //! What a Java program has done with its clients since its last start, and the sentences that tell the reader.
+//!
+//! A call is remembered as [`Pending`] until its reply arrives, or the program exits. It is then counted in a
+//! [`Tally`], of which there is one for each outcome and subject. For example, all records that were sent to `orders`
+//! have one tally, and all failed calls of `commitTransaction` another. Each tally becomes one sentence.
+//!
+//! The sends of a transaction are counted apart, and move to the final tallies when it is committed or aborted.
 
 use std::collections::VecDeque;
 
@@ -44,7 +50,7 @@ pub(crate) struct Activity {
     /// The calls that have no result yet, sorted by id.
     pending: VecDeque<(CallId, Pending)>,
     /// The records and calls whose outcome is final, except for those in `failed_sends` and `unsent`.
-    done: Tallies,
+    finished: Tallies,
     failed_sends: Tallies,
     /// The sends of each transaction that is neither committed nor aborted, by the client's index.
     open_transactions: BTreeMap<usize, Tallies>,
@@ -118,6 +124,7 @@ impl Pending {
 }
 
 impl Activity {
+    /// Records that the program has made a call. `pending` is `None` for a call that is not reported.
     pub(super) fn called(&mut self, call: CallId, pending: Option<Pending>) {
         let Some(pending) = pending else { return };
         if matches!(pending, Pending::Send { .. }) {
@@ -133,6 +140,7 @@ impl Activity {
         }
     }
 
+    /// Counts the records of a poll, or the result of a pending call.
     pub(super) fn replied(&mut self, client: usize, call: CallId, reply: &Reply, now: Instant) {
         if let Some(rebalance) = self.first_rebalances.get_mut(&client) {
             rebalance.replied(reply, now);
@@ -142,11 +150,12 @@ impl Activity {
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 *self.received.get_or_insert(0) += records.len() as u64;
                 for record in records {
-                    self.done
+                    self.finished
                         .add_record(Outcome::Received, &record.partition.topic, &record.value);
                 }
                 return;
             }
+            // These replies to a send come before its result.
             Reply::Returned | Reply::Extended(ExtendedReply::InBatch { .. }) => return,
             Reply::Failed(exception) | Reply::Threw(exception) => Some(exception),
             Reply::Extended(ExtendedReply::PartitionErrors(errors)) => errors.first().map(|(_, exception)| exception),
@@ -167,7 +176,7 @@ impl Activity {
                 self.sent += 1;
                 match self.open_transactions.get_mut(&client) {
                     Some(open) => open.add_record(Outcome::Uncommitted, &topic, &value),
-                    None => self.done.add_record(Outcome::Sent, &topic, &value),
+                    None => self.finished.add_record(Outcome::Sent, &topic, &value),
                 }
             }
             Pending::Prepare { .. } => {}
@@ -176,10 +185,10 @@ impl Activity {
             }
             Pending::EndTransaction { method, sends: outcome } => {
                 let sends = self.open_transactions.remove(&client).unwrap_or_default();
-                self.done.add_all(outcome, sends);
-                self.done.add(Outcome::Succeeded, method, &|| None);
+                self.finished.add_all(outcome, sends);
+                self.finished.add(Outcome::Succeeded, method, &|| None);
             }
-            Pending::Other { method, topic } => self.done.add(Outcome::Succeeded, method, &|| topic.clone()),
+            Pending::Other { method, topic } => self.finished.add(Outcome::Succeeded, method, &|| topic.clone()),
         }
     }
 
@@ -191,11 +200,12 @@ impl Activity {
             }
             Pending::BeginTransaction => {}
             Pending::Other { method, .. } | Pending::EndTransaction { method, .. } => {
-                self.done.add(Outcome::Failed, method, &example);
+                self.finished.add(Outcome::Failed, method, &example);
             }
         }
     }
 
+    /// Counts the calls that are still pending when the program exits.
     pub(super) fn exited(&mut self, now: Instant) {
         for rebalance in self.first_rebalances.values_mut() {
             rebalance.stopped(now);
@@ -205,8 +215,8 @@ impl Activity {
         for (_, pending) in std::mem::take(&mut self.pending) {
             match pending {
                 Pending::Send { topic, value } => self.unsent.add_record(Outcome::Unsent, &topic, &value),
-                Pending::Other { method, topic } => self.done.add(Outcome::Abandoned, method, &|| topic.clone()),
-                Pending::EndTransaction { method, .. } => self.done.add(Outcome::Abandoned, method, &|| None),
+                Pending::Other { method, topic } => self.finished.add(Outcome::Abandoned, method, &|| topic.clone()),
+                Pending::EndTransaction { method, .. } => self.finished.add(Outcome::Abandoned, method, &|| None),
                 Pending::Prepare { .. } | Pending::BeginTransaction => {}
             }
         }
@@ -214,17 +224,16 @@ impl Activity {
 
     /// The sentences that say what a program has done, once it has ended.
     pub fn summary(&self) -> Vec<Message> {
-        let mut lines = self.done.sentences();
+        let mut lines = self.finished.sentences();
         lines.extend(self.open_transactions.values().flat_map(Tallies::sentences));
 
-        if !self.consumers.is_empty() && self.received.unwrap_or(0) == 0 {
-            lines.push(if self.received.is_some() {
-                message!("activity-empty-polls")
-            } else {
-                message!("activity-no-poll")
-            });
-        } else if lines.is_empty() && self.unsent.is_empty() && self.failed_sends.is_empty() {
-            lines.push(message!("activity-none"));
+        let has_consumer = !self.consumers.is_empty();
+        let has_no_sends_to_report = self.unsent.is_empty() && self.failed_sends.is_empty();
+        match self.received {
+            None if has_consumer => lines.push(message!("activity-no-poll")),
+            Some(0) if has_consumer => lines.push(message!("activity-empty-polls")),
+            _ if lines.is_empty() && has_no_sends_to_report => lines.push(message!("activity-none")),
+            _ => {}
         }
 
         lines

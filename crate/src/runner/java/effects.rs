@@ -20,7 +20,7 @@ const DEFAULT_PROCESSING_TIME: Duration = Duration::from_ms(1);
 pub(super) enum FailingCall {
     #[default]
     None,
-    /// The next call will fail, this many times.
+    /// The next effect, whichever it is, will fail this many times.
     Next(u32),
     /// The call with this effect fails `remaining` more times, but not after `until`.
     Repeated { effect: Effect, remaining: u32, until: Instant },
@@ -116,8 +116,9 @@ impl Effects<'_, '_> {
         !throws
     }
 
-    /// Writes or deletes a row. With `replaces`, an existing row with the key is overwritten. With `is_conditional`,
-    /// the write happens only if the row's current value is `expected`.
+    /// Writes or deletes a row. With `replaces`, an existing row with the key is overwritten, so the write must wait
+    /// while another transaction has written that row. With `is_conditional`, the write happens only if the row's
+    /// current value is `expected`.
     fn write_row(&mut self, arguments: &mut Arguments) -> Option<WriteResult> {
         let table: String = arguments.take()?;
         let key: String = arguments.take()?;
@@ -177,27 +178,36 @@ impl Effects<'_, '_> {
         let offset: i64 = arguments.take()?;
         let key = arguments.take()?;
         let value = arguments.take()?;
+        // The text to print once the record counts as processed.
         let output = arguments.take()?;
         let record =
             ConsumerRecord { partition, offset, timestamp: -1, leader_epoch: -1, key, value, headers: Vec::new() };
 
-        // `index` is `None` if the program declares no processing times.
-        let index = offset.unsigned_abs().checked_rem(self.processing.len() as u64);
-        let programmed = index.map_or(DEFAULT_PROCESSING_TIME, |index| self.processing[index as usize]);
-        let duration = self.cx.processing_time().unwrap_or(programmed);
-
-        let now = self.cx.now;
-        let experiment = self.cx.experiment;
+        let duration = self.processing_time_of(offset);
         if !self.attempt(Effect::Handle(record.clone()), duration) {
             return Some(Data::Long(-1));
         }
 
+        let now = self.cx.now;
         let list = self.cx.handled_list();
-        self.cx.recorder.declare_list(list, experiment);
+        self.cx.recorder.declare_list(list, self.cx.experiment);
         let task = Task { record, delivery_count: 0, list: list.to_owned(), output };
         self.cx.workers().start(now, task, duration);
 
         let duration_ns = duration.0.saturating_mul(1000);
         Some(Data::Long(duration_ns.try_into().unwrap_or(i64::MAX / 2)))
+    }
+
+    /// How long `handle` takes for the record at this offset. A time that the reader has set replaces the program's.
+    fn processing_time_of(&self, offset: i64) -> Duration {
+        if let Some(time) = self.cx.processing_time() {
+            return time;
+        }
+        if self.processing.is_empty() {
+            return DEFAULT_PROCESSING_TIME;
+        }
+
+        let index = offset.unsigned_abs() % self.processing.len() as u64;
+        self.processing[index as usize]
     }
 }

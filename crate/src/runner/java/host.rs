@@ -42,7 +42,7 @@ pub(super) struct RunHost<'a, 'b> {
     pub cx: &'a mut Context<'b>,
     pub state: &'a mut HostState,
     pub program: &'a JavaProgram,
-    /// The lines of the polls that run a given number of times.
+    /// The source lines of the polls that run a fixed number of times. [`FirstRebalance`] watches those.
     pub counted_polls: &'a [u32],
     pub activity: &'a mut Activity,
     /// Whether the cluster is steplog's own, and not an external one.
@@ -73,6 +73,7 @@ impl Host for RunHost<'_, '_> {
             self.cx.recorder.write(stream, text);
             return;
         };
+        // Complete lines also go into the measures, if the run has facts to check.
         output.write(stream, text, &mut |line| {
             if self.state.measured.is_some() {
                 self.cx.print(line.to_owned());
@@ -133,6 +134,7 @@ struct ProgramClients<'a, 'b> {
     program: &'a JavaProgram,
     activity: &'a mut Activity,
     is_own_cluster: bool,
+    /// Whether the call is on one of the lines in [`RunHost::counted_polls`].
     is_counted_poll: bool,
     /// The source line of the call.
     line: Option<u32>,
@@ -183,6 +185,7 @@ impl Clients for ProgramClients<'_, '_> {
             rebalance.called(&command, self.is_counted_poll, self.cx.now);
         }
 
+        // The command is moved into the order, so first take what the checker and the activity need of it.
         let checked_call = ClientCall::of(&command);
         let pending = Pending::of(&command);
         let call = match &mut self.measured {

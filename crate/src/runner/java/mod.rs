@@ -2,6 +2,15 @@
 //!
 //! An experiment declares one client for each program. That client is down until the program constructs a client of the
 //! same kind. Any further clients that the program constructs are appended to the experiment.
+//!
+//! The process goes through these [`State`]s, and can start again after it has ended:
+//!
+//! ```text
+//! New --> StartsAt --> Running --> Ended
+//! ```
+//!
+//! The experiment can schedule the program: it starts at `start_at`, and gets Ctrl-C at `stop_at`.
+//! `restart_after` lists the pauses after which it restarts automatically, one for each exit with an error.
 
 mod activity;
 mod data;
@@ -29,7 +38,7 @@ use crate::experiment::java::{Compilation, executable, schedule_generation};
 use crate::experiment::{Experiment, JavaFault};
 use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Stream};
 use crate::message::{Message, message};
-use crate::node::{CallId, Command, Duration, ExtendedCommand, ExtendedReply, Instant, Reply, Rng, earliest};
+use crate::node::{CallId, Command, Duration, ExtendedCommand, ExtendedReply, Instant, LogEvent, Reply, Rng, earliest};
 use crate::script::program::JavaProgram;
 
 /// How long the shutdown hooks may take: twice the timeout of a consumer's `close()`.
@@ -38,7 +47,7 @@ pub(crate) const HOOKS_MAX: Duration = Duration::from_ms(60_000);
 /// How many lines of its standard error the failure of a program quotes.
 const QUOTED_LINES_MAX: usize = 6;
 /// How many earlier starts keep their output.
-const EARLIER_RUNS_MAX: usize = 8;
+const EARLIER_STARTS_MAX: usize = 8;
 
 /// What a run mode supplies to its Java programs.
 #[derive(Debug, Clone, Copy, Default)]
@@ -63,7 +72,7 @@ pub(super) struct Java {
     is_added: bool,
     /// Whether [`JavaFault::Jitter`] was injected: the current thread is delayed whenever it stops at a line.
     has_jitter: bool,
-    /// See [`JavaFault::AutoCommit`].
+    /// Whether [`JavaFault::AutoCommit`] was injected: the auto-commit interval expires after each poll with records.
     expires_auto_commit: bool,
     state: State,
     /// The error of each exit with an error, oldest first.
@@ -88,13 +97,43 @@ enum State {
 struct Jvm {
     machine: Machine,
     host: HostState,
-    /// When the process gets Ctrl-C (its `stop_at`). Once it is interrupted, this is when it is killed if its shutdown
-    /// hooks have not finished.
-    deadline: Option<Instant>,
-    is_interrupted: bool,
-    /// Whether it got Ctrl-C because its `stop_at` had come.
-    has_reached_stop_at: bool,
+    shutdown: Shutdown,
     is_paused: bool,
+}
+
+/// Whether the process has got Ctrl-C, which starts its shutdown hooks.
+#[derive(Debug, Clone, Copy)]
+enum Shutdown {
+    /// It has not. It will get Ctrl-C at `stop_at`, if it has one.
+    NotBegun { stop_at: Option<Instant> },
+    /// It has, and is killed at `kill_at` if its shutdown hooks have not finished by then.
+    Begun { cause: ShutdownCause, kill_at: Instant },
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ShutdownCause {
+    /// The program's `stop_at` has come.
+    StopAt,
+    /// The reader or the run mode has sent Ctrl-C.
+    Interrupt,
+}
+
+impl Shutdown {
+    /// When the shutdown takes its next step.
+    fn deadline(self) -> Option<Instant> {
+        match self {
+            Shutdown::NotBegun { stop_at } => stop_at,
+            Shutdown::Begun { kill_at, .. } => Some(kill_at),
+        }
+    }
+
+    fn has_begun(self) -> bool {
+        matches!(self, Shutdown::Begun { .. })
+    }
+
+    fn is_caused_by_stop_at(self) -> bool {
+        matches!(self, Shutdown::Begun { cause: ShutdownCause::StopAt, .. })
+    }
 }
 
 impl Java {
@@ -108,6 +147,8 @@ impl Java {
         let config = &experiment.java_config(client);
         schedule_generation(&source.files, config);
         let mut compiled = executable(&source.files, config, &source.fixed);
+        // On the user's cluster, a consumer that steplog has supplied to the listing reads only the experiment's
+        // topics.
         if setup.is_external {
             compiled = compiled.and_then(|program| program.confined_to(experiment.own_topics()));
         }
@@ -135,8 +176,8 @@ impl Java {
         if let State::Running(jvm) = &self.state { Some(jvm) } else { None }
     }
 
-    /// When the program can run next. After its end, this is asked only if it was restarted, and then it starts at
-    /// once.
+    /// When the program can run next. The runner asks this of an ended program only after it has restarted the process,
+    /// so an ended program can run at once.
     fn next_run(&self) -> Option<Instant> {
         match &self.state {
             State::New | State::Ended(_) => Some(Instant::ZERO),
@@ -174,13 +215,12 @@ impl Java {
         // Each start has its own random numbers.
         let mut seeds = Rng::new(self.setup.seed).fork(&format!("java {} {}", cx.client().name, cx.now.0));
         let is_measured = !self.is_added && !self.setup.is_command;
+        // A `stop_at` that has passed before this start does not apply.
         let stop_at = self.source.stop_at.map(|stop_at| begun + stop_at);
         self.state = State::Running(Box::new(Jvm {
             machine: Machine::new(code, seeds.next_u64(), self.setup.stops_at_lines),
             host: HostState { measured: is_measured.then(Default::default), ..HostState::default() },
-            deadline: stop_at.filter(|at| *at >= cx.now),
-            is_interrupted: false,
-            has_reached_stop_at: false,
+            shutdown: Shutdown::NotBegun { stop_at: stop_at.filter(|at| *at >= cx.now) },
             is_paused: false,
         }));
     }
@@ -197,8 +237,22 @@ impl Java {
             None => {}
         }
 
-        let surplus = self.earlier_output.len().saturating_sub(EARLIER_RUNS_MAX);
+        let surplus = self.earlier_output.len().saturating_sub(EARLIER_STARTS_MAX);
         self.earlier_output.drain(..surplus);
+    }
+
+    /// Sends Ctrl-C to a running process, unless it has got that before.
+    fn begin_shutdown(&mut self, cause: ShutdownCause, now: Instant) {
+        let State::Running(jvm) = &mut self.state else { return };
+        if jvm.shutdown.has_begun() {
+            return;
+        }
+
+        jvm.shutdown = Shutdown::Begun { cause, kill_at: now + HOOKS_MAX };
+        jvm.machine.signal();
+        for rebalance in self.activity.first_rebalances.values_mut() {
+            rebalance.interrupted();
+        }
     }
 
     /// Ends the process. Its clients are killed with it, so the records that they have not sent are lost.
@@ -212,6 +266,7 @@ impl Java {
 
         let has_exited = matches!(ending, Ending::Exited { .. });
         self.state = State::Ended(ending);
+        // `failure` reads the new state.
         let failure = self.failure();
         if has_exited && let Some(failure) = &failure {
             self.errors.push(failure.clone());
@@ -262,14 +317,14 @@ impl Java {
             failure: None,
         };
 
-        let line = act(&mut jvm.machine, &mut host);
+        let paused_at = act(&mut jvm.machine, &mut host);
         host.activity.may_print_times = jvm.machine.has_read_clock() && host.state.printed_bytes > 0;
 
-        let is_timed = jvm.has_reached_stop_at;
+        let is_timed = jvm.shutdown.is_caused_by_stop_at();
         match host.failure.or_else(|| jvm.machine.exit().cloned()) {
             Some(Exit::Code(code)) => self.end(Ending::Exited { code: Some(code), is_timed }, cx),
             Some(Exit::Stopped { why, at }) => self.end(Ending::Stopped { why, at }, cx),
-            None if line.is_some() => self.note_debugger_stop(line, cx),
+            None if paused_at.is_some() => self.note_debugger_stop(paused_at, cx),
             None => {}
         }
     }
@@ -279,6 +334,17 @@ impl Java {
         if self.setup.stops_at_lines {
             host::attribute_to_line(at, cx);
             cx.note(ProgramNote::Stopped(at));
+        }
+    }
+
+    /// Adds an event of a client's own log to the program's output.
+    fn log(&mut self, client: usize, event: &LogEvent, cx: &mut Context<'_>) {
+        let Some(line) = self.jvm().and_then(|jvm| jvm.host.kafka.log_line(client, event)) else { return };
+        if self.setup.is_command {
+            cx.recorder
+                .write(Stream::Error, &format!("{}{}\n", line.prefix, line.text));
+        } else {
+            self.output.add_to_log(line);
         }
     }
 
@@ -302,7 +368,7 @@ impl Program for Java {
         self.next_run().is_some_and(|at| at <= cx.now)
     }
 
-    /// Runs one time slice.
+    /// Runs one time slice, or starts the process if it is not running.
     fn resume(&mut self, cx: &mut Context<'_>) {
         if self.jvm().is_none() {
             self.start(cx);
@@ -312,11 +378,11 @@ impl Program for Java {
         let now = Clock { us: cx.now.0, epoch_ms: self.setup.epoch_ms.saturating_add_unsigned(cx.now.0 / 1000) };
         let has_jitter = self.has_jitter;
         self.with_host(cx, &|machine, host| {
-            let line = machine.run(now, host);
-            if has_jitter && line.is_some() {
+            let paused_at = machine.run(now, host);
+            if has_jitter && paused_at.is_some() {
                 machine.delay_current_thread();
             }
-            line
+            paused_at
         });
     }
 
@@ -328,17 +394,11 @@ impl Program for Java {
     }
 
     fn reply(&mut self, client: usize, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
-        let State::Running(jvm) = &mut self.state else { return };
         if let Reply::Extended(ExtendedReply::Log(event)) = reply {
-            let Some(line) = jvm.host.kafka.log_line(client, event) else { return };
-            if self.setup.is_command {
-                cx.recorder
-                    .write(Stream::Error, &format!("{}{}\n", line.prefix, line.text));
-            } else {
-                self.output.add_to_log(line);
-            }
+            self.log(client, event, cx);
             return;
         }
+        let State::Running(jvm) = &mut self.state else { return };
 
         if self.expires_auto_commit && matches!(reply, Reply::Polled { records, .. } if !records.is_empty()) {
             cx.order_to(client, Command::Extended(ExtendedCommand::ExpireAutoCommit));
@@ -358,37 +418,28 @@ impl Program for Java {
     }
 
     fn next_timeout(&self) -> Option<Instant> {
-        earliest(&[self.next_run(), self.jvm().and_then(|jvm| jvm.deadline)])
+        earliest(&[self.next_run(), self.jvm().and_then(|jvm| jvm.shutdown.deadline())])
     }
 
     fn on_timeout(&mut self, cx: &mut Context<'_>) {
-        let State::Running(jvm) = &mut self.state else { return };
-        if jvm.deadline.is_none_or(|deadline| cx.now < deadline) {
+        let Some(shutdown) = self.jvm().map(|jvm| jvm.shutdown) else { return };
+        if shutdown.deadline().is_none_or(|deadline| cx.now < deadline) {
             return;
         }
 
-        if jvm.is_interrupted {
+        if shutdown.has_begun() {
             // The shutdown hooks have not finished in time.
-            let ending = Ending::Exited { code: None, is_timed: jvm.has_reached_stop_at };
-            self.end(ending, cx);
+            self.end(Ending::Exited { code: None, is_timed: shutdown.is_caused_by_stop_at() }, cx);
         } else {
-            jvm.has_reached_stop_at = true;
-            self.interrupt(cx);
+            self.begin_shutdown(ShutdownCause::StopAt, cx.now);
         }
     }
 
     fn interrupt(&mut self, cx: &mut Context<'_>) -> bool {
-        match &mut self.state {
-            State::Running(jvm) if !jvm.is_interrupted => {
-                jvm.is_interrupted = true;
-                jvm.deadline = Some(cx.now + HOOKS_MAX);
-                jvm.machine.signal();
-                for rebalance in self.activity.first_rebalances.values_mut() {
-                    rebalance.interrupted();
-                }
-            }
+        match self.state {
+            State::Running(_) => self.begin_shutdown(ShutdownCause::Interrupt, cx.now),
             State::New | State::StartsAt(_) => self.end(Ending::Killed, cx),
-            State::Running(_) | State::Ended(_) => {}
+            State::Ended(_) => {}
         }
         true
     }
@@ -413,6 +464,7 @@ impl Program for Java {
         self.setup.stops_at_lines.then_some(ProgramNote::Stopped(None))
     }
 
+    /// A run ends when every program has ended or is endless. It does not wait for a program that the reader has added.
     fn position(&self) -> Position {
         Position {
             is_endless: (self.is_added || self.source.is_endless) && self.jvm().is_some(),
@@ -432,7 +484,7 @@ impl Program for Java {
     fn lifecycle(&self) -> Lifecycle<'_> {
         Lifecycle {
             is_running: self.jvm().is_some(),
-            is_interrupted: self.jvm().is_some_and(|jvm| jvm.is_interrupted),
+            is_interrupted: self.jvm().is_some_and(|jvm| jvm.shutdown.has_begun()),
             is_threaded: self.jvm().is_some_and(|jvm| jvm.machine.is_threaded()),
             ending: self.ending(),
             last_error: self.errors.last(),
@@ -447,6 +499,7 @@ impl Program for Java {
                 let position = at.map_or_else(|| name.clone(), |at| format!("{name}:{}", at.line));
                 Some(Message::joined(vec![Message::verbatim(position), why.clone()], ": "))
             }
+            // An error code is no failure if `stop_at` has caused it, or if the program is the file of a command line.
             Ending::Exited { code: Some(code), is_timed: false } if *code != 0 && !self.setup.is_command => {
                 Some(self.exit_message(*code))
             }

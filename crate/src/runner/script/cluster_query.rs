@@ -1,8 +1,16 @@
 //! Runs an admin client's queries of the cluster, such as `x = describe(t-0)`, or those that the condition of
 //! `wait until leader(t-0) == 1` needs. The latter are repeated until the condition holds.
 //!
-//! Each query is a [`Question`], and may take several requests. `offsets` lists the earliest offset and then the
-//! latest. `logs` describes the partition, and then, for each replica, lists both offsets and fetches the records.
+//! Each query is a [`Question`], and may take several requests:
+//!
+//! | Query      | Requests                                                                                         |
+//! |------------|--------------------------------------------------------------------------------------------------|
+//! | `describe` | Describe the partition                                                                           |
+//! | `offsets`  | List the earliest offset, and then the latest                                                    |
+//! | `logs`     | Describe the partition. Then, for each replica, list both offsets, and fetch all its records     |
+//! | the quorum | Describe the quorum. This is the only query without a partition                                  |
+//!
+//! [`ClusterQuery`] sends the requests, and handles timeouts. [`Progress`] decides what follows each response.
 
 use crate::checksum::crc32c_append;
 use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};
@@ -39,6 +47,7 @@ pub(super) struct ClusterQuery {
 #[derive(Debug, Clone, Default)]
 struct Progress {
     result: QueryResult,
+    /// The nodes of the partition's replicas, for `logs`.
     replicas: Vec<i32>,
     /// The logs that were read so far, in the order of `replicas`. The last one is still being read.
     logs: Vec<ReplicaLog>,
@@ -106,7 +115,8 @@ impl ClusterQuery {
     pub fn on_timeout(&mut self, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
         let is_for_replica =
             matches!(self.command, AdminCommand::ListOffset { of: Some(_), .. } | AdminCommand::FetchReplica { .. });
-        if self.call.is_some() && is_for_replica {
+        let has_timed_out = self.call.is_some();
+        if has_timed_out && is_for_replica {
             return self.on_reply(&Reply::Failed(Exception::new("TimeoutException", String::new())), cx);
         }
 
@@ -160,16 +170,19 @@ fn first_command(question: &Question, cx: &Context<'_>) -> AdminCommand {
     }
 }
 
-impl Progress {
-    /// Handles one reply. `partition` has the run's suffix.
-    fn on_reply(&mut self, kind: QueryKind, partition: Option<TopicPartition>, reply: &Reply) -> Next {
-        let node_list = |nodes: &[i32]| Value::List(nodes.iter().map(|node| i64::from(*node)).collect());
-        let sorted_nodes = |nodes: &[i32]| {
-            let mut nodes = nodes.to_vec();
-            nodes.shared_sort();
-            node_list(&nodes)
-        };
+fn node_list(nodes: &[i32]) -> Value {
+    Value::List(nodes.iter().map(|node| i64::from(*node)).collect())
+}
 
+fn sorted_node_list(nodes: &[i32]) -> Value {
+    let mut nodes = nodes.to_vec();
+    nodes.shared_sort();
+    node_list(&nodes)
+}
+
+impl Progress {
+    /// Handles one reply. `partition` has the run's suffix, and is `None` only for a query of the quorum.
+    fn on_reply(&mut self, kind: QueryKind, partition: Option<TopicPartition>, reply: &Reply) -> Next {
         match (kind, reply) {
             (QueryKind::Logs, Reply::Partition(state)) => {
                 self.replicas = state.replicas.clone();
@@ -180,9 +193,9 @@ impl Progress {
                     (Field::Leader, Value::Int(state.leader.into())),
                     (Field::LeaderEpoch, Value::Int(state.leader_epoch.into())),
                     (Field::Replicas, node_list(&state.replicas)),
-                    (Field::Isr, sorted_nodes(&state.isr)),
-                    (Field::Elr, sorted_nodes(&state.eligible_leader_replicas)),
-                    (Field::LastKnownElr, sorted_nodes(&state.last_known_elr)),
+                    (Field::Isr, sorted_node_list(&state.isr)),
+                    (Field::Elr, sorted_node_list(&state.eligible_leader_replicas)),
+                    (Field::LastKnownElr, sorted_node_list(&state.last_known_elr)),
                 ];
                 Next::Done
             }
@@ -190,26 +203,15 @@ impl Progress {
                 self.result = vec![
                     (Field::Controller, Value::Int(state.leader.into())),
                     (Field::ControllerEpoch, Value::Int(state.leader_epoch.into())),
-                    (Field::Voters, sorted_nodes(&state.voters)),
-                    (Field::Observers, sorted_nodes(&state.observers)),
+                    (Field::Voters, sorted_node_list(&state.voters)),
+                    (Field::Observers, sorted_node_list(&state.observers)),
                 ];
                 Next::Done
             }
-            (QueryKind::Offsets, Reply::Offset(offset)) => {
-                // The first reply is the earliest offset, and the second the latest.
-                let is_first = self.result.is_empty();
-                let field = if is_first { Field::Earliest } else { Field::Latest };
-                self.result.push((field, Value::Int(*offset)));
-                match partition {
-                    Some(partition) if is_first => {
-                        Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: None })
-                    }
-                    _ => Next::Done,
-                }
-            }
-            (QueryKind::Logs, Reply::Offset(offset)) => self.add_offset(partition, *offset),
+            (QueryKind::Offsets, Reply::Offset(offset)) => self.add_partition_offset(partition, *offset),
+            (QueryKind::Logs, Reply::Offset(offset)) => self.add_replica_offset(partition, *offset),
             (_, Reply::Replica(read)) => self.add_fetched(partition, read),
-            // An unavailable replica does not fail the query.
+            // Once the replicas are being read, a failure only means that the current one is unavailable.
             (QueryKind::Logs, Reply::Failed(_)) if !self.logs.is_empty() => {
                 if let Some(log) = self.logs.last_mut() {
                     *log = UNAVAILABLE;
@@ -218,6 +220,19 @@ impl Progress {
             }
             (_, Reply::Failed(exception)) => Next::Failed(exception.clone()),
             _ => Next::Failed(Exception::new("IllegalStateException", String::new())),
+        }
+    }
+
+    /// Records the partition's earliest offset, or on the second call its latest offset.
+    fn add_partition_offset(&mut self, partition: Option<TopicPartition>, offset: i64) -> Next {
+        let is_earliest = self.result.is_empty();
+        let field = if is_earliest { Field::Earliest } else { Field::Latest };
+        self.result.push((field, Value::Int(offset)));
+        match partition {
+            Some(partition) if is_earliest => {
+                Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: None })
+            }
+            _ => Next::Done,
         }
     }
 
@@ -248,7 +263,7 @@ impl Progress {
     }
 
     /// Records a replica's log start offset, or on the second call its log end offset.
-    fn add_offset(&mut self, partition: Option<TopicPartition>, offset: i64) -> Next {
+    fn add_replica_offset(&mut self, partition: Option<TopicPartition>, offset: i64) -> Next {
         let Some(partition) = partition else { return self.next_replica(None) };
         let Some((node, log)) = self.current_replica() else { return self.next_replica(Some(partition)) };
 

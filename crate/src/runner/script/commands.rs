@@ -73,23 +73,26 @@ fn payload_bytes(record: &ProducerRecord) -> usize {
 
 /// Executes a `produce_raw` statement, which sends a Produce request with the header fields that the script gives.
 pub(super) fn produce_raw(raw: &RawSend, scope: &Scope, cx: &mut Context<'_>) -> CallId {
-    let iteration = i64::try_from(scope.cursor.location().iteration).unwrap_or(0);
+    // `instead` lets the request name another topic, which need not exist.
     let topic = cx.suffix.topic(raw.instead.as_ref().unwrap_or(&raw.topic));
     let partition = TopicPartition { topic, partition: raw.partition };
-    let number = |number: &Number| match number {
+
+    let iteration = i64::try_from(scope.cursor.location().iteration).unwrap_or(0);
+    let evaluate = |number: &Number| match number {
         Number::Is(value) => *value,
+        // This is `{i}` in the script.
         Number::Turn => iteration,
     };
     let fields = raw
         .fields
         .iter()
-        .map(|(field, value)| (*field, number(value)))
+        .map(|(field, number)| (*field, evaluate(number)))
         .collect();
     let size = raw
         .fields
         .iter()
         .find(|(field, _)| *field == RawField::Size)
-        .map_or(0, |(_, size)| number(size));
+        .map_or(0, |(_, size)| evaluate(size));
 
     cx.recorder.add_bytes(ITEM_BYTES + usize::try_from(size).unwrap_or(0));
     cx.order(Command::ProduceRaw(RawProduce { partition, fields }))

@@ -1,5 +1,16 @@
-//! Starts a script's statements, and continues them when a reply or a timeout arrives. Each transition returns what the
-//! script waits for next.
+//! Starts a script's statements, and continues them when a reply or a timeout arrives.
+//!
+//! The interpreter is a state machine with three inputs: [`Interpreter::run_line`], [`Interpreter::on_reply`] and
+//! [`Interpreter::on_timeout`]. Each returns the [`State`] that says what the script waits for next. `State::Ready`
+//! means that the statement is complete. For example, `await send(t, v)` goes through these states:
+//!
+//! ```text
+//! Ready --run_line--> Sending --send() returns--> Awaiting --its callback has run--> Ready
+//! ```
+//!
+//! A statement can have `on` lines, such as `on error: print "{class}"`. An exception that no such line handles is
+//! *thrown*: the script continues in the innermost `catch`, or else fails. `words` are the values of an exception's
+//! placeholders, such as `{class}`.
 
 use super::callbacks::{InFlight, exception_words, handles, run_actions, words_with_cause};
 use super::calls::{Calls, Interrupt};
@@ -43,12 +54,13 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         }
     }
 
+    /// Starts a statement. Most statements give a command to a client, and then wait for its reply.
     fn start(&mut self, statement: &StatementKind) -> State {
         let source = self.source;
         let scope = &mut self.script.scope;
         let cx = &mut *self.cx;
         match statement {
-            // No script has this statement.
+            // This statement stands for a whole Java program, which this interpreter never runs.
             StatementKind::Java(_) => State::Ready,
             StatementKind::Repeat { .. }
             | StatementKind::ForEachRecord { .. }
@@ -60,7 +72,11 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 scope.enter_block(statement, cx);
                 State::Ready
             }
-            StatementKind::End { head } => sleep(scope.end_block(source, *head as usize, cx), cx),
+            StatementKind::End { head } => {
+                let pause = scope.end_block(source, *head as usize, cx);
+                sleep(pause, cx)
+            }
+            // `use` only declares the script's producer, which was looked up when the script was loaded.
             StatementKind::Use { .. } => State::Ready,
             StatementKind::Crash => {
                 // The script continues at its next `restart`, or ends if it has none.
@@ -106,6 +122,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
             }
             StatementKind::Construct { kind, config } => self.complete_construct(config::construct(*kind, config)),
             StatementKind::Flush => State::Calling(cx.order(Command::Flush)),
+            // A script with a producer of its own closes that first.
             StatementKind::Close => match cx.order_to_producer(CLOSE) {
                 Some(call) => State::ClosingProducer(call),
                 None => State::Calling(cx.order(CLOSE)),
@@ -121,6 +138,8 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 client.map_or(State::Ready, |client| State::WaitingFor { client })
             }
             StatementKind::WaitUntil(condition) => {
+                // A condition such as `leader(t-0) == 1` needs queries of the cluster. Any other reads only the
+                // measures.
                 let mut questions = Vec::new();
                 condition.questions(&mut questions);
                 ClusterQuery::start(questions, cx).map_or(State::WaitingUntil, State::Querying)
@@ -129,6 +148,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 cx.recorder.reach(cx.now, label);
                 State::Ready
             }
+            // This is a query of the cluster, such as `x = describe(t-0)`.
             StatementKind::Ask { question, .. } => {
                 ClusterQuery::start(vec![question.clone()], cx).map_or(State::Ready, State::Querying)
             }
@@ -205,6 +225,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         }
     }
 
+    /// Continues the current statement when its timeout has come. `Waiting` needs no step, because it is ready by then.
     pub fn on_timeout(&mut self, state: State) -> State {
         match state {
             State::Querying(mut query) => {
@@ -224,10 +245,13 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     }
 
     // --- statements of several calls ---
+    //
+    // Such a statement is a function that runs again from its start after each reply, as `calls.rs` describes.
 
     /// Starts a consumer statement, and registers its `on` lines if they are a rebalance listener or a commit callback.
     fn start_consumer_call(&mut self, statement: &ConsumerCall) -> State {
         let state = self.run_calls(Vec::new());
+        // A share consumer's `commit_async` has no callback.
         let has_commit_callback = self.cx.client().kind == ClientKind::Consumer;
         let Script { scope, callbacks, .. } = &mut *self.script;
         match (statement, &state) {
@@ -246,6 +270,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
 
     /// Starts the current statement, or resumes it with the replies so far.
     fn run_calls(&mut self, mut replies: Vec<Reply>) -> State {
+        // Only a statement's first call counts as a new line in the trace.
         let is_first_call = replies.is_empty();
         let result = loop {
             match self.evaluate(&mut Calls::new(&replies)) {
@@ -349,6 +374,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         sleep(Duration(per_record.0.saturating_mul(deliveries.len() as u64)), self.cx)
     }
 
+    /// Executes a statement that starts the worker threads, gives them the current record, or waits for them.
     fn workers_call(&mut self, call: &WorkersCall) -> State {
         let now = self.cx.now;
         let blocked_until = match *call {

@@ -56,21 +56,31 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
     })
 }
 
+/// A group's offset in one partition.
+#[derive(Clone, Copy)]
+struct Committed<'a> {
+    partition: &'a TopicPartition,
+    offset: i64,
+    reported_lag: Option<i64>,
+}
+
 /// Describes a group: its state, its members sorted by client id, and its offsets and lags sorted by partition.
 fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
-    let offsets = description.offsets::<Interrupt>(&group, |list| Ok(call!(calls, Admin(list) => Offsets).clone()))?;
+    // A share group's description has its offsets already. Any other group needs one more request.
+    let offsets =
+        description.offsets::<Interrupt>(&group, |request| Ok(call!(calls, Admin(request) => Offsets).clone()))?;
 
     let mut committed: Vec<_> = offsets
         .iter()
-        .map(|(partition, offset, lag)| (partition, *offset, *lag))
+        .map(|(partition, offset, lag)| Committed { partition, offset: *offset, reported_lag: *lag })
         .collect();
-    committed.shared_sort_by_key(|&(partition, ..)| (suffix.strip(&partition.topic), partition.partition));
+    committed.shared_sort_by_key(|&Committed { partition, .. }| (suffix.strip(&partition.topic), partition.partition));
 
     // Where the coordinator reports no lag, it is the distance from the committed offset to the latest one.
     let mut lags = Vec::new();
-    for &(partition, offset, reported) in &committed {
-        lags.push(match reported {
+    for &Committed { partition, offset, reported_lag } in &committed {
+        lags.push(match reported_lag {
             Some(lag) => lag,
             None => calls.list_offset(partition, LATEST)?.saturating_sub(offset),
         });
@@ -92,7 +102,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
         (Field::Members, Value::Texts(members.iter().map(|member| member.client_id.clone()).collect())),
         (Field::Assignment, Value::Texts(members.iter().map(assignment).collect())),
         (Field::PartitionCounts, Value::List(members.iter().map(|member| member.assignment.len() as i64).collect())),
-        (Field::Committed, Value::List(committed.iter().map(|(_, offset, _)| *offset).collect())),
+        (Field::Committed, Value::List(committed.iter().map(|committed| committed.offset).collect())),
         (Field::Lag, Value::List(lags)),
     ])
 }
@@ -144,6 +154,7 @@ fn transaction_states(id: &str, calls: &mut Calls<'_>) -> Result<Vec<String>, In
 
 /// The state in a transaction log record, if the record belongs to `id`.
 fn state_of(id: &str, key: &[u8], value: &[u8]) -> Option<&'static str> {
+    /// The names of the states, indexed by their code in a record.
     const STATES: [&str; 8] = [
         "Empty",
         "Ongoing",

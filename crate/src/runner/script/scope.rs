@@ -42,6 +42,7 @@ impl Scope {
     pub fn enter_block(&mut self, head: &StatementKind, cx: &Context<'_>) {
         let enters = match head {
             StatementKind::ForEachRecord { .. } => !self.records.is_empty(),
+            // Its condition ends the loop, so it is entered while that is false.
             StatementKind::RepeatUntil { .. } => head.condition().is_some_and(|until| !self.holds(until, cx)),
             // Only an exception enters it.
             StatementKind::Catch { .. } => false,
@@ -53,14 +54,14 @@ impl Scope {
 
     /// Runs the end of the block that starts at `head`, and returns the pause before the next statement.
     pub fn end_block(&mut self, source: &Source, head: usize, cx: &Context<'_>) -> Duration {
-        let opener = source.steps.get(head).map(|step| &step.what);
-        if let Some(StatementKind::If { .. } | StatementKind::Else { .. }) = opener {
+        let head_statement = source.steps.get(head).map(|step| &step.what);
+        if let Some(StatementKind::If { .. } | StatementKind::Else { .. }) = head_statement {
             self.cursor.skip_other_branches(source, head);
             return Duration::ZERO;
         }
 
         let Some(iteration) = self.cursor.iteration() else { return Duration::ZERO };
-        let (repeats, pause) = match opener {
+        let (repeats, pause) = match head_statement {
             Some(StatementKind::Repeat { times, every, .. }) => (iteration + 1 < *times, *every),
             Some(StatementKind::RepeatUntil { condition, every, .. }) => (!self.holds(condition, cx), *every),
             Some(StatementKind::ForEachRecord { .. }) => (iteration + 1 < self.records.len() as u64, Duration::ZERO),
@@ -123,8 +124,10 @@ impl Scope {
 
     fn append_records(&mut self, mut records: Vec<ConsumerRecord>, cx: &mut Context<'_>) {
         for record in &mut records {
+            // Remove the run's suffix from the topic's name.
             let topic = &mut record.partition.topic;
             topic.truncate(cx.suffix.strip(topic).len());
+
             // The records of a single poll are replaced by the next poll's, so they do not count towards the memory
             // limit. Records that `poll until` appends to earlier ones do count.
             if !self.records.is_empty() {

@@ -34,6 +34,7 @@ pub(super) trait Clients {
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct KafkaCalls {
+    /// The mailbox of each client, by the client's index.
     mailboxes: BTreeMap<usize, Mailbox>,
 }
 
@@ -60,7 +61,8 @@ impl KafkaCalls {
         result.unwrap_or_else(|| Err(message!("java-invalid-code")))
     }
 
-    /// Runs a native method. Returns `None` if it is unknown, or the arguments do not fit it.
+    /// Runs a native method. Returns `None` if it is unknown, or the arguments do not fit it. Each `arguments.take()`
+    /// consumes the next argument, in the order in which `Channel.java` declares them.
     fn dispatch(
         &mut self,
         method: &str,
@@ -81,17 +83,8 @@ impl KafkaCalls {
                     .collect();
                 clients.create(kind, config).map(|client| Data::Long(client as i64))
             }
-            "order" => {
-                let client: usize = arguments.take()?;
-                let timeout: Option<Duration> = arguments.take()?;
-                let name: String = arguments.take()?;
-                let batches = &self.mailboxes.entry(client).or_default().batches;
-                let mut command = commands::parse(&name, &mut arguments.take()?, batches)?;
-                if let Some(timeout) = timeout {
-                    command = Command::Extended(ExtendedCommand::WithTimeout { timeout, command: Box::new(command) });
-                }
-                Ok(clients.order(client, command).to_data())
-            }
+            "order" => Ok(self.order(arguments, clients)?.to_data()),
+            // A client may connect without its SSL and SASL settings only to steplog's own cluster.
             "ignoresSecurity" => {
                 clients.activity().has_ignored_security = clients.is_own_cluster();
                 Ok(clients.is_own_cluster().to_data())
@@ -116,12 +109,14 @@ impl KafkaCalls {
                 Ok(Data::Null)
             }
             "setApplicationThread" => {
-                let log = &mut self.mailboxes.entry(arguments.take()?).or_default().log;
+                let client = arguments.take()?;
+                let log = &mut self.mailboxes.entry(client).or_default().log;
                 log.application_thread = arguments.take()?;
                 Ok(Data::Null)
             }
             "take" => {
-                let mailbox = self.mailboxes.entry(arguments.take()?).or_default();
+                let client = arguments.take()?;
+                let mailbox = self.mailboxes.entry(client).or_default();
                 let reply = mailbox.replies.pop_front();
                 if reply.is_none() {
                     mailbox.waiting.insert(caller.thread);
@@ -132,6 +127,22 @@ impl KafkaCalls {
         })
     }
 
+    /// Runs `order(client, timeoutMs, command, arguments)`, which gives a client a command.
+    fn order(&mut self, arguments: &mut Arguments, clients: &mut dyn Clients) -> Option<CallId> {
+        let client: usize = arguments.take()?;
+        let timeout: Option<Duration> = arguments.take()?;
+        let name: String = arguments.take()?;
+        let batches = &self.mailboxes.entry(client).or_default().batches;
+        let mut command_arguments: Arguments = arguments.take()?;
+
+        let mut command = commands::parse(&name, &mut command_arguments, batches)?;
+        if let Some(timeout) = timeout {
+            command = Command::Extended(ExtendedCommand::WithTimeout { timeout, command: Box::new(command) });
+        }
+        Some(clients.order(client, command))
+    }
+
+    /// The line that a client's log has for an event, if any.
     pub fn log_line(&self, client: usize, event: &LogEvent) -> Option<ClientLogLine> {
         self.mailboxes.get(&client)?.log.line(event)
     }
