@@ -1,4 +1,8 @@
-//! Whether a control applies to the run as it is now, and the limits that keep a scenario small enough for a page.
+//! Decides whether a control applies to the run as it is now. A *control* is one of the reader's actions, such as
+//! adding a consumer.
+//!
+//! The checks change nothing. They refuse what the cluster or a client could not do, and also enforce the limits that
+//! keep a scenario small enough for a page. A failed [`Check`] has the message that the reader gets.
 
 use super::added_clients::{ACKNOWLEDGEMENT_MODE, java_kind};
 use super::scenario::{Scenario, Setting};
@@ -137,17 +141,7 @@ impl<'a> Checks<'a> {
                 let (consumer, _) = Client::share_member(name, group, *acknowledgement, config);
                 self.check_new_client(&consumer)
             }
-            Control::Acknowledge { client, acknowledgement } => {
-                self.scenario.client_named(client)?;
-                // The control may choose among the explicit acknowledgements, but not change the acknowledgement mode.
-                let current = self
-                    .scenario
-                    .acknowledgement_of(client)
-                    .unwrap_or(Acknowledgement::Implicit);
-                let stays_explicit =
-                    current != Acknowledgement::Implicit && *acknowledgement != Acknowledgement::Implicit;
-                ensure(stays_explicit, || message!("control-acknowledgement", client))
-            }
+            Control::Acknowledge { client, acknowledgement } => self.check_acknowledgement(client, *acknowledgement),
             Control::Client { name, command } => {
                 let client = self.scenario.client_named(name)?;
                 ensure(self.scenario.programs.client_commands(client).contains(command), || {
@@ -158,11 +152,7 @@ impl<'a> Checks<'a> {
                 self.check_can_send(self.scenario.client_named(client)?)?;
                 self.check_used_topics(std::slice::from_ref(topic))?;
                 check_key_and_value(key.as_deref().unwrap_or_default(), value.as_deref().unwrap_or_default())?;
-                // A topic that does not exist yet is taken to have one partition.
-                let count = self.scenario.partition_count(topic).unwrap_or(1);
-                ensure(partition.is_none_or(|partition| (0..count).contains(&partition)), || {
-                    message!("control-partition-range", topic, last = count - 1)
-                })
+                self.check_partition(topic, *partition)
             }
             Control::Stream { client, topic, per_second, .. } => self.check_stream(client, topic, *per_second),
             Control::ProcessingTime { client, ms } => {
@@ -186,14 +176,7 @@ impl<'a> Checks<'a> {
                 let (instance, _) = self.scenario.instance_of(of, name)?;
                 self.check_new_java_client(&instance)
             }
-            Control::Java { name, fault } => {
-                let client = self.scenario.client_named(name)?;
-                ensure(self.scenario.experiment().java_program(name).is_some(), || message!("control-not-java", name))?;
-                // These two faults are flags of the program that stay set, so they also apply to its next start.
-                let outlasts_restart = matches!(fault, JavaFault::Jitter | JavaFault::AutoCommit);
-                let applies = outlasts_restart || self.scenario.programs.lifecycle(client).is_running;
-                ensure(applies, || message!("control-restart-first", name))
-            }
+            Control::Java { name, fault } => self.check_java_fault(name, *fault),
             Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {
                 check_line(console, *terminal, line)
             }
@@ -246,6 +229,16 @@ impl<'a> Checks<'a> {
         })
     }
 
+    /// Checks the partition that a send names, if it names one.
+    fn check_partition(&self, topic: &str, partition: Option<i32>) -> Check {
+        // A topic that does not exist yet is taken to have one partition.
+        let count = self.scenario.partition_count(topic).unwrap_or(1);
+        ensure(partition.is_none_or(|partition| (0..count).contains(&partition)), || {
+            message!("control-partition-range", topic, last = count - 1)
+        })
+    }
+
+    /// Checks that `more` new partitions would not exceed the limit.
     pub fn check_more_partitions(&self, more: i64) -> Check {
         let existing: i64 = self
             .scenario
@@ -293,6 +286,15 @@ impl<'a> Checks<'a> {
             message!("control-subscription-limit", max = ENTRIES_MAX)
         })?;
         self.check_used_topics(topics)
+    }
+
+    /// A share consumer may switch between the explicit acknowledgements, but may not change its acknowledgement mode.
+    fn check_acknowledgement(&self, client: &str, wanted: Acknowledgement) -> Check {
+        self.scenario.client_named(client)?;
+        let current = self.scenario.acknowledgement_of(client);
+        let is_explicit = |acknowledgement| acknowledgement != Acknowledgement::Implicit;
+        let stays_explicit = current.is_some_and(is_explicit) && is_explicit(wanted);
+        ensure(stays_explicit, || message!("control-acknowledgement", client))
     }
 
     pub fn check_room_for_client(&self) -> Check {
@@ -368,6 +370,16 @@ impl<'a> Checks<'a> {
         }
     }
 
+    fn check_java_fault(&self, name: &str, fault: JavaFault) -> Check {
+        let client = self.scenario.client_named(name)?;
+        ensure(self.scenario.experiment().java_program(name).is_some(), || message!("control-not-java", name))?;
+
+        // These two faults are flags of the program that stay set, so they also apply to its next start.
+        let outlasts_restart = matches!(fault, JavaFault::Jitter | JavaFault::AutoCommit);
+        let applies = outlasts_restart || self.scenario.programs.lifecycle(client).is_running;
+        ensure(applies, || message!("control-restart-first", name))
+    }
+
     /// Checks that the client is an open producer, and returns its name.
     fn check_open_producer(&self, client: usize) -> Check<&str> {
         let Client { name, kind, .. } = self
@@ -389,6 +401,7 @@ impl<'a> Checks<'a> {
         ensure(!needs_begin, || message!("control-begin-first", name))
     }
 
+    /// Checks a *stream*, which is a series of sends at a fixed rate. It replaces the client's current stream.
     fn check_stream(&self, name: &str, topic: &String, per_second: u32) -> Check {
         let client = self.scenario.client_named(name)?;
         // A rate of 0 stops the client's stream.
@@ -411,6 +424,7 @@ impl<'a> Checks<'a> {
     pub fn check_transaction(&self, client: usize, command: TransactionControl) -> Check {
         let name = self.check_open_producer(client)?;
         ensure(self.scenario.programs.is_transactional(client), || message!("control-not-transactional", name))?;
+        // A program that is still running begins and ends its transactions itself.
         ensure(!self.scenario.programs.is_scripted(client), || message!("control-scripted-transactions", name))?;
 
         let is_open = self.scenario.programs.is_in_transaction(client);
@@ -463,7 +477,8 @@ impl<'a> Checks<'a> {
         }
 
         let change = BTreeMap::from([(key.to_owned(), value.to_owned())]);
-        if self.scenario.dynamic_resource(target, key).is_some() {
+        let is_dynamic = self.scenario.dynamic_resource(target, key).is_some();
+        if is_dynamic {
             let is_per_broker = *target != Target::Brokers;
             return self.with_broker_configs(|current| check_broker_change(&change, is_per_broker, current));
         }

@@ -1,4 +1,10 @@
 //! The simulated cluster: the simulator's world, and which of its processes are nodes and clients.
+//!
+//! In this file, a *node* is a broker or a controller, and is named by its id. A client is named by its index in the
+//! experiment. The state machine in a process is its [`Member`], which the world calls its *machine*.
+//!
+//! The nodes can also be native processes outside the simulator. Each then has a [`Relay`] as its member, which passes
+//! its traffic on.
 
 use super::Member;
 use super::real::Relay;
@@ -151,6 +157,7 @@ impl SimulatedCluster {
         }
     }
 
+    /// Injects a fault now, with `event` as its cause.
     pub fn inject(&mut self, fault: Fault, event: EventId) {
         self.world.fault(self.world.now(), fault, Some(event.into()));
     }
@@ -203,7 +210,8 @@ impl SimulatedCluster {
         }
     }
 
-    /// Injects the faults of a command. `delay` is how long the node takes to exit or to boot.
+    /// Injects the faults of a command. `delay` is how long the node takes to exit or to boot. With a delay, a kill
+    /// becomes `Fault::Die`, which pauses the process first.
     pub fn command_node(&mut self, node: i32, command: NodeCommand, delay: Duration, event: EventId) {
         let Some(&process) = self.servers.get(&node) else { return };
         for fault in command.faults(process, self.world.process_ids(), &mut self.isolated) {
@@ -231,6 +239,7 @@ impl SimulatedCluster {
             return;
         }
 
+        // Replace the server with one that has the new settings and the old disk.
         let node = experiment.cluster.nodes.iter().find(|node| node.id == id);
         if let Some(node) = node
             && let Ok(Member::Server(mut server)) = Member::for_node(experiment, node)

@@ -1,5 +1,8 @@
-//! Executes controls, which are the reader's actions during a run, such as killing a node or adding a consumer. Each
-//! becomes faults, calls of clients, or new processes.
+//! Executes controls, which are the reader's actions during a run, such as killing a node or adding a consumer.
+//!
+//! A control is first queued, with a wake-up in the simulator. In the event of that wake-up, it becomes faults, calls
+//! of clients, or new processes. Controls are numbered in the order of their execution. That number is called the
+//! `action`, and an error is recorded under it, even if it occurs much later.
 
 use std::collections::VecDeque;
 
@@ -213,12 +216,13 @@ impl Execution<'_> {
         let program = program.into_program(&name);
 
         let Ok(index) = self.scenario.client_named(&name) else {
+            // No client has this name yet.
             return self.add_client(Client::for_java(&name, &files)?, Some(program));
         };
 
-        for old in &mut self.scenario.programs.experiment_mut().programs {
-            if old.client == name {
-                *old = program.clone();
+        for existing in &mut self.scenario.programs.experiment_mut().programs {
+            if existing.client == name {
+                *existing = program.clone();
             }
         }
         self.scenario
@@ -255,13 +259,9 @@ impl Execution<'_> {
 
     /// Makes a request through the admin client of the warm-up, which is added if the experiment has none.
     fn administer(&mut self, command: AdminCommand) -> Check {
-        let known = self
-            .scenario
-            .experiment()
-            .clients
-            .iter()
-            .position(|client| client.name == ADMIN);
-        let admin = match known {
+        let clients = &self.scenario.experiment().clients;
+        let existing = clients.iter().position(|client| client.name == ADMIN);
+        let admin = match existing {
             Some(index) => index,
             None => {
                 let index = self.scenario.cluster.clients().len();

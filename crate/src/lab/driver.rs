@@ -2,6 +2,12 @@
 //!
 //! The driver takes the run through its warm-up (see [`Phase`]). In every event it passes the clients' replies to the
 //! programs, and gives the world the programs' commands (`Order`s), their wake-ups and the faults that are due.
+//!
+//! A *wake-up* is an event that the world makes at a requested time. Its *token* says who has requested it: the
+//! programs, one of the experiment's faults, or one of the reader's controls, which `controls.rs` handles.
+//!
+//! Two things are called a fault. One of the experiment's faults, such as "kill node 2 for a second", is named by its
+//! index. It is carried out by one or more of the simulator's [`Fault`]s, here a kill and a start.
 
 use std::collections::VecDeque;
 
@@ -23,10 +29,10 @@ const FIRST_FAULT_TOKEN: u64 = 1;
 /// How far the start of the run has come. The phases follow each other in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
-    /// The nodes are starting. This many do not serve yet.
-    Servers(usize),
-    /// The clients are starting. This many have not booted yet.
-    Clients(usize),
+    /// The nodes are starting. `missing` of them do not serve yet.
+    Servers { missing: usize },
+    /// The clients are starting. `missing` of them have not booted yet.
+    Clients { missing: usize },
     /// The topics are created, and the producers fetch their metadata.
     WarmUp,
     /// The time from t = 0 on.
@@ -39,10 +45,10 @@ pub(super) struct Driver {
     /// frame and then applies a fault to it.
     fault_of_trap: Vec<usize>,
     phase: Phase,
-    /// The commands from program lines, oldest first. Each is delivered in the event that the trace has for its line.
+    /// The commands that wait for the event of their program line, oldest first. See [`Driver::submit`].
     awaiting_line: VecDeque<Order>,
-    /// The wake-ups that wait in the world's queue.
-    wakes: BTreeSet<Instant>,
+    /// The times of the programs' wake-ups that wait in the world's queue.
+    wake_ups: BTreeSet<Instant>,
     /// The `Restart` call of each client that is starting.
     restarting: BTreeMap<usize, CallId>,
     /// Set once the reader has stopped the scenario, after which the experiment's faults are dropped.
@@ -77,9 +83,9 @@ impl Driver {
 
         Driver {
             fault_of_trap,
-            phase: Phase::Servers(cluster.servers().len()),
+            phase: Phase::Servers { missing: cluster.servers().len() },
             awaiting_line: VecDeque::new(),
-            wakes: BTreeSet::new(),
+            wake_ups: BTreeSet::new(),
             restarting: BTreeMap::new(),
             stopped: None,
         }
@@ -99,11 +105,9 @@ impl Driver {
     /// What the warm-up was still waiting for at its time limit.
     pub fn missing_after(&self, seconds: u64) -> Message {
         match self.phase {
-            Phase::Servers(missing) => message!("warm-up-nodes", missing, seconds),
-            Phase::Clients(missing) => message!("warm-up-clients", missing, seconds),
-            Phase::WarmUp | Phase::Run => {
-                message!("warm-up-topics", seconds)
-            }
+            Phase::Servers { missing } => message!("warm-up-nodes", missing, seconds),
+            Phase::Clients { missing } => message!("warm-up-clients", missing, seconds),
+            Phase::WarmUp | Phase::Run => message!("warm-up-topics", seconds),
         }
     }
 
@@ -126,10 +130,11 @@ impl Driver {
             Some(Change::Serving(process)) => self.on_serving(scenario, at, event, process),
             Some(Change::Booted(process)) => self.on_booted(scenario, process, orders),
             Some(Change::Woke(PROGRAMS_TOKEN)) => {
-                self.wakes.remove(&at);
+                self.wake_ups.remove(&at);
                 scenario.programs.tick(at, orders);
             }
-            // Any other wake-up starts one of the experiment's faults, except in a hosted lab, where it is the host's.
+            // The remaining wake-ups start the experiment's faults. If another program hosts the lab, there are no such
+            // faults, and that host uses their tokens.
             Some(Change::Woke(token)) if token != CONTROL_TOKEN && !scenario.is_hosted => {
                 let index = (token - FIRST_FAULT_TOKEN) as usize;
                 self.schedule_faults(scenario, Some(event), |programs, ids| programs.start_fault(index, at, ids));
@@ -163,47 +168,51 @@ impl Driver {
             scenario.programs.on_node_serving(at, node);
         }
 
-        let Phase::Servers(missing) = self.phase else { return };
-        if missing != 1 {
-            self.phase = Phase::Servers(missing - 1);
-            return;
+        let Phase::Servers { missing } = self.phase else { return };
+        if missing == 1 {
+            self.start_clients(scenario, at, event);
+        } else {
+            self.phase = Phase::Servers { missing: missing - 1 };
         }
+    }
 
-        // The last node serves, so the clients can start. A Java program starts its clients itself.
-        let clients = scenario.cluster.clients().iter().enumerate();
-        let clients = clients.filter(|(client, _)| !scenario.programs.is_started_by_program(*client));
-        let clients: Vec<ProcessId> = clients.map(|(_, process)| *process).collect();
-        if clients.is_empty() {
+    /// Starts the clients once the last node serves, except those that a Java program starts itself.
+    fn start_clients(&mut self, scenario: &mut Scenario, at: Instant, event: EventId) {
+        let mut processes = Vec::new();
+        for (client, process) in scenario.cluster.clients().iter().enumerate() {
+            if !scenario.programs.is_started_by_program(client) {
+                processes.push(*process);
+            }
+        }
+        if processes.is_empty() {
             self.phase = Phase::WarmUp;
+            // No client is running, so none could take the warm-up's commands.
             scenario.programs.warm_up(&mut Vec::new());
             return;
         }
 
-        self.phase = Phase::Clients(clients.len());
-        for process in clients {
+        self.phase = Phase::Clients { missing: processes.len() };
+        for process in processes {
             let start = Fault::Start { process, boot: Duration::ZERO };
             scenario.cluster.world.fault(at, start, Some(event.into()));
         }
     }
 
     fn on_booted(&mut self, scenario: &mut Scenario, process: ProcessId, orders: &mut Vec<Order>) {
-        if let Some(client) = scenario.cluster.client_of(process)
-            && let Some(call) = self.restarting.remove(&client)
-        {
-            scenario
-                .programs
-                .reply(scenario.cluster.world.now(), client, call, &Reply::Done, orders);
+        let Some(client) = scenario.cluster.client_of(process) else { return };
+
+        // A `Restart` call returns when its client has booted.
+        if let Some(call) = self.restarting.remove(&client) {
+            let now = scenario.cluster.world.now();
+            scenario.programs.reply(now, client, call, &Reply::Done, orders);
         }
 
-        if let Phase::Clients(missing) = self.phase
-            && scenario.cluster.clients().contains(&process)
-        {
-            if missing == 1 {
-                self.phase = Phase::WarmUp;
-                scenario.programs.warm_up(orders);
-            } else {
-                self.phase = Phase::Clients(missing - 1);
-            }
+        let Phase::Clients { missing } = self.phase else { return };
+        if missing == 1 {
+            self.phase = Phase::WarmUp;
+            scenario.programs.warm_up(orders);
+        } else {
+            self.phase = Phase::Clients { missing: missing - 1 };
         }
     }
 
@@ -242,6 +251,7 @@ impl Driver {
         }
     }
 
+    /// Reacts to a fault that the world has just applied.
     fn on_fault(&mut self, scenario: &mut Scenario, at: Instant, fault: Fault) {
         if let Fault::Start { process, .. } = fault {
             self.reload_client_config(scenario, process);
@@ -279,6 +289,7 @@ impl Driver {
     fn submit(&mut self, scenario: &mut Scenario, orders: Vec<Order>, event: EventId) {
         scenario.add_created_clients(event);
         for order in orders {
+            // The owner is the client whose program has given the order.
             let owner = scenario.programs.owner_of(order.client);
             let is_stopped = self.stopped.is_some_and(|stopped| owner < stopped.client_count);
             match order.line {
@@ -296,9 +307,9 @@ impl Driver {
 
         // A new wake-up is needed only if none is scheduled at or before the programs' next timeout.
         if let Some(at) = scenario.programs.next_timeout()
-            && self.wakes.first().is_none_or(|first| at < *first)
+            && self.wake_ups.first().is_none_or(|first| at < *first)
         {
-            self.wakes.insert(at);
+            self.wake_ups.insert(at);
             scenario
                 .cluster
                 .world
@@ -306,6 +317,7 @@ impl Driver {
         }
     }
 
+    /// Gives a command to its client. A crash and a restart are not for the client, and become faults of its process.
     fn deliver(&mut self, scenario: &mut Scenario, order: Order, event: EventId) {
         let Some(&process) = scenario.cluster.clients().get(order.client) else { return };
         let now = scenario.cluster.world.now();

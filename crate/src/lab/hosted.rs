@@ -1,8 +1,11 @@
 //! Applies the inputs of a host to a lab, or replays them from the host's journal.
 //!
-//! The host is the program that embeds the cluster and owns the sockets of real clients, such as Node. Its journal has
-//! each input with the number of queue entries that the world had executed by then. A replay applies the input after
-//! the same number of entries, and so repeats the run exactly.
+//! The host is the program that embeds the cluster and owns the sockets of real clients, such as Node. Real clients
+//! with one `client.id` enter the simulation through one process, their *gateway*. The host can also add simulated
+//! clients of its own, and make calls on them.
+//!
+//! The host's journal has each input with the number of queued items that the world had executed by then. A replay
+//! applies the input after the same number of items, and so repeats the run exactly.
 
 use super::Member;
 use super::cluster::SimulatedCluster;
@@ -86,7 +89,6 @@ impl HostInputs {
         input: HostInput,
     ) -> Option<()> {
         let cluster = &mut scenario.cluster;
-        let next_process = ProcessId(cluster.world.process_ids().count() as u32);
         match input {
             HostInput::StartTime(epoch_ms) => cluster.world.set_epoch_ms(epoch_ms),
             // Token 0 belongs to the programs' wake-ups, so the token is the call's id + 1. `Lab::woken_call` reverses
@@ -94,18 +96,7 @@ impl HostInputs {
             HostInput::Wake(call) => cluster.world.wake(at, call.0.wrapping_add(1), None),
             HostInput::AddClient(process, client) => {
                 let member = Member::for_client(scenario.programs.experiment(), &client).ok()?;
-                if process == next_process {
-                    self.clients.push(process);
-                    // The name selects the client's random seeds, so it does not depend on other processes.
-                    let name = format!("client-{}", cluster.servers().len() + self.clients.len());
-                    cluster.add_process(ProcessSpec::named(&name), member, None);
-                } else {
-                    // The new client reuses the process of an earlier one.
-                    cluster.world.replace_machine(process, member);
-                }
-                cluster
-                    .world
-                    .fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
+                self.start_client(cluster, at, process, member);
             }
             HostInput::RemoveClient(process) => cluster.world.fault(at, Fault::Kill(process), None),
             HostInput::Call(process, call, command) => submit_call(cluster, at, process, call, command),
@@ -118,13 +109,7 @@ impl HostInputs {
             }
             HostInput::AddGateway(client_id) => {
                 let is_live = self.cursor.is_none();
-                let member = Member::gateway(Gateway::new(client_id, is_live));
-                let spec =
-                    ProcessSpec { name: format!("gateway-{}", next_process.0), ..ProcessSpec::named("127.0.0.1") };
-                let process = cluster.add_process(spec, member, None);
-                cluster
-                    .world
-                    .fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
+                start_gateway(cluster, at, Gateway::new(client_id, is_live));
             }
             HostInput::Reset(process, socket) => {
                 let (conn, _) = cluster.gateway_mut(process)?.connection(socket)?;
@@ -138,6 +123,21 @@ impl HostInputs {
             }
         }
         Some(())
+    }
+
+    /// Starts one of the host's own clients in `process`, which is a new process or that of a removed client.
+    fn start_client(&mut self, cluster: &mut SimulatedCluster, at: Instant, process: ProcessId, member: Member) {
+        if process == next_process(cluster) {
+            self.clients.push(process);
+            // The name selects the client's random seeds, so it does not depend on other processes.
+            let name = format!("client-{}", cluster.servers().len() + self.clients.len());
+            cluster.add_process(ProcessSpec::named(&name), member, None);
+        } else {
+            cluster.world.replace_machine(process, member);
+        }
+        cluster
+            .world
+            .fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
     }
 
     /// Tells the broker in this process which addresses to advertise to real clients.
@@ -172,6 +172,21 @@ impl HostInputs {
     }
 }
 
+/// The id that the world will give to the next process.
+fn next_process(cluster: &SimulatedCluster) -> ProcessId {
+    ProcessId(cluster.world.process_ids().count() as u32)
+}
+
+fn start_gateway(cluster: &mut SimulatedCluster, at: Instant, gateway: Gateway) {
+    let name = format!("gateway-{}", next_process(cluster).0);
+    let spec = ProcessSpec { name, ..ProcessSpec::named("127.0.0.1") };
+    let process = cluster.add_process(spec, Member::gateway(gateway), None);
+    cluster
+        .world
+        .fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
+}
+
+/// Gives a host's command to a process.
 fn submit_call(cluster: &mut SimulatedCluster, at: Instant, process: ProcessId, call: CallId, command: Command) {
     // The memory limit is a dynamic setting, and any call may lead to an append.
     cluster.apply_memory_limits();

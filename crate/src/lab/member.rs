@@ -1,4 +1,12 @@
-//! A process of the simulated cluster: a server with its disk, a client, a terminal's tool, a gateway or a relay.
+//! The state machine in a process of the simulated cluster. A [`Member`] is one of these:
+//!
+//! - a server, which is a broker or a controller, with its disk;
+//! - a client of the experiment;
+//! - a command that runs in a terminal of the console;
+//! - a *gateway*, through which real clients outside the simulator enter it;
+//! - a *relay*, which takes the place of a server that runs as a native process.
+//!
+//! No experiment declares the last three. They share the variant [`Member::Tool`].
 
 use std::sync::Arc;
 
@@ -50,8 +58,9 @@ impl Member {
 
     pub(crate) fn for_client(experiment: &Experiment, client: &experiment::Client) -> Result<Member, InvalidConfig> {
         let config = experiment.simulated_client_config(client)?;
-        let made = config.make(&client.name, 0);
-        let process = ClientProcess { name: client.name.as_str().into(), config: Arc::new(config), client: made };
+        // The seed does not matter, because `boot` makes the client again before it runs.
+        let unbooted = config.make(&client.name, 0);
+        let process = ClientProcess { name: client.name.as_str().into(), config: Arc::new(config), client: unbooted };
         Ok(Member::Client(Box::new(process)))
     }
 

@@ -1,7 +1,7 @@
 //! Runs an experiment in the simulator, one event at a time.
 //!
-//! The page and `steplog run` both use it, so their traces are equal. [`Lab`] only composes its parts, and passes each
-//! event to them in a fixed order.
+//! The page and `steplog run` both use it, so their traces are equal. [`Lab`] only composes its parts, and
+//! [`Lab::next_event`] passes each event to them in a fixed order. Most other methods forward to one part.
 //!
 //! This module uses these terms:
 //!
@@ -10,6 +10,8 @@
 //!   `createCluster`.
 //! - *Real clients* are Kafka clients outside the simulator. They reach a hosted lab through gateways.
 //! - *Real nodes* are native processes that replace the simulated brokers and controllers.
+//! - The *warm-up* starts the nodes and clients, and creates the topics. The programs begin after it, at t = 0.
+//! - The *facts* are the results that an experiment expects of its run.
 
 mod added_clients;
 mod checks;
@@ -77,7 +79,9 @@ pub enum Action {
 #[derive(Clone)]
 pub struct Lab {
     seed: u64,
+    /// The simulated cluster and the programs, on which the other parts act.
     scenario: Scenario,
+    /// Connects the programs to the cluster.
     driver: Driver,
     controls: Controls,
     console: Console,
@@ -150,8 +154,12 @@ impl Lab {
 
     /// Runs to t = 0, when every node serves, the topics exist and the producers have their metadata.
     pub fn warm_up(&mut self, trace: &mut dyn Trace) -> Result<(), WarmUpError> {
-        while self.step_warm_up(trace).map_err(|why| WarmUpError(why.to_string()))? {}
-        Ok(())
+        loop {
+            let has_stepped = self.step_warm_up(trace).map_err(|why| WarmUpError(why.to_string()))?;
+            if !has_stepped {
+                return Ok(());
+            }
+        }
     }
 
     /// Executes one event of the warm-up. Returns false if it was already over. The error is a [`WarmUpError`]'s
@@ -161,12 +169,12 @@ impl Lab {
             return Ok(false);
         }
 
-        // Report the first failure of a program. One list holds its client, and the other its message.
+        // Report the first failure of a program. The failures and their translatable messages are parallel lists.
         let programs = self.programs();
         if let Some(failure) = programs.measures().failures.first()
-            && let Some(what) = programs.failure_messages().first()
+            && let Some(message) = programs.failure_messages().first()
         {
-            return Err(Message::verbatim(&failure.client).with_detail(what));
+            return Err(Message::verbatim(&failure.client).with_detail(message));
         }
 
         if !self.step_until(Instant::ZERO + WARM_UP_MAX, trace) {
@@ -266,8 +274,10 @@ impl Lab {
         let stepped = self
             .host
             .step_world(&mut self.scenario, &mut self.controls, limit, trace)?;
+        // The programs' notes are always those of the latest event.
         self.scenario.programs.clear_notes();
 
+        // The copies of the real nodes' files must be current before a console command reads them.
         if let Some(real) = &mut self.real {
             real.follow(&mut self.scenario, &stepped);
         }
@@ -388,6 +398,7 @@ impl Lab {
         Checks::of(&self.scenario).check_room_for_client().is_ok()
     }
 
+    /// Whether a consumer group has members, on a simulated broker or on a native one.
     pub(crate) fn has_members(&self, group: &str) -> bool {
         let mut groups = self
             .scenario
@@ -447,6 +458,7 @@ impl Lab {
         self.scenario.cluster.gateway_mut(process)
     }
 
+    /// What a gateway has learned about its real clients from their frames. Other processes have no observer.
     pub(crate) fn frame_observer(&self, process: ProcessId) -> Option<&FrameObserver> {
         self.scenario.cluster.frame_observer(process)
     }
@@ -482,10 +494,11 @@ impl Lab {
         self.frame_observers().any(|frames| frames.client_id() == shown)
     }
 
-    /// The bytes of a socket's responses that the host may not have written yet.
+    /// The bytes of a socket's responses that the host may not have written yet: those that it was given, and those
+    /// that are still on the simulated link.
     pub(crate) fn unread_bytes(&self, gateway: ProcessId, socket: SocketId) -> Option<u64> {
-        let (conn, at_host) = self.world().machine(gateway)?.as_gateway()?.connection(socket)?;
-        Some(at_host + self.world().undelivered_bytes(conn)?)
+        let (conn, given_to_host) = self.world().machine(gateway)?.as_gateway()?.connection(socket)?;
+        Some(given_to_host + self.world().undelivered_bytes(conn)?)
     }
 }
 

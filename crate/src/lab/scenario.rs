@@ -1,4 +1,13 @@
 //! What the reader's controls and commands act on: the cluster, its programs, and the settings that were changed.
+//!
+//! A client's configuration has three layers, each of which overrides the previous one:
+//!
+//! 1. the keys in the experiment;
+//! 2. the keys with which its program has last restarted or created it;
+//! 3. the reader's [`Setting`]s.
+//!
+//! A setting is sent to the running client at once. If the client reads that key only when it starts, the setting is
+//! *deferred*, and joins the third layer at the client's next start.
 
 use std::sync::Arc;
 
@@ -169,7 +178,7 @@ impl Scenario {
             .map(|topic| topic.partitions)
     }
 
-    /// The index of one of the reader's or the file's clients.
+    /// The index of one of the reader's or the file's clients. The runner's own admin client is never found.
     pub fn client_named(&self, name: &str) -> Check<usize> {
         let names = || self.experiment().clients.iter().map(|client| client.name.as_str());
         let index = names().position(|known| known == name && known != ADMIN);
@@ -235,13 +244,14 @@ impl Scenario {
     /// A client's keys as the experiment and then the reader have set them.
     pub fn config_of(&self, client: &Client) -> BTreeMap<String, String> {
         let index = self.experiment().clients.iter().position(|known| known == client);
-        let current = index.and_then(|index| self.programs.client_to_start(index));
-        let mut keys = current.map_or_else(|| client.config.clone(), |current| current.config);
+        let as_started = index.and_then(|index| self.programs.client_to_start(index));
+        let mut keys = as_started.map_or_else(|| client.config.clone(), |started| started.config);
         keys.extend(pairs_of(&self.settings, client));
         keys
     }
 
-    /// Checks a setting of a Java program's client, together with those that the program is known to give it.
+    /// Checks a setting of a Java program's client, together with those that the program is known to give it. The
+    /// setting of any other client passes.
     pub fn check_java_setting(&self, Setting { client: name, key, value }: &Setting) -> Result<(), InvalidConfig> {
         let Ok(index) = self.client_named(name) else { return Ok(()) };
         if !self.programs.is_started_by_program(index) || names_plugin(key) {

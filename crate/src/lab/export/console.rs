@@ -26,7 +26,7 @@ pub(super) struct Consoles {
     /// The running tools, by terminal.
     clients: BTreeMap<usize, ToolClient>,
     /// How many of the console's events have been added to the export.
-    added: usize,
+    added_events: usize,
 }
 
 impl ToolClient {
@@ -54,14 +54,19 @@ impl Export<'_> {
     /// Adds what the console's commands have done up to this instant.
     pub(super) fn add_console_events(&mut self, until: Duration) {
         let history = self.lab.console.history();
-        while let Some(event) = history.get(self.consoles.added).filter(|event| event.at <= until) {
-            self.consoles.added += 1;
+        while let Some(event) = history
+            .get(self.consoles.added_events)
+            .filter(|event| event.at <= until)
+        {
+            self.consoles.added_events += 1;
             for control in self.translate_console(event) {
                 self.add_control(event.at, &control);
             }
         }
     }
 
+    /// The controls that repeat a console event. What no control can express is written into the export directly, as a
+    /// fault, a statement or a comment.
     fn translate_console(&mut self, ConsoleEvent { at, terminal, kind }: &ConsoleEvent) -> Vec<Control> {
         let clients = &mut self.consoles.clients;
         match kind {
@@ -98,7 +103,7 @@ impl Export<'_> {
     /// Whether the tool that has just started in this terminal exits with status 1 before anything else happens there.
     /// Other events at the very instant of its start do not count.
     fn fails_at_once(&self, terminal: usize) -> bool {
-        let (added, remaining) = self.lab.console.history().split_at(self.consoles.added);
+        let (added, remaining) = self.lab.console.history().split_at(self.consoles.added_events);
         let start = added.last();
 
         for event in remaining.iter().filter(|event| event.terminal == terminal) {
@@ -118,6 +123,7 @@ impl Export<'_> {
             .value("topic")
             .or_else(|| arguments.value("entity-name"))?
             .to_owned();
+        // The topic as it is at the end of the run. It supplies the defaults that the broker chose for `--create`.
         let existing = self.lab.topics().into_iter().find(|known| known.name == topic)?;
         let partitions = arguments.value("partitions").and_then(|count| count.parse().ok());
 
@@ -152,8 +158,10 @@ impl Export<'_> {
         let wanted = if kind == ToolKind::ConsoleProducer { "console-producer" } else { "console-consumer" };
         let name = free_name(wanted, is_taken);
 
+        // The file's client gets the simulator's own `bootstrap.servers`, and cannot have unknown keys.
         let mut config = arguments.pairs(&["command-property", "producer-property", "consumer-property"]);
-        config.retain(|name, _| name != "bootstrap.servers" && kind.client_keys().iter().any(|key| key.name == name));
+        let is_known = |key: &str| kind.client_keys().iter().any(|known| known.name == key);
+        config.retain(|key, _| key != "bootstrap.servers" && is_known(key));
 
         let mut input = None;
         let (client, control) = match kind {

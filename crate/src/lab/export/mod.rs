@@ -57,8 +57,11 @@ pub(crate) struct Export<'a> {
     operator: Script,
     /// The scripts of the clients that the reader has added or acted on.
     scripts: Vec<Script>,
+    /// The reader's starts of Java programs.
     java: Vec<JavaStart>,
+    /// The faults that repeat the reader's commands to nodes.
     faults: NodeFaults,
+    /// The state of the translation of console commands.
     consoles: Consoles,
     /// The topics that the added statements name.
     used_topics: BTreeSet<String>,
@@ -77,26 +80,14 @@ fn free_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
 }
 
 /// Describes an action that cannot be added to a client's program.
-fn busy(verb: &str, client: &str) -> String {
+fn busy_client_text(verb: &str, client: &str) -> String {
     format!("{verb} {client}, which is running its own program")
 }
 
 /// The facts of an exported file: counts of records, which are printed but have no expected value. They replace the
 /// experiment's facts, which describe the run without the reader's actions.
-fn counts(experiment: &Experiment) -> Vec<Fact> {
-    let count = |ids| Expr::Call(Function::Count, vec![Expr::Ids(ids)]);
-    let mut counts = vec![
-        ("sent", "records sent", "发送的消息数", count(Ids::Sent)),
-        ("acknowledged", "reported as sent", "报告成功的发送数", count(Ids::Ok)),
-        ("failed", "sends failed", "失败的发送数", count(Ids::Failed)),
-    ];
-
-    let mut lines = experiment.programs.iter().flat_map(|program| &program.lines);
-    if lines.any(|line| matches!(line.trim(), "handle" | "handle all")) {
-        counts.push(("processed", "records processed", "处理的消息数", Expr::Kept("handled".to_owned(), Field::Count)));
-    }
-
-    let facts = counts.into_iter().map(|(name, en, zh, is)| Fact {
+fn count_facts(experiment: &Experiment) -> Vec<Fact> {
+    let fact = |name: &str, en: &str, zh: &str, is: Expr| Fact {
         name: name.to_owned(),
         text: Text { en: en.to_owned(), zh: zh.to_owned() },
         is,
@@ -104,8 +95,21 @@ fn counts(experiment: &Experiment) -> Vec<Fact> {
         expected: Expected::Range { min: None, max: None },
         source: Source { file: String::new(), pointer: String::new() },
         book: None,
-    });
-    facts.collect()
+    };
+    let count = |ids| Expr::Call(Function::Count, vec![Expr::Ids(ids)]);
+    let mut facts = vec![
+        fact("sent", "records sent", "发送的消息数", count(Ids::Sent)),
+        fact("acknowledged", "reported as sent", "报告成功的发送数", count(Ids::Ok)),
+        fact("failed", "sends failed", "失败的发送数", count(Ids::Failed)),
+    ];
+
+    // A `handle` statement counts its records in the result named `handled`.
+    let mut lines = experiment.programs.iter().flat_map(|program| &program.lines);
+    if lines.any(|line| matches!(line.trim(), "handle" | "handle all")) {
+        let handled = Expr::Kept("handled".to_owned(), Field::Count);
+        facts.push(fact("processed", "records processed", "处理的消息数", handled));
+    }
+    facts
 }
 
 impl<'a> Export<'a> {
@@ -178,10 +182,10 @@ impl<'a> Export<'a> {
                     .collect();
                 self.created_topics.insert(name.clone());
                 let arguments = format!("partitions {partitions}, replication_factor {replication_factor}{config}");
-                self.operate(at, Some(name), &format!("create_topic({name}, {arguments})"));
+                self.run_as_operator(at, Some(name), &format!("create_topic({name}, {arguments})"));
             }
             Control::AddPartitions { topic, total } => {
-                self.operate(at, Some(topic), &format!("create_partitions({topic}, {total})"));
+                self.run_as_operator(at, Some(topic), &format!("create_partitions({topic}, {total})"));
             }
             Control::AddProducer { name, config } => {
                 let client = Client { name: name.clone(), kind: ClientKind::Producer, config: config.clone() };
@@ -224,43 +228,45 @@ impl<'a> Export<'a> {
     fn drive_client(&mut self, at: Duration, control: &Control) -> Result<(), String> {
         let now = self.advance_clock(at);
         match control {
-            Control::Client { name, command } => self.script(name, at, command.name())?.command(&now, *command),
+            Control::Client { name, command } => self.script_of(name, at, command.name())?.command(&now, *command),
             Control::Send { client, topic, key, value, partition } => {
                 self.used_topics.insert(topic.clone());
-                self.sender(client, at)?
+                self.sending_script_of(client, at)?
                     .send(&now, topic, key.as_deref(), value.as_deref(), *partition);
             }
             Control::Stream { client, topic, per_second, keys } => {
-                let stream =
-                    (*per_second > 0).then(|| Stream { topic: topic.clone(), per_second: *per_second, keys: *keys });
                 let prefix = Stream::value_prefix(self.streams);
-                if stream.is_some() {
+                // A rate of 0 stops the client's stream.
+                let mut stream = None;
+                if *per_second > 0 {
+                    stream = Some(Stream { topic: topic.clone(), per_second: *per_second, keys: *keys });
                     self.streams += 1;
                     self.used_topics.insert(topic.clone());
                 }
-                self.sender(client, at)?.set_stream(&now, stream, prefix);
+                self.sending_script_of(client, at)?.set_stream(&now, stream, prefix);
             }
             Control::ProcessingTime { client, ms } => {
-                self.script(client, at, "slow down")?
+                self.script_of(client, at, "slow down")?
                     .set_processing_time(&now, Duration::from_ms((*ms).into()));
             }
             Control::Acknowledge { client, acknowledgement } => {
-                self.script(client, at, "change the acknowledgement of")?
+                self.script_of(client, at, "change the acknowledgement of")?
                     .set_acknowledgement(&now, *acknowledgement);
             }
             Control::Transaction { client, command } => {
-                self.script(client, at, command.name())?.transact(&now, *command)
+                self.script_of(client, at, command.name())?.transact(&now, *command)
             }
+            // `translate` handles the other controls.
             _ => {}
         }
         Ok(())
     }
 
     /// The script to which the reader's actions on a client are added. `verb` describes the action, for the error.
-    fn script(&mut self, name: &str, at: Duration, verb: &str) -> Result<&mut Script, String> {
+    fn script_of(&mut self, name: &str, at: Duration, verb: &str) -> Result<&mut Script, String> {
         match self.find_or_add_script(name, at) {
             Some(index) => Ok(&mut self.scripts[index]),
-            None => Err(busy(verb, name)),
+            None => Err(busy_client_text(verb, name)),
         }
     }
 
@@ -290,7 +296,7 @@ impl<'a> Export<'a> {
 
     /// The script to which the reader's sends from this producer are added. If the producer is busy with its own
     /// program, it is the script of a second producer with the same settings, named `NAME-direct`.
-    fn sender(&mut self, name: &str, at: Duration) -> Result<&mut Script, String> {
+    fn sending_script_of(&mut self, name: &str, at: Duration) -> Result<&mut Script, String> {
         let second_name = free_name(&format!("{name}-direct"), |name| self.lab.experiment().client(name).is_some());
         if let Some(index) = self
             .scripts
@@ -306,7 +312,7 @@ impl<'a> Export<'a> {
         // A second producer with the same transactional id would fence the first.
         let client = match self.experiment.client(name) {
             Some(client) if !client.config.contains_key("transactional.id") => client,
-            _ => return Err(busy("send from", name)),
+            _ => return Err(busy_client_text("send from", name)),
         };
 
         let index = self.scripts.len();
@@ -316,7 +322,7 @@ impl<'a> Export<'a> {
     }
 
     /// Makes the operator run a statement. `topic` is the topic that the statement names, if any.
-    fn operate(&mut self, at: Duration, topic: Option<&str>, statement: &str) {
+    fn run_as_operator(&mut self, at: Duration, topic: Option<&str>, statement: &str) {
         if let Some(topic) = topic
             && !topic.is_empty()
         {
@@ -327,22 +333,23 @@ impl<'a> Export<'a> {
     }
 
     fn configure_group(&mut self, at: Duration, group: &str, key: &str, value: &str) {
-        self.operate(at, None, &format!("alter_config(group {}, {key}={})", word(group), word(value)));
+        self.run_as_operator(at, None, &format!("alter_config(group {}, {key}={})", word(group), word(value)));
     }
 
+    /// Adds the change of a setting. For nodes, a file can express only a dynamic setting of a single broker.
     fn configure(&mut self, at: Duration, target: &Target, key: &str, value: &str) -> Result<(), String> {
         let change = format!("{key}={}", word(value));
         match (target, self.lab.scenario.dynamic_resource(target, key)) {
             (Target::Client { name }, _) => {
                 let now = self.advance_clock(at);
-                self.script(name, at, &format!("set {change} on"))?
+                self.script_of(name, at, &format!("set {change} on"))?
                     .configure(&now, key, value);
             }
             (Target::Topic { name }, _) => {
-                self.operate(at, Some(name), &format!("alter_config({}, {change})", word(name)))
+                self.run_as_operator(at, Some(name), &format!("alter_config({}, {change})", word(name)))
             }
             (_, Some(ConfigResource::Broker(id))) => {
-                self.operate(at, None, &format!("alter_config(node {id}, {change})"))
+                self.run_as_operator(at, None, &format!("alter_config(node {id}, {change})"))
             }
             (Target::Node { id }, _) => return Err(format!("set {change} on node {id}")),
             (Target::Brokers, _) => return Err(format!("set {change} on all brokers")),
@@ -390,12 +397,11 @@ impl<'a> Export<'a> {
             }
             let Some(image) = self.lab.metadata().and_then(|metadata| metadata.topic(&topic.name)) else { continue };
 
+            // The run may have added partitions, or changed the number of replicas. The assignment must fit the file.
             let partitions = image.partitions.values().take(topic.partitions as usize);
             let assignment: Vec<Vec<i32>> = partitions.map(|partition| partition.replicas.to_vec()).collect();
-            if assignment
-                .iter()
-                .all(|replicas| replicas.len() == topic.replication_factor as usize)
-            {
+            let replication_factor = topic.replication_factor as usize;
+            if assignment.iter().all(|replicas| replicas.len() == replication_factor) {
                 topic.assignment = assignment;
             }
         }
@@ -429,8 +435,8 @@ impl<'a> Export<'a> {
         }
     }
 
-    /// Gives a script to each of the experiment's producers that can have one. One that is still in its own program
-    /// needs none.
+    /// Gives a script to each of the experiment's producers that can have one, so that [`Export::end_streams`] also
+    /// ends the endless loops of the producers on which the reader has not acted.
     fn add_producer_scripts(&mut self) {
         let producers = self
             .experiment
@@ -459,28 +465,35 @@ impl<'a> Export<'a> {
 
         let Export { mut experiment, scripts, operator, clock, faults, comments, .. } = self;
         experiment.opening.question.en.clear();
+        // An empty focus shows every topic and node, including those that the reader has added.
         experiment.focus = Focus { apis: experiment.focus.apis, ..Focus::default() };
 
-        // Each script replaces its client's program. The operator and the clock are added only if they do something.
+        // The operator and the clock are added only if they do something.
         let admins = [operator, clock].into_iter().filter(|script| script.len() > 0);
-        for (client, lines) in scripts.into_iter().chain(admins).map(Script::finish) {
-            experiment.programs.retain(|program| program.client != client.name);
-            if !lines.is_empty() {
-                experiment
-                    .programs
-                    .push(Program { client: client.name.clone(), lines, ..Program::default() });
-            }
-            if experiment.client(&client.name).is_none() {
-                experiment.clients.push(client);
-            }
+        for script in scripts.into_iter().chain(admins) {
+            replace_program(&mut experiment, script);
         }
 
-        experiment.facts = counts(&experiment);
-        let added = faults.finish(&experiment);
-        experiment.faults.extend(added);
+        experiment.facts = count_facts(&experiment);
+        let added_faults = faults.finish(&experiment);
+        experiment.faults.extend(added_faults);
 
         let heading = "# This file cannot express these actions:\n";
         let comments = if comments.is_empty() { String::new() } else { format!("{heading}{}\n", comments.concat()) };
         comments + &experiment.to_labeled_toml(presentation)
+    }
+}
+
+/// Makes a script the program of its client, and adds that client to the experiment if it is new.
+fn replace_program(experiment: &mut Experiment, script: Script) {
+    let (client, lines) = script.finish();
+    experiment.programs.retain(|program| program.client != client.name);
+    if !lines.is_empty() {
+        experiment
+            .programs
+            .push(Program { client: client.name.clone(), lines, ..Program::default() });
+    }
+    if experiment.client(&client.name).is_none() {
+        experiment.clients.push(client);
     }
 }

@@ -9,6 +9,9 @@
 //!   poll 500 ms
 //! close                              the reader's action
 //! ```
+//!
+//! Each action has a [`Moment`], which is its instant and the label that the file's `clock` client reaches then. In a
+//! loop of the script language, `{i}` is the number of the iteration.
 
 use super::Moment;
 use crate::experiment::writer::{duration, quoted, word};
@@ -67,14 +70,14 @@ impl BodyLine {
 
 /// The text before `{i}` in the part with this number: nothing for part 1, `2-` for part 2, and so on. Every part
 /// counts `{i}` from 0, so without it the parts would send the same values.
-fn part_name(part: usize) -> String {
+fn part_prefix(part: usize) -> String {
     if part == 1 { String::new() } else { format!("{part}-") }
 }
 
 /// The lines of a program's own loop, written as its part with this number. The reader's `processing_time` replaces
 /// the program's.
 fn loop_lines(body: &[BodyLine], part: usize, processing_time: Option<Duration>) -> Vec<String> {
-    let counter = format!("{}{{i}}", part_name(part));
+    let counter = format!("{}{{i}}", part_prefix(part));
     let mut lines = Vec::new();
     for BodyLine { text, is_handle, is_processing_time, has_numeric_iteration } in body {
         if *is_processing_time && processing_time.is_some() {
@@ -98,8 +101,8 @@ fn loop_lines(body: &[BodyLine], part: usize, processing_time: Option<Duration>)
 /// The lines of a stream's loop, written as its part with this number.
 fn stream_lines(stream: &Stream, prefix: &str, part: usize) -> Vec<String> {
     let key = if stream.keys == 0 { "null".to_owned() } else { format!("\"k{{i % {}}}\"", stream.keys) };
-    let part = part_name(part);
-    let send = format!("  send({}, {key}, {prefix}{part}{{i}})", stream.topic);
+    let part_prefix = part_prefix(part);
+    let send = format!("  send({}, {key}, {prefix}{part_prefix}{{i}})", stream.topic);
     vec![send, "    on throw: print \"{class}\"".to_owned()]
 }
 
@@ -111,6 +114,7 @@ enum Status {
     Crashed(Duration),
 }
 
+/// The program of one client, while it is being written.
 pub(super) struct Script {
     pub client: Client,
     lines: Vec<String>,
@@ -144,8 +148,8 @@ impl Script {
         }
     }
 
-    /// A script that continues the client's own program. It is `None` if nothing can follow that program, because it
-    /// has neither ended nor an endless loop. A consumer's program must have such a loop.
+    /// A script that continues the client's own program. The reader's actions can follow a program that has an endless
+    /// loop, or that `has_ended` and is not a consumer's. Otherwise, or if the program crashes, this returns `None`.
     pub fn continuing(client: Client, program: Option<&Program>, has_ended: bool) -> Option<Script> {
         let Some(program) = program else { return Some(Script::new(client)) };
         let is_consumer = client.kind.is_consumer();
@@ -253,6 +257,7 @@ impl Script {
             return;
         }
 
+        // A loop ends at the label by itself, so only a client without one must wait.
         let has_loop = self.write_activity(|interval| format!("repeat{interval} until reached({}):", now.label));
         if !has_loop {
             self.push(&wait);
@@ -267,6 +272,7 @@ impl Script {
             return false;
         }
 
+        // A transactional producer can send only inside a transaction.
         let can_send = self.is_in_transaction || self.setting("transactional.id").is_none();
         let (interval, body) = match &mut self.activity {
             Some(Activity::Loop { interval, body, parts }) => {
@@ -295,12 +301,15 @@ impl Script {
         self.run(now, &format!("send({topic}, {key}, {value}{partition})\n  on throw: print \"{{class}}\""));
     }
 
+    /// Replaces the client's activity with a stream, or stops it if `stream` is `None`. The old program's setup is no
+    /// longer repeated after a restart.
     pub fn set_stream(&mut self, now: &Moment, stream: Option<Stream>, prefix: String) {
         self.continue_until(now);
         self.setup.clear();
         self.activity = stream.map(|stream| Activity::Stream { stream, prefix, began: now.at, parts: 0 });
     }
 
+    /// Writes a producer's activity, if it has one, as a loop that ends at `end`.
     pub fn stream_until(&mut self, end: &Moment) {
         if self.client.kind == ClientKind::Producer && self.activity.is_some() {
             self.continue_until(end);
@@ -336,7 +345,7 @@ impl Script {
         match (command, self.status) {
             (ClientCommand::Restart, _) => self.restart(now),
             (_, Status::Crashed(_)) | (ClientCommand::Close, Status::Closed) => {}
-            // No statement is written yet: `restart` includes the crash, and otherwise `finish` writes it.
+            // The crash is written later: by a `restart` statement, which includes it, or else by `finish`.
             (ClientCommand::Crash, _) => self.status = Status::Crashed(now.at),
             (ClientCommand::Close, _) => {
                 self.push("close");
