@@ -3,6 +3,10 @@
 //! The runner looks a record up by its content: its topic and value. Several sends can have the same content. They
 //! form a group, and the records with that content are the group's copies. The partition, offset and timestamp of the
 //! sends' acknowledgements then decide which send wrote which copy. If they do not, the result is [`Ambiguous`].
+//!
+//! For example, the sends 0 and 1 both have the value `x`, and are acknowledged at the offsets 5 and 6. The statement
+//! `drain` reads the topic back, and finds `x` at both offsets. The runner labels both of these drained records with
+//! the group's first send, 0. [`drained`] then corrects the second to 1.
 
 use super::{Drained, Measures, Sent};
 use crate::ordered::BTreeMap;
@@ -18,7 +22,8 @@ pub(super) struct Ambiguous {
 pub(super) struct DrainedIds {
     /// The send that wrote the record.
     pub sends: Vec<i64>,
-    /// The first drained send with the same topic, key and value.
+    /// The earliest send that wrote a drained record with the same topic, key and value. Records with the same entry
+    /// here count as duplicates.
     pub originals: Vec<i64>,
 }
 
@@ -34,6 +39,8 @@ struct RecordCopy {
 }
 
 /// What identifies a record when it is read back: its value without padding, or its key if the value is null.
+///
+/// `prefix` is what the producer's interceptors will put before the value.
 pub(crate) fn identifying_value(prefix: &str, key: Option<&[u8]>, value: Option<&[u8]>) -> String {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     match value {
@@ -45,7 +52,7 @@ pub(crate) fn identifying_value(prefix: &str, key: Option<&[u8]>, value: Option<
     }
 }
 
-/// The number of trailing dots.
+/// The length of a value's padding. A script pads with dots, as in `v of 100 bytes`.
 fn padding_len(value: &[u8]) -> usize {
     value.iter().rev().take_while(|byte| **byte == b'.').count()
 }
@@ -55,7 +62,7 @@ fn content(sent: &Sent) -> Content<'_> {
 }
 
 /// The ids of the sends for each content that was sent more than once.
-fn repeated(sends: &[Sent]) -> BTreeMap<Content<'_>, Vec<usize>> {
+fn groups(sends: &[Sent]) -> BTreeMap<Content<'_>, Vec<usize>> {
     let mut groups: BTreeMap<Content<'_>, Vec<usize>> = BTreeMap::new();
     for (id, sent) in sends.iter().enumerate() {
         groups.entry(content(sent)).or_default().push(id);
@@ -71,7 +78,7 @@ fn send(sends: &[Sent], id: i64) -> Option<&Sent> {
 /// The sends whose records `poll` returned. The offsets of polled records are not recorded, so a record whose content
 /// was sent more than once is ambiguous.
 pub(super) fn polled(measures: &Measures) -> Result<Vec<i64>, Ambiguous> {
-    let groups = repeated(&measures.sends);
+    let groups = groups(&measures.sends);
     let mut sends = measures.polled.iter().filter_map(|id| send(&measures.sends, *id));
     match sends.find_map(|sent| groups.get(&content(sent))?.first()) {
         Some(first_send) => Err(Ambiguous { first_send: *first_send }),
@@ -82,9 +89,9 @@ pub(super) fn polled(measures: &Measures) -> Result<Vec<i64>, Ambiguous> {
 /// Finds the send behind each drained record.
 pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, Ambiguous> {
     let mut ids = DrainedIds { sends: drained.ids.clone(), originals: drained.ids.clone() };
-    let groups = repeated(sends);
-    // If no content is repeated, the ids are already exact. Measures without batches were built by a caller, who has
-    // chosen the ids.
+    let groups = groups(sends);
+    // If no content is repeated, the ids are already exact. The runner stores the batches of the records that it has
+    // drained. Without batches, other code has built the measures, and its ids are taken as they are.
     if groups.is_empty() || drained.batches.is_empty() {
         return Ok(ids);
     }
@@ -112,17 +119,23 @@ pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, A
         }
         let writers = writers(sends, group, &copies).ok_or(ambiguous)?;
 
-        let mut earliest_writer_by_key = BTreeMap::new();
-        for (copy, writer) in copies.iter().zip(&writers) {
-            let earliest = earliest_writer_by_key.entry(&copy.key).or_insert(*writer);
-            *earliest = (*earliest).min(*writer);
-        }
+        let earliest_writer_by_key = earliest_writer_by_key(&copies, &writers);
         for ((position, copy), writer) in positions.iter().zip(&copies).zip(writers) {
             ids.sends[*position] = writer as i64;
             ids.originals[*position] = earliest_writer_by_key[&copy.key] as i64;
         }
     }
     Ok(ids)
+}
+
+/// The earliest of the `writers` for each key among the `copies`. Both slices are in the same order.
+fn earliest_writer_by_key<'a>(copies: &'a [RecordCopy], writers: &[usize]) -> BTreeMap<&'a Option<Vec<u8>>, usize> {
+    let mut earliest_by_key = BTreeMap::new();
+    for (copy, writer) in copies.iter().zip(writers) {
+        let earliest = earliest_by_key.entry(&copy.key).or_insert(*writer);
+        *earliest = (*earliest).min(*writer);
+    }
+    earliest_by_key
 }
 
 /// The copies of each group in the drained batches. A group is identified by the id of its first send.
@@ -153,35 +166,50 @@ fn copies_by_first_send(
     copies
 }
 
+/// The sends of one group, indexed by what their acknowledgements say.
+#[derive(Default)]
+struct Acknowledgements {
+    /// The acknowledged sends by partition, offset and timestamp. The timestamp is part of the key because, after a
+    /// truncation, a later record can have the same offset.
+    by_offset: BTreeMap<(i32, i64, i64), usize>,
+    /// The acknowledged sends by partition and timestamp. With acks=0, an acknowledgement has those but no offset.
+    by_time: BTreeMap<(i32, i64), Vec<usize>>,
+    /// The sends that may have written a copy, but were not acknowledged.
+    unacknowledged: Vec<usize>,
+}
+
+impl Acknowledgements {
+    fn of(sends: &[Sent], group: &[usize]) -> Option<Acknowledgements> {
+        let mut acks = Acknowledgements::default();
+        for &id in group {
+            let sent = sends.get(id)?;
+            match sent.acked() {
+                Some(acked) => {
+                    acks.by_offset
+                        .insert((acked.partition, acked.offset, acked.timestamp), id);
+                    acks.by_time
+                        .entry((acked.partition, acked.timestamp))
+                        .or_default()
+                        .push(id);
+                }
+                // If `send()` itself threw, it wrote nothing.
+                None if sent.threw => {}
+                None => acks.unacknowledged.push(id),
+            }
+        }
+        Some(acks)
+    }
+}
+
 /// The send of `group` that wrote each copy. `None` if the acknowledgements do not decide that.
 fn writers(sends: &[Sent], group: &[usize], copies: &[RecordCopy]) -> Option<Vec<usize>> {
-    // The acknowledged sends by partition, offset and timestamp.
-    let mut at_offset = BTreeMap::new();
-    // The sends by partition and timestamp. With acks=0, an acknowledgement has those but no offset.
-    let mut at_time: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
-    let mut unacknowledged = Vec::new();
-    for &id in group {
-        let sent = sends.get(id)?;
-        match sent.acked() {
-            Some(acked) => {
-                // After a truncation, a later record can have the same offset, but not the same timestamp.
-                at_offset.insert((acked.partition, acked.offset, acked.timestamp), id);
-                at_time
-                    .entry((acked.partition, acked.timestamp))
-                    .or_default()
-                    .push(id);
-            }
-            // If `send()` itself threw, it wrote nothing.
-            None if sent.threw => {}
-            None => unacknowledged.push(id),
-        }
-    }
-
+    let acks = Acknowledgements::of(sends, group)?;
     let mut writers = vec![0; copies.len()];
-    // A copy at an acknowledged offset belongs to that send. The other copies are grouped by partition and timestamp.
+
+    // A copy at an acknowledged offset belongs to that send. The other copies are collected by partition and timestamp.
     let mut unmatched: BTreeMap<(i32, i64), Vec<usize>> = BTreeMap::new();
     for (index, copy) in copies.iter().enumerate() {
-        match at_offset.get(&(copy.partition, copy.offset, copy.timestamp)) {
+        match acks.by_offset.get(&(copy.partition, copy.offset, copy.timestamp)) {
             Some(id) => writers[index] = *id,
             None => unmatched
                 .entry((copy.partition, copy.timestamp))
@@ -190,16 +218,16 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[RecordCopy]) -> Option<Vec
         }
     }
 
-    for (partition_and_time, indexes) in unmatched {
-        let candidates = match (at_time.get(&partition_and_time), unacknowledged.as_slice()) {
+    for (partition_and_time, copy_indexes) in unmatched {
+        let candidates = match acks.by_time.get(&partition_and_time) {
             // The copies belong to the sends with this timestamp, in turn: a partition keeps the order of sends, and
             // a retry writes all of them again. So the sends a and b explain the copies a, b, a, b.
-            (Some(ids), []) if indexes.len().is_multiple_of(ids.len()) => ids,
+            Some(ids) if acks.unacknowledged.is_empty() && copy_indexes.len().is_multiple_of(ids.len()) => ids,
             // No acknowledged send has this timestamp, so the only unacknowledged send wrote all these copies.
-            (None, [_]) => &unacknowledged,
+            None if acks.unacknowledged.len() == 1 => &acks.unacknowledged,
             _ => return None,
         };
-        for (index, id) in indexes.into_iter().zip(candidates.iter().cycle()) {
+        for (index, id) in copy_indexes.into_iter().zip(candidates.iter().cycle()) {
             writers[index] = *id;
         }
     }

@@ -1,6 +1,9 @@
 //! What a run measured, in any run mode: each send and its outcome, the drained records, and when nodes were down.
 //!
-//! Filled by the runner; read by fact expressions. Times are durations since t = 0.
+//! The runner fills in the measures, and expressions read them. Times are durations since t = 0.
+//!
+//! The drained records are those that a program has read back with the statement `drain`, which reads a topic from
+//! start to end. A send has "landed" if its record is among them.
 
 use std::sync::Arc;
 
@@ -168,6 +171,8 @@ impl Occurrences {
 }
 
 impl Measures {
+    /// The ids of the sends in a list. `None` if the list needs a `drain` that has not finished, or if it depends on
+    /// sends that cannot be told apart.
     pub(crate) fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
         Some(match ids {
             Ids::Sent | Ids::Ok | Ids::Failed | Ids::Thrown | Ids::OffsetMinusOne => {
@@ -249,14 +254,14 @@ impl Measures {
     }
 
     /// One field of every drained record, as text.
-    fn drained_records(&self, what: for<'r> fn(&Record<'r>) -> Option<&'r [u8]>) -> Option<Vec<String>> {
+    fn drained_records(&self, field: for<'r> fn(&Record<'r>) -> Option<&'r [u8]>) -> Option<Vec<String>> {
         let mut texts = Vec::new();
-        for batch in &self.drained.as_ref()?.batches {
-            let batch = Batch::new(&batch.bytes).ok()?;
+        for fetched in &self.drained.as_ref()?.batches {
+            let batch = Batch::new(&fetched.bytes).ok()?;
             // No size limit is needed: the consumer has already decompressed this batch.
             let decompressed = batch.decompressed_records(i32::MAX as usize).ok()?;
             for record in batch.records_in(&decompressed) {
-                let bytes = what(&record.ok()?);
+                let bytes = field(&record.ok()?);
                 texts.push(bytes.map_or_else(|| "null".to_string(), |b| String::from_utf8_lossy(b).into_owned()));
             }
         }
@@ -313,7 +318,8 @@ fn of_topic<'a>(batches: &'a [FetchedBatch], topic: Option<&str>) -> impl Iterat
         .filter(move |batch| topic.is_none_or(|topic| batch.partition.topic == topic))
 }
 
-/// The header bytes that differ between runs for the same records: CRC, both timestamps, producer id.
+/// The header bytes that a batch's digest leaves out, because they differ between runs for the same records: the CRC,
+/// both timestamps, and the producer id.
 const DIFFERS_BY_RUN: [std::ops::Range<usize>; 3] = [17..21, 27..43, 43..51];
 
 /// `None` if the bytes are not a valid batch.
@@ -333,11 +339,11 @@ fn batch_field(fetched: &FetchedBatch, field: BatchField) -> Option<i64> {
         BatchField::Magic => batch.magic().into(),
         BatchField::Partition => fetched.partition.partition.into(),
         BatchField::Digest => {
-            let mut rest = fetched.bytes.to_vec();
+            let mut comparable = fetched.bytes.to_vec();
             for range in DIFFERS_BY_RUN {
-                rest.get_mut(range)?.fill(0);
+                comparable.get_mut(range)?.fill(0);
             }
-            crate::checksum::crc32c(&rest).into()
+            crate::checksum::crc32c(&comparable).into()
         }
     })
 }

@@ -1,7 +1,11 @@
 //! The queries that a program can run, and the fields of their results.
 //!
-//! The field tables are shared: programs store results by name, `wait until` queries single fields until its condition
-//! holds, and facts read the fields of stored results.
+//! A program can use a query in two ways:
+//!
+//! - It stores the result under a name, as in `x = describe(t-0)`. Conditions and facts then read a field, such as
+//!   `x.leader`. Every query allows this.
+//! - It calls a field as a function, as in `wait until leader(t-0) == 2`, which repeats the query until the condition
+//!   holds. Only the queries of [`QueryKind::ALL`] allow this, and such a query with its argument is a [`Question`].
 
 use serde::{Deserialize, Serialize};
 
@@ -32,7 +36,8 @@ pub enum QueryKind {
 }
 
 impl QueryKind {
-    /// The queries that `wait until` can repeat, each with its keyword. The other queries have their own table.
+    /// The queries that `wait until` can repeat, each with its keyword. Despite its name, this is not every kind: the
+    /// keywords of the other queries are in `program::statement`.
     pub const ALL: [(&'static str, QueryKind); 4] = [
         ("describe", QueryKind::Describe),
         ("offsets", QueryKind::Offsets),
@@ -117,7 +122,7 @@ impl Field {
             .map_or("", |(name, ..)| name)
     }
 
-    /// Each field's name, identifier, query and type.
+    /// The name, identifier, query and type of each field that `wait until` can call as a function.
     #[rustfmt::skip]
     pub const ALL: [(&'static str, Field, QueryKind, Type); 17] = [
         ("leader", Field::Leader, QueryKind::Describe, Type::Number),

@@ -1,4 +1,9 @@
 //! The tokens that programs and expressions share: words, strings, durations, and errors with positions.
+//!
+//! There is no separate lexer. A parser moves a [`Cursor`] along a line, and looks ahead with a clone of it.
+//!
+//! Scripts are also typed with Chinese input methods, so full-width punctuation counts as its ASCII form.
+//! [`half_width`] makes that conversion.
 
 use crate::message::{Argument, Message, message};
 use crate::node::Duration;
@@ -94,7 +99,9 @@ fn unicode_escape(text: &str) -> Option<(char, &str)> {
 /// Whether a backslash can escape a closing quote.
 #[derive(Clone, Copy, PartialEq)]
 enum Backslash {
+    /// The string ends at the first closing quote, as in release 0.1.0.
     Literal,
+    /// A quote after a backslash does not end the string.
     Escapes,
 }
 
@@ -181,6 +188,7 @@ pub(crate) fn outside_strings(text: &str) -> impl Iterator<Item = (usize, char)>
 pub struct Cursor<'a> {
     pub line: u32,
     text: &'a str,
+    /// The byte offset in `text` of the first character that has not been taken.
     at: usize,
     /// The warnings about what has been taken so far.
     pub(crate) warnings: Vec<ParseError>,
@@ -212,7 +220,7 @@ impl<'a> Cursor<'a> {
         found
     }
 
-    /// Takes `word` if the whole next word is it.
+    /// Takes the next word if it equals `word`. A longer word that begins with `word` is not taken.
     pub fn take_word(&mut self, word: &str) -> bool {
         let mut ahead = self.clone();
         let found = ahead.run(is_identifier) == word;
@@ -257,12 +265,12 @@ impl<'a> Cursor<'a> {
         Ok(self.raw_string()?.map(Quoted::unescaped))
     }
 
-    /// Takes a string, or else a run of such characters.
+    /// Takes a string, or else the longest run of characters that fit.
     pub(crate) fn string_or_run(&mut self, fits: fn(char) -> bool) -> Result<String, ParseError> {
         Ok(self.string()?.unwrap_or_else(|| self.run(fits).to_string()))
     }
 
-    /// Takes a JSON object or array if one comes next. `{i}` is not one.
+    /// Takes a JSON object or array if one comes next. A placeholder such as `{i}` does not count as an object.
     pub(crate) fn json(&mut self) -> Result<Option<&'a str>, ParseError> {
         self.skip_spaces();
         let rest = self.rest();
@@ -292,14 +300,14 @@ impl<'a> Cursor<'a> {
         let mut ahead = self.clone();
         let number = ahead.run(|c| c.is_ascii_digit() || c == '.');
         let unit = ahead.run(is_word);
-        let (_, unit) = UNITS.iter().find(|(name, _)| *name == unit)?;
+        let (_, unit_us) = UNITS.iter().find(|(name, _)| *name == unit)?;
 
         // The arithmetic uses integers, so that nothing is rounded: `6.5` becomes 65, with a scale of 10.
         let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
         let scale = 10_u128.checked_pow(u32::try_from(fraction.len()).ok()?)?;
         let whole: u128 = whole.parse().ok()?;
         let scaled = whole.checked_mul(scale)?.checked_add(fraction.parse().ok()?)?;
-        let scaled_us = scaled.checked_mul(*unit)?;
+        let scaled_us = scaled.checked_mul(*unit_us)?;
         if !scaled_us.is_multiple_of(scale) {
             return None;
         }

@@ -1,8 +1,13 @@
 //! The functions of expressions: their signatures and their evaluation.
+//!
+//! The first argument of each is a list. Some functions, such as `offsets(ok)`, take its numbers as ids of sends, and
+//! look those sends up in the measures.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Context, Expr, Type, Value, matches_pattern, whole_ms};
+use super::evaluate::{matches_pattern, whole_ms};
+use super::{Context, Expr, Type, Value};
+use crate::node::Duration;
 use crate::ordered::BTreeSet;
 use crate::script::measures::{Acked, Measures, Sent};
 use crate::sorting::SharedSort;
@@ -17,9 +22,12 @@ pub enum Function {
     Max,
     /// The items that are less than a number.
     Before,
+    /// The last n items.
     Tail,
     AllButLast,
+    /// The items of the first list that are not in the second.
     Minus,
+    /// The items of the first list that are also in the second.
     Common,
     /// The number of positions at which two lists are equal.
     Agree,
@@ -41,7 +49,7 @@ pub enum Function {
     /// The time from each `send()` to its callback.
     Waited,
     SentAt,
-    /// When each send completed. The variant is named after `told_at`, which is another name for `completed_at`.
+    /// When each send completed. A script calls it as `completed_at` or `told_at`.
     ToldAt,
     Matching,
     /// The texts that begin with a prefix, without that prefix.
@@ -113,22 +121,11 @@ pub(super) fn call(function: Function, arguments: &[Expr], context: &dyn Context
     }
 }
 
-/// Evaluates a function whose first argument is a list of numbers. Some functions take those as ids of sends.
+/// Evaluates a function whose first argument is a list of numbers. `second` is the second argument, if it has one.
 fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: &Measures) -> Option<Value> {
     let second_number = || match second {
         Some(Value::Int(number)) => Some(number),
         _ => None,
-    };
-
-    // The sends whose ids are in the list, and three ways to get one value from each.
-    let sends = || {
-        list.iter()
-            .filter_map(|id| measures.sends.get(usize::try_from(*id).ok()?))
-    };
-    let acked_field = |what: fn(&Acked) -> i64| Value::List(sends().filter_map(Sent::acked).map(what).collect());
-    let exceptions = || sends().filter_map(Sent::thrown);
-    let times = |when: fn(&Sent) -> Option<crate::node::Duration>| {
-        Value::List(sends().filter_map(when).map(whole_ms).collect())
     };
 
     Some(match function {
@@ -165,17 +162,40 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         }
         Function::Distinct => Value::List(list.into_iter().collect::<BTreeSet<i64>>().into_iter().collect()),
         Function::Runs => Value::List(list.chunk_by(|a, b| a == b).map(|run| run.len() as i64).collect()),
+        Function::Changed => {
+            let Some(Value::List(second)) = second else { return None };
+            let indexes = (0..list.len().max(second.len())).filter(|index| list.get(*index) != second.get(*index));
+            Value::List(indexes.map(|index| index as i64).collect())
+        }
+        Function::Sum => Value::Int(list.into_iter().try_fold(0, i64::checked_add)?),
+        _ => return of_sends(function, &list, second_number(), measures),
+    })
+}
+
+/// Evaluates a function whose first argument is a list of send ids. `second` is the second argument, if it is a number.
+///
+/// A send that lacks the wanted value adds no item. For example, `offsets` skips the sends that failed.
+fn of_sends(function: Function, ids: &[i64], second: Option<i64>, measures: &Measures) -> Option<Value> {
+    let sends = || {
+        ids.iter()
+            .filter_map(|id| measures.sends.get(usize::try_from(*id).ok()?))
+    };
+    let acked_field = |field: fn(&Acked) -> i64| Value::List(sends().filter_map(Sent::acked).map(field).collect());
+    let exceptions = || sends().filter_map(Sent::thrown);
+    let times = |time: fn(&Sent) -> Option<Duration>| Value::List(sends().filter_map(time).map(whole_ms).collect());
+
+    Some(match function {
         Function::Offsets => acked_field(|acked| acked.offset),
         Function::Partitions => acked_field(|acked| acked.partition.into()),
         Function::Timestamps => acked_field(|acked| acked.timestamp),
         Function::InPartition => {
-            let partition = second_number()?;
-            let fits = |id: &i64| {
+            let partition = second?;
+            let is_in_partition = |id: &i64| {
                 measures
                     .acked(*id)
                     .is_some_and(|acked| i64::from(acked.partition) == partition)
             };
-            Value::List(list.iter().copied().filter(fits).collect())
+            Value::List(ids.iter().copied().filter(is_in_partition).collect())
         }
         Function::Classes => Value::Texts(exceptions().map(|thrown| thrown.class.clone()).collect()),
         Function::Messages => Value::Texts(exceptions().map(|thrown| thrown.message.clone()).collect()),
@@ -183,13 +203,7 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         Function::Waited => times(Sent::waited),
         Function::SentAt => times(|sent| Some(sent.sent_at)),
         Function::ToldAt => times(|sent| Some(sent.outcome.as_ref()?.at)),
-        Function::Changed => {
-            let Some(Value::List(second)) = second else { return None };
-            let indexes = (0..list.len().max(second.len())).filter(|index| list.get(*index) != second.get(*index));
-            Value::List(indexes.map(|index| index as i64).collect())
-        }
-        Function::Sum => Value::Int(list.into_iter().try_fold(0, i64::checked_add)?),
-        Function::Matching | Function::StartingWith => return None,
+        _ => return None,
     })
 }
 

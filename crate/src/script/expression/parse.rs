@@ -1,6 +1,11 @@
 //! Parses an expression by recursive descent, and checks its types on the way.
 //!
-//! A `place` is a byte offset in the text, which is saved for a later error to point at.
+//! [`Parser::level`] reads the binary operators, one level of precedence at a time, down to [`Parser::atom`], which
+//! reads a literal, a name or a call. The submodules read the names of measures, the fields of the current record, and
+//! calls of observations, which are the functions that read the simulator.
+//!
+//! A `place` is a byte offset in the text, which is saved for a later error to point at. A `subject` is how a type
+//! error names the faulty operand, such as "right of `+`".
 
 use super::function::FUNCTIONS;
 use super::observation::signatures;
@@ -51,7 +56,8 @@ const NESTING_MAX: u32 = 64;
 /// The most operators in an expression. Each makes the tree deeper, and evaluating the tree is recursive.
 const OPERATORS_MAX: u32 = 256;
 
-/// The functions that are not in [`FUNCTIONS`], because an argument is a name.
+/// The functions that [`Parser::function`] reads one by one. They are not in [`FUNCTIONS`], because they take an
+/// argument that is not an ordinary expression, such as the name of a client.
 const SPECIAL_FUNCTIONS: [&str; 10] =
     ["said", "by", "ended", "dead_at", "serving_at", "fault_at", "reached", "reached_at", "rows", "keys"];
 
@@ -82,10 +88,10 @@ const COMPARISON: usize = 2;
 
 /// Whether a name is a built-in measure, which a counter cannot use.
 pub fn is_measured(name: &str) -> bool {
-    measures().any(|measure| measure == name)
+    measure_names().any(|measure| measure == name)
 }
 
-fn measures<'a>() -> impl Iterator<Item = &'a str> {
+fn measure_names<'a>() -> impl Iterator<Item = &'a str> {
     Ids::ALL
         .iter()
         .map(|(name, _)| *name)
@@ -94,7 +100,7 @@ fn measures<'a>() -> impl Iterator<Item = &'a str> {
 
 /// The names of all functions and measures.
 pub(crate) fn vocabulary() -> Vec<String> {
-    let mut words: Vec<&str> = measures().collect();
+    let mut words: Vec<&str> = measure_names().collect();
     words.extend(FUNCTIONS.iter().map(|(name, ..)| *name));
     words.extend(SPECIAL_FUNCTIONS);
     words.extend(SendState::ALL.map(|(name, _)| name));
@@ -128,7 +134,7 @@ pub(crate) fn parse_challenge(text: &str, names: &Names<'_>) -> Result<Typed, Pa
 
 /// Parses an expression that evaluates to a node id.
 pub(crate) fn parse_node(text: &str, names: &Names<'_>) -> Result<Expr, ParseError> {
-    Parser::new(Cursor::new(1, text), names, Scope::Measures).whole(Type::Number, Subject::Node)
+    Parser::new(Cursor::new(1, text), names, Scope::Measures).until_end_as(Type::Number, Subject::Node)
 }
 
 /// Parses an expression that is true or false.
@@ -139,7 +145,7 @@ pub(crate) fn parse_condition(text: &str, names: &Names<'_>) -> Result<Expr, Par
 /// Parses the rest of a line as a condition.
 pub(crate) fn parse_condition_in(cursor: &mut Cursor<'_>, names: &Names<'_>, scope: Scope) -> Result<Expr, ParseError> {
     let mut parser = Parser::new(cursor.clone(), names, scope);
-    let condition = parser.whole(Type::Truth, Subject::Condition)?;
+    let condition = parser.until_end_as(Type::Truth, Subject::Condition)?;
     *cursor = parser.cursor;
     Ok(condition)
 }
@@ -195,6 +201,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         matches!(self.scope, Scope::Narration | Scope::Challenge)
     }
 
+    /// Reads the rest of the text as one expression.
     fn until_end(&mut self) -> Result<Typed, ParseError> {
         let typed = self.level(LOOSEST)?;
         if !self.cursor.is_at_end() {
@@ -207,8 +214,8 @@ impl<'t, 'n> Parser<'t, 'n> {
         Ok(typed)
     }
 
-    /// The rest of the text, which must have the type `wanted`.
-    fn whole(&mut self, wanted: Type, subject: Subject<'_>) -> Result<Expr, ParseError> {
+    /// Reads the rest of the text as one expression of the type `wanted`.
+    fn until_end_as(&mut self, wanted: Type, subject: Subject<'_>) -> Result<Expr, ParseError> {
         let place = self.cursor.place();
         let (expr, found) = self.until_end()?;
         self.expect(place, found, wanted, subject)?;
@@ -218,7 +225,7 @@ impl<'t, 'n> Parser<'t, 'n> {
     /// Reads an expression whose operators are of this level of [`LEVELS`], or tighter.
     fn level(&mut self, level: usize) -> Result<Typed, ParseError> {
         let Some(operators) = LEVELS.get(level) else { return self.unary() };
-        let start = self.cursor.place();
+        let left_place = self.cursor.place();
         // `not` is looser than a comparison, and tighter than `and`.
         if level == COMPARISON && self.cursor.take_word("not") {
             return self.not();
@@ -227,8 +234,8 @@ impl<'t, 'n> Parser<'t, 'n> {
         let (mut left, mut left_type) = self.level(level + 1)?;
         // Whether `left` already has an operator of this level, as in `1 < x < 3`.
         let mut is_chained = false;
-        while let Some((spelt, operator)) = self.operator(operators) {
-            let place = self.cursor.place();
+        while let Some((spelling, operator)) = self.operator(operators) {
+            let right_place = self.cursor.place();
             self.count_operator()?;
             let (mut right, mut right_type) = self.level(level + 1)?;
             if matches!(operator, Operator::Equal | Operator::NotEqual) {
@@ -240,16 +247,18 @@ impl<'t, 'n> Parser<'t, 'n> {
             // Two causes of a type mismatch get a clearer error: a misplaced `null`, and a chained comparison.
             if left_type != wanted || right_type != wanted {
                 if left == Expr::Null || right == Expr::Null {
-                    return Err(self.cursor.parse_error_at(start, message!("expression-not-nullable")));
+                    return Err(self
+                        .cursor
+                        .parse_error_at(left_place, message!("expression-not-nullable")));
                 }
                 if level == COMPARISON && is_chained {
                     return Err(self
                         .cursor
-                        .parse_error_at(start, message!("expression-chained-comparison")));
+                        .parse_error_at(left_place, message!("expression-chained-comparison")));
                 }
             }
-            self.expect(start, left_type, wanted, Subject::LeftOf(spelt))?;
-            self.expect(place, right_type, wanted, Subject::RightOf(spelt))?;
+            self.expect(left_place, left_type, wanted, Subject::LeftOf(spelling))?;
+            self.expect(right_place, right_type, wanted, Subject::RightOf(spelling))?;
 
             left = Expr::Binary(operator, Box::new(left), Box::new(right));
             left_type = result;
@@ -309,6 +318,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         None
     }
 
+    /// Checks that the expression at `place`, whose type is `found`, has the type `wanted`.
     fn expect(&self, place: usize, found: Type, wanted: Type, subject: Subject<'_>) -> Result<(), ParseError> {
         if found == wanted {
             return Ok(());
@@ -380,8 +390,9 @@ impl<'t, 'n> Parser<'t, 'n> {
     fn number(&mut self) -> Result<i64, ParseError> {
         let place = self.cursor.place();
         if let Some(duration) = self.cursor.duration() {
+            let is_whole_ms = duration.0.is_multiple_of(1000);
             return match i64::try_from(duration.as_ms()) {
-                Ok(ms) if duration.0.is_multiple_of(1000) => Ok(ms),
+                Ok(ms) if is_whole_ms => Ok(ms),
                 _ => Err(self
                     .cursor
                     .parse_error_at(place, message!("expression-fractional-time"))),
@@ -441,13 +452,17 @@ impl<'t, 'n> Parser<'t, 'n> {
     /// Reads a call, after its opening parenthesis. `place` is the position of its name.
     fn function(&mut self, place: usize, name: &str) -> Result<Typed, ParseError> {
         let typed = match name {
+            // Observations come first: in narration, `leader(t-0)` reads the simulator instead of querying the cluster.
             name if self.is_observation_call(name) => self.observation_call(name)?,
-            "said" => self.said()?,
+            "said" => {
+                let ids = self.first_argument_as_ids("said")?;
+                (Expr::Said(Box::new(ids), self.text()?), Type::List)
+            }
             "ended" => (Expr::Ended(self.client()?), Type::Number),
             "reached" => (Expr::Reached(self.label()?), Type::Truth),
             "reached_at" => (Expr::ReachedAt(self.label()?), Type::Number),
             "by" => {
-                let ids = self.ids_of("by")?;
+                let ids = self.first_argument_as_ids("by")?;
                 (Expr::By(Box::new(ids), self.client()?), Type::List)
             }
             "rows" => (Expr::Rows(self.table()?), Type::Number),
@@ -460,9 +475,10 @@ impl<'t, 'n> Parser<'t, 'n> {
                 self.require(",")?;
                 (Expr::Fate(*state, client, self.send_number()?), Type::Truth)
             }
-            name if let Some((_, field, query, found)) = Field::ALL.iter().find(|(spelt, ..)| *spelt == name) => {
-                (self.cluster_field(place, name, *field, *query)?, *found)
+            name if let Some((_, field, query, result)) = Field::ALL.iter().find(|(spelt, ..)| *spelt == name) => {
+                (self.cluster_field(place, name, *field, *query)?, *result)
             }
+            // The name is that of an observation, but this scope allows none.
             name if signatures().any(|(spelt, ..)| spelt == name) => {
                 let message = message!("expression-reads-simulator", name);
                 return Err(self.cursor.parse_error_at(place, message));
@@ -477,7 +493,7 @@ impl<'t, 'n> Parser<'t, 'n> {
     /// Reads the arguments of one of [`FUNCTIONS`].
     fn ordinary_call(&mut self, name_place: usize, name: &str) -> Result<Typed, ParseError> {
         let overloads = FUNCTIONS.iter().filter(|(spelt, ..)| *spelt == name);
-        let Some(first) = overloads.clone().next() else {
+        let Some(first_overload) = overloads.clone().next() else {
             return Err(self.cursor.parse_error_at(name_place, self.unknown_function(name)));
         };
 
@@ -488,7 +504,7 @@ impl<'t, 'n> Parser<'t, 'n> {
             match overloads.clone().find(|(_, _, parameters, _)| parameters[0] == found) {
                 Some(overload) => overload,
                 // A function without overloads gets the ordinary type error below.
-                None if overloads.count() == 1 => first,
+                None if overloads.count() == 1 => first_overload,
                 None => {
                     let message = message!("type-not-a-list", found, name);
                     return Err(self.cursor.parse_error_at(place, message));
@@ -537,21 +553,17 @@ impl<'t, 'n> Parser<'t, 'n> {
 
     /// Builds a call. In a challenge, a count of sends becomes one of [`TOTALS`].
     fn call(&self, function: Function, arguments: Vec<Expr>) -> Expr {
-        match TOTALS.into_iter().find(|(ids, _)| arguments == [Expr::Ids(*ids)]) {
-            Some((_, total)) if function == Function::Count && self.scope == Scope::Challenge => {
-                Expr::Observed(Observation::Total(total), Vec::new())
-            }
-            _ => Expr::Call(function, arguments),
+        if function == Function::Count
+            && self.scope == Scope::Challenge
+            && let Some((_, total)) = TOTALS.into_iter().find(|(ids, _)| arguments == [Expr::Ids(*ids)])
+        {
+            return Expr::Observed(Observation::Total(total), Vec::new());
         }
+        Expr::Call(function, arguments)
     }
 
-    fn said(&mut self) -> Result<Typed, ParseError> {
-        let ids = self.ids_of("said")?;
-        Ok((Expr::Said(Box::new(ids), self.text()?), Type::List))
-    }
-
-    /// A list argument and the comma after it.
-    fn ids_of(&mut self, function: &str) -> Result<Expr, ParseError> {
+    /// Reads the first argument of `function`, which is a list of send ids, and the comma after it.
+    fn first_argument_as_ids(&mut self, function: &str) -> Result<Expr, ParseError> {
         let ids = self.operand(LOOSEST, Type::List, Subject::Argument { number: 1, function })?;
         self.require(",")?;
         Ok(ids)
@@ -584,15 +596,17 @@ impl<'t, 'n> Parser<'t, 'n> {
         self.operand(LOOSEST, Type::Number, Subject::Node)
     }
 
-    /// A field that `wait until` queries from the cluster.
-    fn cluster_field(&mut self, place: usize, name: &str, field: Field, asks: QueryKind) -> Result<Expr, ParseError> {
-        if !self.names.asks {
+    /// Reads the argument of a call such as `leader(t-0)`, for which `wait until` queries the cluster.
+    fn cluster_field(&mut self, place: usize, name: &str, field: Field, query: QueryKind) -> Result<Expr, ParseError> {
+        let may_query_cluster = self.names.asks;
+        if !may_query_cluster {
             let message = message!("expression-queries-cluster", name);
             return Err(self.cursor.parse_error_at(place, message));
         }
 
-        let of = if asks.is_about_a_partition() { Some(self.names.parse_partition(&mut self.cursor)?) } else { None };
-        Ok(Expr::Asked(Question { asks, of }, field))
+        let partition =
+            if query.is_about_a_partition() { Some(self.names.parse_partition(&mut self.cursor)?) } else { None };
+        Ok(Expr::Asked(Question { asks: query, of: partition }, field))
     }
 
     fn text(&mut self) -> Result<String, ParseError> {

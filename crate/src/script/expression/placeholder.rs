@@ -1,4 +1,6 @@
-//! Finds the placeholders in a program's strings, and warns of those that are not replaced.
+//! Finds the placeholders in a program's strings, such as `{key}`, and warns of those that are not replaced.
+//!
+//! A placeholder's `word` is the text between its braces.
 
 use super::record::RECORD_FIELDS;
 use super::{Expr, RecordField, Value};
@@ -9,7 +11,7 @@ use crate::spelling::excerpt;
 /// The placeholders of an exception.
 pub const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
 
-/// Recognizes a placeholder at the start of `text`. Returns its name, and the text after its `}`.
+/// Recognizes a placeholder at the start of `text`. Returns its word, and the text after its `}`.
 ///
 /// `{key}-x` gives `("key", Some("-x"))`. An unclosed `{key` at the end of the text gives `("key", None)`.
 ///
@@ -61,7 +63,8 @@ pub fn is_known(word: &str) -> bool {
     record_field(word).is_some() || EXCEPTION.contains(&word) || is_loop_index
 }
 
-/// In a pattern, `{n}` is any number.
+/// The word of `{n}`, which matches any number in a pattern of `said` or `matching`. It stays in the string, without a
+/// warning.
 const ANY_NUMBER: &str = "n";
 
 impl Cursor<'_> {

@@ -16,9 +16,11 @@ use crate::spelling::excerpt;
 const ANY: RangeInclusive<i64> = i64::MIN..=i64::MAX;
 const NOT_NEGATIVE: RangeInclusive<i64> = 0..=i64::MAX;
 
-/// The lists that have only the sends of programs, outside `repeat forever`.
+/// The lists that have only the measured sends: those of programs, outside `repeat forever`. Without such a send, these
+/// lists stay empty.
 const SCRIPTED: [Ids; 5] = [Ids::Sent, Ids::Ok, Ids::Failed, Ids::Thrown, Ids::OffsetMinusOne];
 
+// The values that `status`, `group_state` and `transaction_state` can return.
 const STATUSES: &[&str] =
     &["idle", "starting", "running", "paused", "crashed", "power-cut", "disk-lost", "shut-down", "closed"];
 const GROUP_STATES: &[&str] =
@@ -29,6 +31,7 @@ const TRANSACTION_STATES: &[&str] =
 impl Expr {
     /// A warning, if this condition cannot become true in an experiment with these programs.
     pub(crate) fn never_holds(&self, programs: &[Program]) -> Option<Message> {
+        // The first analysis assumes that there are sends, so it finds only flaws of the condition itself.
         if let Some(reason) = (Analysis { has_sends: true }).why_impossible(self, true) {
             return Some(message!("never-true", reason));
         }
@@ -67,14 +70,15 @@ impl Analysis {
         match condition {
             Expr::Value(Value::Bool(constant)) => (*constant != wanted).then(|| message!("never-constant")),
             Expr::Not(operand) => self.why_impossible(operand, !wanted),
+            // Without sends, a test of one send's state, such as `acked(Producer, 0)`, is always false.
             Expr::Fate(..) => (wanted && !self.has_sends).then(|| message!("never-any-sends")),
             Expr::Binary(operator @ (Operator::And | Operator::Or), a, b) => {
-                let a = self.why_impossible(a, wanted);
-                let b = self.why_impossible(b, wanted);
+                let reason_a = self.why_impossible(a, wanted);
+                let reason_b = self.why_impossible(b, wanted);
                 // A true `and`, or a false `or`, needs both operands to be `wanted`, so one impossible operand rules it
                 // out. In the other two cases, both operands must be impossible.
                 let needs_both = (*operator == Operator::And) == wanted;
-                if needs_both { a.or(b) } else { b.and(a) }
+                if needs_both || (reason_a.is_some() && reason_b.is_some()) { reason_a.or(reason_b) } else { None }
             }
             Expr::Binary(operator, a, b) => {
                 let operator = if wanted { *operator } else { opposite(*operator) };
@@ -105,6 +109,7 @@ impl Analysis {
         (!is_possible).then(|| message!("never-in-range"))
     }
 
+    /// A range that contains every value that `number` can have.
     fn range(self, number: &Expr) -> RangeInclusive<i64> {
         match number {
             Expr::Value(Value::Int(constant)) => *constant..=*constant,
@@ -130,6 +135,7 @@ impl Analysis {
     }
 }
 
+/// Whether `list` is one of [`SCRIPTED`], or is derived from one and so is empty whenever that one is.
 fn is_scripted(list: &Expr) -> bool {
     match list {
         Expr::Ids(ids) => SCRIPTED.contains(ids),

@@ -13,6 +13,7 @@ mod admin;
 mod condition;
 mod consumer;
 mod control;
+mod coordination;
 mod file;
 mod plugins;
 mod send;

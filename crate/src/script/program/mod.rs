@@ -1,15 +1,27 @@
 //! Client programs: their compiled form, their parser, and their translation to Java.
 //!
+//! A script is compiled to a flat list of [`Step`]s, one for each statement. A block has one step at its head and one
+//! at its end, which hold each other's index:
+//!
+//! ```text
+//! repeat 3:                 0  Repeat { times: 3, end: 2 }
+//!   send(t, v{i})           1  Send, with one callback
+//!     on ok: acked += 1
+//!                           2  End { head: 0 }
+//! ```
+//!
+//! Steps refer to counters, results and tables by their index in the lists of [`Program`]. The tables belong to the toy
+//! database, an in-memory store that stands for an application's own database.
+//!
 //! `docs/reference/scripts.md` has the grammar. The enums here gain variants as it grows.
 
 use serde::{Deserialize, Serialize};
 
 use crate::client::{ConsumerInterceptor, ConsumerPlugins, Partitioner, ProducerInterceptor, ProducerPlugins};
-use crate::node::{AdminCommand, ConsumerRecord, Duration, RawField};
+use crate::node::{AdminCommand, Duration, RawField};
 use crate::ordered::BTreeMap;
 use crate::script::ClientKind;
 use crate::script::expression::Expr;
-use crate::script::expression::placeholder::record_field;
 use crate::script::question::{QueryKind, Question};
 
 mod blocks;
@@ -18,6 +30,7 @@ mod parse;
 pub mod plugins;
 mod source;
 mod statement;
+mod template;
 
 pub use java::{JavaLine, JavaListing};
 pub(crate) use java::{Surroundings, string_literal};
@@ -28,6 +41,7 @@ pub use source::JavaProgram;
 pub(crate) use source::ProgramSource;
 pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall, WorkersCall};
 pub(crate) use statement::{INTERVAL_MIN, POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
+pub use template::Template;
 
 #[doc(hidden)]
 pub use self::StatementKind as What;
@@ -183,7 +197,7 @@ pub enum StatementKind {
         /// Index into [`Program::kept`].
         kept: u32,
     },
-    /// An admin client's call. Its topics do not have the run's suffix.
+    /// An admin client's call. Its topics are named as in the file, without the suffix that a run can add to names.
     Admin(AdminCommand),
     RepeatUntil {
         condition: Expr,
@@ -344,84 +358,6 @@ pub enum Insert {
     Once,
     /// Replaces the existing row.
     Upsert,
-}
-
-/// A string with placeholders.
-///
-/// `{i}` is the iteration of the innermost loop, from 0, and `{i % 10}` is its remainder. Any other word is a field of
-/// the current record or callback. A literal `{` is stored as the placeholder `{{}`, whose word is `{`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Template(pub String);
-
-/// The placeholder that stands for a literal `{`.
-const BRACE: &str = "{";
-
-/// The placeholders for a record's fields.
-const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];
-
-impl Template {
-    /// Replaces the placeholders. `words` has the value of each named one. The values are not expanded again.
-    pub fn fill(&self, iteration: u64, words: &[(&str, String)]) -> String {
-        self.fill_with(iteration, words, None)
-    }
-
-    /// Like [`Template::fill`], also with the fields of a record and its delivery count.
-    pub(crate) fn fill_with(
-        &self,
-        iteration: u64,
-        words: &[(&str, String)],
-        record: Option<(&ConsumerRecord, i16)>,
-    ) -> String {
-        let mut filled = String::new();
-        let mut rest = self.0.as_str();
-        while let Some((before, word, after)) = next_word(rest) {
-            filled += before;
-            if let Some((_, value)) = words.iter().find(|(name, _)| *name == word) {
-                filled += value;
-            } else if word == BRACE {
-                filled += BRACE;
-            } else if let Some((record, delivery_count)) = record
-                && let Some(field) = record_field(word)
-            {
-                // A field that is null adds nothing.
-                if let Some(value) = field.of(record, delivery_count) {
-                    filled += &value.to_string();
-                }
-            } else {
-                // The remaining placeholders are `{i}` and `{i % N}`.
-                let number = modulus(word).map_or(iteration, |modulus| iteration % modulus);
-                filled += &number.to_string();
-            }
-            rest = after;
-        }
-        filled + rest
-    }
-
-    /// The modulus `N` of the template's first `{i % N}`.
-    pub(crate) fn modulus(&self) -> Option<u64> {
-        self.placeholders().find_map(modulus)
-    }
-
-    fn uses_iteration(&self) -> bool {
-        self.placeholders().any(|word| word == "i" || modulus(word).is_some())
-    }
-
-    fn placeholders(&self) -> impl Iterator<Item = &str> {
-        let words = std::iter::successors(next_word(&self.0), |(_, _, after)| next_word(after));
-        words.map(|(_, word, _)| word).filter(|word| *word != BRACE)
-    }
-}
-
-/// The modulus of a placeholder's word: 10 for `i % 10`.
-fn modulus(word: &str) -> Option<u64> {
-    word.strip_prefix("i % ")?.parse().ok().filter(|modulus| *modulus > 0)
-}
-
-/// The text before the next `{word}`, the word, and the text after it.
-fn next_word(text: &str) -> Option<(&str, &str, &str)> {
-    let (before, rest) = text.split_once('{')?;
-    let (word, after) = rest.split_once('}')?;
-    Some((before, word, after))
 }
 
 /// Where a consumer starts in a partition.

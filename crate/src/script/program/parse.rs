@@ -1,7 +1,15 @@
 //! Parses a program, line by line. An error in one line does not hide the errors in the others.
 //!
 //! Indentation forms the blocks. A block's head step is created with `end: 0`, and gets the real index of its `End`
-//! step when the block closes. A `place` is a byte offset in the line, which is saved for a later error to point at.
+//! step when the block closes.
+//!
+//! There are three kinds of line:
+//!
+//! - A statement, such as `send(t, v)`, becomes a step.
+//! - An `on` line, such as `on ok: acked += 1`, becomes a callback of the statement above it.
+//! - A line of a plugin belongs to a `partitioner:` or `interceptor Name:` block at the start of the program.
+//!
+//! A `place` is a byte offset in the line, which is saved for a later error to point at.
 
 use super::{ConsumerCall, On, Program, SendRecord, StatementKind, Step};
 use crate::message::{Message, message};
@@ -107,7 +115,7 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
         plugin: None,
         program: Program { client: client.to_string(), ..Program::default() },
         open: Vec::new(),
-        last: None,
+        last_statement: None,
         indents: Vec::new(),
         invalid_depth: None,
         errors: Vec::new(),
@@ -153,7 +161,7 @@ struct Parser<'a> {
     program: Program,
     /// The head step of each open block, outermost first. A statement's depth is the number of these.
     open: Vec<u32>,
-    last: Option<LastStatement>,
+    last_statement: Option<LastStatement>,
     /// The leading whitespace of each level of indentation, up to that of the previous line.
     indents: Vec<String>,
     /// The depth of the previous statement, if it was invalid. Its `on` lines are skipped.
@@ -164,7 +172,7 @@ struct Parser<'a> {
 impl Parser<'_> {
     /// Parses one line. The cursor is at the start of `text`, and ends before its comment.
     fn line(&mut self, text: &str, cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
-        let index = self.program.lines.len() as u32;
+        let line_index = self.program.lines.len() as u32;
         let code = cursor.rest();
         self.program.lines.push(text.to_string());
         if cursor.is_at_end() {
@@ -176,17 +184,15 @@ impl Parser<'_> {
             return Err(cursor.parse_error(message!("program-unmatched-indentation")));
         };
 
-        let is_plugin_line = self.plugin(cursor, index, depth)?;
+        let is_plugin_line = self.plugin(cursor, line_index, depth)?;
         if is_plugin_line {
             return expect_end(cursor);
         }
-        let is_callback =
-            cursor.clone().take_word("on") && cursor.rest()["on".len()..].starts_with(char::is_whitespace);
-        if is_callback {
-            let is_skipped = self
-                .invalid_depth
-                .is_some_and(|statement_depth| depth > statement_depth);
-            return if is_skipped { Ok(()) } else { self.callback(cursor, index, depth) };
+
+        let is_on_line = cursor.clone().take_word("on") && cursor.rest()["on".len()..].starts_with(char::is_whitespace);
+        if is_on_line {
+            let is_below_invalid_statement = self.invalid_depth.is_some_and(|invalid_depth| depth > invalid_depth);
+            return if is_below_invalid_statement { Ok(()) } else { self.callback(cursor, line_index, depth) };
         }
 
         if depth > self.open.len() {
@@ -196,12 +202,13 @@ impl Parser<'_> {
         match self.whole_statement(cursor, depth) {
             Ok(what) => {
                 self.invalid_depth = None;
-                self.add_step(what, index, depth);
+                self.add_step(what, line_index, depth);
                 Ok(())
             }
             Err(error) => {
+                // The line still gets a step, so that the lines after it are checked in the right context.
                 self.invalid_depth = Some(depth);
-                self.add_step(placeholder_for(code), index, depth);
+                self.add_step(substitute_for_invalid(code), line_index, depth);
                 Err(error)
             }
         }
@@ -223,7 +230,7 @@ impl Parser<'_> {
             self.open.push(step);
         }
         self.program.steps.push(Step { line, what, callbacks: Vec::new() });
-        self.last = Some(LastStatement { depth, step });
+        self.last_statement = Some(LastStatement { depth, step });
     }
 
     /// Opens or closes levels of indentation for a line with this leading whitespace, and returns the line's level. The
@@ -277,6 +284,7 @@ impl Parser<'_> {
             let word = excerpt(word);
             return Err(cursor.parse_error_at(place, message!("program-misplaced-increment", word)));
         }
+        // A share consumer lacks some statements of an ordinary consumer.
         self.reject_if_share(cursor, place, share::keyword_problem(word))?;
 
         match word {
@@ -313,10 +321,10 @@ impl Parser<'_> {
             "flush" => Ok(StatementKind::Flush),
             "close" => Ok(StatementKind::Close),
             "wait" => self.wait(cursor),
-            // [`Announced`] has already collected this label.
+            // A first pass over all programs has collected their labels, so this label is among the names.
             "reach" => Ok(StatementKind::Reach { label: self.names.parse_label(cursor)?.to_string() }),
             "poll" if cursor.take_word("until") => self.consumer_call(cursor, place, word),
-            "poll" => Ok(StatementKind::Poll(span(cursor)?)),
+            "poll" => Ok(StatementKind::Poll(expect_duration(cursor)?)),
             "assign" | "seek" => self.assign_or_seek(cursor, word),
             "subscribe" | "unsubscribe" | "commit_sync" | "commit_async" | "seek_to_committed" => {
                 self.consumer_call(cursor, place, word)
@@ -358,7 +366,7 @@ impl Parser<'_> {
                 .map(StatementKind::WaitUntil);
         }
         if !cursor.take_word("for") {
-            return span(cursor).map(StatementKind::Wait);
+            return expect_duration(cursor).map(StatementKind::Wait);
         }
 
         let place = cursor.place();
@@ -406,7 +414,7 @@ impl Parser<'_> {
 
     /// The statement right above an `on` line, if it accepts that kind of callback.
     fn callback_target(&mut self, on: On, depth: usize) -> Option<&mut Step> {
-        let last = self.last?;
+        let last = self.last_statement?;
         let step = self.program.steps.get_mut(last.step as usize)?;
         let is_target = depth == last.depth + 1 && accepts_callback(&step.what, on);
         is_target.then_some(step)
@@ -462,11 +470,11 @@ fn unknown_statement(word: &str) -> Message {
     }
 }
 
-/// A statement that takes the place of an invalid line, so that the lines after it are checked in the right context.
+/// A statement that takes the place of an invalid line.
 ///
 /// A line that looks like the head of a block still opens one. Any other line becomes an `await`, which also counts as
 /// a send for a later `await`.
-fn placeholder_for(code: &str) -> StatementKind {
+fn substitute_for_invalid(code: &str) -> StatementKind {
     match Cursor::new(1, code).run(is_word) {
         "for" => StatementKind::ForEachRecord { end: 0 },
         "catch" => StatementKind::Catch { end: 0 },
@@ -517,7 +525,7 @@ fn expect_end(cursor: &mut Cursor<'_>) -> Result<(), ParseError> {
     Err(cursor.parse_error_at(place, message!("program-trailing-text", rest = excerpt(cursor.rest()))))
 }
 
-fn span(cursor: &mut Cursor<'_>) -> Result<Duration, ParseError> {
+fn expect_duration(cursor: &mut Cursor<'_>) -> Result<Duration, ParseError> {
     cursor
         .duration()
         .ok_or_else(|| cursor.parse_error(message!("syntax-expected-duration", example = message!("duration-example"))))

@@ -1,8 +1,7 @@
 //! A client's program is either a script or Java. This file tells them apart, and defines [`JavaProgram`].
 //!
-//! A Java program is stored as the only step of its [`Program`], and only this file reads or writes that step. It is
-//! not a field for compatibility: users' code constructs [`Program`] and `Experiment` field by field, so neither can
-//! gain one.
+//! A Java program is stored as the only step of its [`Program`], and only this file reads or writes that step. A field
+//! would be simpler, but would break users' code that constructs [`Program`] and `Experiment` field by field.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,6 +1,6 @@
 //! Reads the names of what a run measures: lists of sends, fields of batches, stored results and counters.
 
-use super::{CODEC, Parser, Typed, measures};
+use super::{CODEC, Parser, Typed, measure_names};
 use crate::message::{Message, message};
 use crate::script::QueryKind;
 use crate::script::expression::record::RECORD_FIELDS;
@@ -71,7 +71,7 @@ impl Parser<'_, '_> {
             };
         }
 
-        let mut known: Vec<&str> = measures().collect();
+        let mut known: Vec<&str> = measure_names().collect();
         known.extend(&self.names.counters);
         if self.has_record() {
             known.extend(RECORD_FIELDS.map(|(name, ..)| name));

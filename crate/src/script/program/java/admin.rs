@@ -59,6 +59,8 @@ impl Writer<'_> {
         self.call(step, &format!("admin.{call}.all().get();"));
     }
 
+    /// Translates a query that `wait until` could also repeat, such as `x = describe(t-0)`. `kept` is the index of its
+    /// result among the program's results.
     pub fn ask(&mut self, step: &Step, question: &Question, kept: u32) {
         match request(question) {
             Some((class, call)) => self.store(step, class, &call, kept, None),
@@ -66,6 +68,7 @@ impl Writer<'_> {
         }
     }
 
+    /// Translates any other query, such as `g = group(billing)`.
     pub fn query(&mut self, step: &Step, query: &Query, kept: u32, until: Option<&Expr>) {
         let (class, call) = match query {
             Query::Group(id) if self.is_share_group(id) => ("Group", format!("describeShareGroup({})", string(id))),
@@ -96,11 +99,13 @@ impl Writer<'_> {
             .surroundings
             .program_of(&client.name)
             .map_or(&[][..], |program| &program.steps);
-        let later = steps.iter().filter_map(|step| match &step.what {
+        let ids_after_restarts = steps.iter().filter_map(|step| match &step.what {
             StatementKind::Restart { config, .. } => config.get("group.id")?.as_ref(),
             _ => None,
         });
-        later.chain(client.config.get("group.id")).any(|group| group == id)
+        ids_after_restarts
+            .chain(client.config.get("group.id"))
+            .any(|group| group == id)
     }
 
     /// Assigns the value of `call` to the variable for the result with the index `kept`. `class` is the variable's
@@ -130,7 +135,7 @@ fn config_change(key: &str, value: Option<&str>) -> String {
     format!("new AlterConfigOp(new ConfigEntry({}, {value}), AlterConfigOp.OpType.{operation})", string(key))
 }
 
-/// The type of a question's answer, and the call that returns it.
+/// The Java type of a query's result, and the call that returns it. `None` if the query has no translation.
 pub(super) fn request(question: &Question) -> Option<(&'static str, String)> {
     let (class, method) = match question.asks {
         QueryKind::Describe => ("TopicPartitionInfo", "describePartition"),

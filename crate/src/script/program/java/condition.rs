@@ -1,17 +1,16 @@
-//! Translates a script's conditions to Java.
+//! Translates a script's conditions to Java expressions.
 //!
-//! Each script becomes a Java program of its own. Where one program waits for another, they communicate through
-//! signals, which stand for labels, and through counters. Each signal or counter has a key, and a [`Peer`] lists the
-//! keys that a program reads and writes. The scripts are translated twice: the first pass collects those keys, and the
-//! second uses them.
+//! A condition can depend on something that a Java client cannot measure, such as when a node crashed. Its translation
+//! then asks the user on the console whether the condition holds.
+//!
+//! A condition can also read state that another program writes, such as a counter. [`Writer::register_read`] records
+//! that, and the `coordination` module describes the state.
 
-use super::Surroundings;
 use super::admin::{identifier, request};
-use super::file::class_name;
-use super::source::{comment, list, number, string};
-use super::writer::{Peer, Writer, delivery_count};
+use super::coordination::{sends_key, signal_key};
+use super::source::{list, number, string};
+use super::writer::{Writer, delivery_count};
 use crate::script::expression::{Expr, Function, Operator, RecordField, SendState, Value, opposite};
-use crate::script::program::{Program, StatementKind};
 use crate::script::{Field, QueryKind};
 
 /// A Java expression.
@@ -51,10 +50,13 @@ impl<'a> Writer<'a> {
     /// A Java expression that is true while `condition` holds. If a client cannot measure the condition, the expression
     /// asks the user.
     pub fn condition(&mut self, condition: &Expr) -> String {
-        match self.expression(condition) {
-            Some(java) => loop_safe(condition, java),
-            None => self.question_for_user(),
-        }
+        self.measurable_condition(condition)
+            .unwrap_or_else(|| self.question_for_user())
+    }
+
+    /// A Java expression that is true while `condition` holds. `None` if a client cannot measure the condition.
+    pub fn measurable_condition(&mut self, condition: &Expr) -> Option<String> {
+        Some(loop_safe(condition, self.expression(condition)?))
     }
 
     /// An expression that is true while `condition` does not hold.
@@ -65,12 +67,12 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn question_for_user(&self) -> String {
+    pub fn question_for_user(&self) -> String {
         format!("askUser({})", string(self.condition_source()))
     }
 
     /// The condition of the current line, as the script has it.
-    fn condition_source(&self) -> &'a str {
+    pub fn condition_source(&self) -> &'a str {
         let source = self.source().trim_end_matches([':', '：']);
         if let Some(condition) = source.trim_start_matches("else ").strip_prefix("if ") {
             return condition;
@@ -101,14 +103,15 @@ impl<'a> Writer<'a> {
             Expr::Record(field) => field_of_record(&self.scope().subject, field),
             Expr::Joined(parts) => concatenation(&self.scope().subject, parts)?,
             Expr::Reached(label) => {
-                Java::primitive(format!("reached({})", self.register_read(&signal_name(label), label)?))
+                Java::primitive(format!("reached({})", self.register_read(&signal_key(label), label)?))
             }
             Expr::Fate(state, client, index) => {
-                let (state, _) = SendState::ALL.iter().find(|(_, known)| known == state)?;
-                let client = self.register_read(&sends_name(client), client)?;
-                Java::primitive(format!("sendWas(\"{state}\", {client}, {})", number(*index as i64)))
+                let (state_name, _) = SendState::ALL.iter().find(|(_, known)| known == state)?;
+                let client = self.register_read(&sends_key(client), client)?;
+                Java::primitive(format!("sendWas(\"{state_name}\", {client}, {})", number(*index as i64)))
             }
             Expr::Counter(name) => self.count(name)?,
+            // The number of records that `handle` has processed is a counter in Java.
             Expr::Kept(name, Field::Count) if self.is_handled(name) => self.count(name)?,
             Expr::Kept(name, field) => self.result_field(name, *field)?,
             Expr::Asked(question, field) => {
@@ -156,6 +159,7 @@ impl<'a> Writer<'a> {
         let left = translate(self, a)?;
         let right = translate(self, b)?;
 
+        // Only `==` and `!=` take objects, so only they reach the two forms with `equals`.
         let not = if operator == Operator::Equal { "" } else { "!" };
         let text = if operator == Operator::DivideDown {
             format!("Math.floorDiv({}, {})", left.text, right.text)
@@ -193,92 +197,6 @@ impl<'a> Writer<'a> {
             .iter()
             .flat_map(|program| &program.kept)
             .any(|(known, asks)| known == name && *asks == QueryKind::Records)
-    }
-
-    /// Records that the program reads the signal or counter `key`, and returns `name` as a Java string.
-    ///
-    /// Returns `None` if no translated program writes it, as when only a raw client does. In the first pass, the peers
-    /// are not known yet, and every key is accepted.
-    fn register_read(&mut self, key: &str, name: &str) -> Option<String> {
-        self.reads.push(key.to_string());
-        let is_known = self.peers.is_empty() || self.peer_that_writes(key).is_some();
-        is_known.then(|| string(name))
-    }
-
-    fn peer_that_writes(&self, key: &str) -> Option<&'a Peer> {
-        self.peers.iter().find(|peer| has(&peer.writes, key))
-    }
-
-    /// Whether a condition of any program uses this counter or signal.
-    pub fn is_read(&self, key: &str) -> bool {
-        self.peers.iter().any(|peer| has(&peer.reads, key))
-    }
-
-    /// The other programs that read what this one writes, or write what it reads.
-    pub fn partners(&self) -> impl Iterator<Item = &Peer> {
-        let overlap = |a: &[String], b: &[String]| a.iter().any(|key| has(b, key));
-        let others = self.peers.iter().filter(|peer| peer.client != self.client.name);
-        others.filter(move |peer| overlap(&peer.reads, &self.writes) || overlap(&peer.writes, &self.reads))
-    }
-
-    pub fn signal(&mut self, label: &str) {
-        self.writes.push(signal_name(label));
-        if self.is_read(&signal_name(label)) {
-            self.hide(&format!("signal({});", string(label)));
-        }
-    }
-
-    /// Makes a producer report its sends, if a condition depends on them.
-    pub fn track_sends(&mut self, props: &str, producer: &str) {
-        self.writes.push(sends_name(producer));
-        if self.is_read(&sends_name(producer)) {
-            self.hide(&format!("trackSends({props}, {});", string(producer)));
-        }
-    }
-
-    pub fn wait_for(&mut self, client: &str) {
-        self.show(&comment(&format!("Wait until {client} has finished.")));
-        // A `wait for` at the start of a program needs no code. The file's header says which program to run first.
-        if predecessors(self.program).any(|(step, _)| step == self.step) {
-            return;
-        }
-
-        let label = finished(self.surroundings, client);
-        let has_finished = match self.register_read(&signal_name(&label), &label) {
-            Some(label) => format!("reached({label})"),
-            None => format!("askUser({})", string(&format!("{client} has finished"))),
-        };
-        self.hide(&format!("waitUntil(() -> {has_finished});"));
-    }
-
-    /// Translates `wait until`. The listing shows a wait for the state of the cluster as code. It shows any other wait
-    /// as a comment, and hides its code.
-    pub fn wait_until(&mut self, condition: &Expr) {
-        let java = self.expression(condition);
-        let mut questions = Vec::new();
-        condition.questions(&mut questions);
-        let is_shown = !questions.is_empty() && java.is_some();
-
-        let test = match java {
-            Some(java) => loop_safe(condition, java),
-            None => self.question_for_user(),
-        };
-        let wait = format!("waitUntil(() -> {test});");
-        if is_shown {
-            self.show(&wait);
-        } else {
-            self.show(&comment(&self.describe_wait(condition)));
-            self.hide(&wait);
-        }
-    }
-
-    fn describe_wait(&self, condition: &Expr) -> String {
-        if let Expr::Reached(label) = condition
-            && let Some(peer) = self.peer_that_writes(&signal_name(label))
-        {
-            return format!("Wait until {} signals \"{label}\".", peer.client);
-        }
-        format!("Wait until {}.", self.condition_source())
     }
 }
 
@@ -337,46 +255,6 @@ fn after_minus(expr: &Expr) -> Option<&Expr> {
         Expr::Binary(Operator::Subtract, zero, operand) if **zero == Expr::Value(Value::Int(0)) => Some(operand),
         _ => None,
     }
-}
-
-/// The `wait for` statements that a program starts with: each one's index and client.
-pub(super) fn predecessors(program: &Program) -> impl Iterator<Item = (usize, &str)> {
-    let steps = program
-        .steps
-        .iter()
-        .enumerate()
-        .filter(|(_, step)| !matches!(step.what, StatementKind::Use { .. }));
-    steps.map_while(|(index, step)| match &step.what {
-        StatementKind::WaitFor { client } => Some((index, client.as_str())),
-        _ => None,
-    })
-}
-
-/// The client whose program drives `client`. It differs only for a producer named by `use`.
-pub(super) fn owner<'a>(surroundings: &Surroundings<'a>, client: &'a str) -> &'a str {
-    surroundings
-        .programs
-        .iter()
-        .find(|program| program.used_producer() == Some(client))
-        .map_or(client, |program| &program.client)
-}
-
-/// The label that a program signals at its end.
-pub(super) fn finished(surroundings: &Surroundings<'_>, client: &str) -> String {
-    class_name(surroundings, owner(surroundings, client)) + ".finished"
-}
-
-/// The key of a label's signal. Its suffix keeps it apart from a counter of the same name.
-fn signal_name(label: &str) -> String {
-    format!("{label}.signal")
-}
-
-fn sends_name(producer: &str) -> String {
-    format!("{producer}.sends")
-}
-
-fn has(keys: &[String], key: &str) -> bool {
-    keys.iter().any(|known| known == key)
 }
 
 /// A field of a `ConsumerRecord`.

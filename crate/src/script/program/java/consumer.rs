@@ -1,6 +1,10 @@
 //! Translates a consumer's calls to Java, and what it does with its records: `handle`, its workers and the database.
 //!
+//! The Java variable `records` holds the result of the last poll. `kept` is always the index of a named result in the
+//! program, under which `handle` counts its records.
+//!
 //! [`Writer::show`] adds a line to both the listing and the complete program, and [`Writer::hide`] only to the latter.
+//! [`Writer::call`] and [`Writer::guarded`] show a call together with the step's `on ok` and `on error` lines.
 
 use super::source::{list, number, partition, string};
 use super::writer::{Writer, handles, milliseconds, text};
@@ -39,7 +43,7 @@ impl Writer<'_> {
     }
 
     pub fn poll(&mut self, step: &Step, timeout: Duration) {
-        let poll = poll(timeout);
+        let poll = poll_call(timeout);
         self.guarded(step, &mut |writer| {
             if !writer.uses_records() {
                 writer.show(&format!("{poll};"));
@@ -54,7 +58,7 @@ impl Writer<'_> {
 
     /// A loop that polls while the Java condition `unfinished` holds.
     fn poll_while(&mut self, unfinished: &str) {
-        let mut poll = poll(POLL_UNTIL_TIMEOUT);
+        let mut poll = poll_call(POLL_UNTIL_TIMEOUT);
         if self.uses_records() {
             self.show_preamble(NEW_RECORDS);
             poll += ".forEach(records::add)";
@@ -252,6 +256,6 @@ impl Writer<'_> {
     }
 }
 
-fn poll(timeout: Duration) -> String {
+fn poll_call(timeout: Duration) -> String {
     format!("consumer.poll(Duration.ofMillis({}))", milliseconds(timeout))
 }

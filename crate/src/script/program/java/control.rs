@@ -2,7 +2,7 @@
 //!
 //! [`Writer::show`] adds a line to both the listing and the complete program, and [`Writer::hide`] only to the latter.
 
-use super::condition::finished;
+use super::coordination::finished_label;
 use super::source::{comment, nested, string};
 use super::writer::{Writer, milliseconds, variable};
 use crate::node::Duration;
@@ -52,9 +52,10 @@ impl Writer<'_> {
         for name in &self.program.tables {
             self.hide(&format!("report(\"table\", {0}, db.rows({0}));", string(name)));
         }
-        self.signal(&finished(self.surroundings, &self.client.name));
+        self.signal(&finished_label(self.surroundings, &self.client.name));
     }
 
+    /// Writes the statements that fill the `Properties` variable named `props` with the settings of `client`.
     fn settings(&mut self, props: &str, client: &Client) {
         // As in the experiment, an admin client has a short timeout, because it may send a request to a paused node.
         let timeout = if client.kind == ClientKind::Admin { ", \"request.timeout.ms\", \"2000\"" } else { "" };
@@ -132,9 +133,9 @@ impl Writer<'_> {
     /// It must if the crash is followed by a `restart` later in this block. A crash without any restart ends the
     /// program, and is caught by the outermost block.
     fn must_catch_crash(&self, index: usize, start: usize, end: usize) -> bool {
-        let what = |index: usize| self.program.steps.get(index).map(|step| &step.what);
+        let what = |step_index: usize| self.program.steps.get(step_index).map(|step| &step.what);
         let last = self.program.statement_end(index);
-        let mut crashes = (index..=last).filter(|index| matches!(what(*index), Some(StatementKind::Crash)));
+        let mut crashes = (index..=last).filter(|inner| matches!(what(*inner), Some(StatementKind::Crash)));
         crashes.any(|crash| match self.program.restart_after(crash) {
             Some(restart) => last < restart && restart < end,
             // The outermost block is the one that starts at step 0.
@@ -156,6 +157,7 @@ impl Writer<'_> {
         }
     }
 
+    /// Writes the head of a loop. It has a counter if the loop has a count, or if its body uses `{i}`.
     pub fn open_loop(&mut self, step: &Step) {
         let depth = self.depth(StatementKind::is_loop) + 1;
         let i = nested("i", depth);
@@ -195,10 +197,11 @@ impl Writer<'_> {
     /// The steps whose innermost loop starts at `head`.
     fn steps_of_loop(&self, head: usize) -> impl Iterator<Item = &Step> {
         let innermost = |index| {
-            self.program
+            let (loop_index, _) = self
+                .program
                 .blocks_around(index)
-                .rfind(|(_, head)| head.is_loop())
-                .map(|(at, _)| at)
+                .rfind(|(_, block)| block.is_loop())?;
+            Some(loop_index)
         };
         let steps = self.program.steps.iter().enumerate();
         steps
@@ -212,8 +215,9 @@ impl Writer<'_> {
             .any(|step| uses_iteration(&step.what) || callback_uses_iteration(step))
     }
 
+    /// Writes the end of the block that starts at `head`. A loop with an interval sleeps there.
     pub fn close_block(&mut self, head: usize) {
-        // A following `} else` or `} catch` closes the block.
+        // If the statement continues, its `} else` or `} catch` closes the block.
         if self.program.statement_end(head) > self.step {
             return;
         }
@@ -280,7 +284,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Starts the body of a callback: a killed process runs none.
+    /// Writes the first line of a callback, which returns if the clients are being killed: a real process that was
+    /// killed would run no callback.
     pub fn skip_if_killed(&mut self) {
         if self.has(|what| matches!(what, StatementKind::Crash | StatementKind::Restart { .. })) {
             self.hide("if (killing) return;");

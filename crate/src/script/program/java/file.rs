@@ -2,7 +2,7 @@
 
 use super::Surroundings;
 use super::admin::new_topic;
-use super::condition::{owner, predecessors};
+use super::coordination::{owner, predecessors};
 use super::source::{Line, collect_identifiers, comment, layout, list, pascal_case};
 use super::topics::needs_topic;
 use super::writer::Writer;
@@ -61,39 +61,59 @@ pub(super) fn class_name(surroundings: &Surroundings<'_>, client: &str) -> Strin
 pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
     let code = indented(&mut writer.classes.iter(), "    ") + &main_method(writer);
     let mut fields = String::new();
-    for (class, name) in &writer.results {
-        fields += &format!("    static {class} {name};\n");
+    for (java_type, name) in &writer.results {
+        fields += &format!("    static {java_type} {name};\n");
     }
     let mut used = Vec::new();
     collect_identifiers(&format!("{fields}{code}"), &mut used);
 
+    let directory = format!("{}-state", pascal_case(writer.surroundings.name));
+    let support = needed_support(writer, &directory, &mut used);
+    fields += &support.fields;
+    let body = format!("{}\npublic class {class} {{\n{fields}\n{code}{}}}\n", imports(&used), support.helpers);
+
+    // `STATE` is the field of `SUPPORT` that names the directory.
+    let keeps_state = used.iter().any(|word| word == "STATE");
+    let state = keeps_state.then_some(directory.as_str());
+    format!("{}\n{body}", header(writer, class, state, body.is_ascii()))
+}
+
+/// Sections of [`SUPPORT`], indented as members of a class.
+#[derive(Default)]
+struct Support {
+    fields: String,
+    /// The methods and the nested classes.
+    helpers: String,
+}
+
+/// Selects the sections of [`SUPPORT`] for the identifiers `used`, and adds to `used` the identifiers of those
+/// sections.
+///
+/// `directory` is where the program keeps its state, if it has any.
+fn needed_support(writer: &Writer<'_>, directory: &str, used: &mut Vec<String>) -> Support {
     let is_shared = writer.partners().next().is_some();
     let version = if is_shared { "shared" } else { "local" };
-    let directory = format!("{}-state", pascal_case(writer.surroundings.name));
-    let mut helpers = String::new();
+
+    let mut support = Support::default();
     for (heading, text) in SUPPORT.split("# ").filter_map(|section| section.split_once('\n')) {
-        if !is_section_needed(heading, version, &used) {
+        if !is_section_needed(heading, version, used) {
             continue;
         }
 
         // A section can use identifiers of its own, whose sections come later.
-        let text = fill_section(text, writer, &directory);
-        collect_identifiers(&text, &mut used);
+        let text = fill_section(text, writer, directory);
+        collect_identifiers(&text, used);
 
         let lines = text.trim_end().lines().map(|line| with_margin("    ", line));
         let is_field = !text.contains('{');
         if is_field {
-            fields.extend(lines);
+            support.fields.extend(lines);
         } else {
-            helpers.push('\n');
-            helpers.extend(lines);
+            support.helpers.push('\n');
+            support.helpers.extend(lines);
         }
     }
-
-    let body = format!("{}\npublic class {class} {{\n{fields}\n{code}{helpers}}}\n", imports(&used));
-    let keeps_state = used.iter().any(|word| word == "STATE");
-    let state = keeps_state.then_some(directory.as_str());
-    format!("{}\n{body}", header(writer, class, state, body.is_ascii()))
+    support
 }
 
 /// Whether a file that has the identifiers `used` needs the section of [`SUPPORT`] with this heading, which is `NAME`
@@ -148,6 +168,7 @@ fn with_margin(margin: &str, line: &str) -> String {
     if line.is_empty() { "\n".to_string() } else { format!("{margin}{line}\n") }
 }
 
+/// The method `main`, which first creates the topics that the script needs.
 fn main_method(writer: &Writer<'_>) -> String {
     let mut preamble = vec!["if (args.length > 0) bootstrapServers = args[0];".to_string()];
     for topic in writer.surroundings.topics {

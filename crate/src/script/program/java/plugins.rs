@@ -1,4 +1,7 @@
 //! Translates a script's partitioner and interceptors to Java classes.
+//!
+//! A hook is one `on` line of an interceptor, such as `on send: prefix "x-"`. [`Writer::show`] adds a line to both the
+//! listing and the complete program, and [`Writer::hide`] only to the latter.
 
 use super::source::{list, pascal_case, string};
 use super::writer::{Scope, Writer, text};
@@ -89,7 +92,8 @@ impl Writer<'_> {
         self.show("}\n");
     }
 
-    /// Writes an interceptor's method for one event, ending in `result`. A method that does nothing is hidden.
+    /// Writes an interceptor's method for one event. `result` is its `return` statement, which would be unreachable
+    /// after a `throw`. A method that does nothing is hidden.
     fn method(&mut self, interceptor: &Interceptor, when: When, signature: &str, result: Option<&str>) {
         let is_shown = has_body(interceptor, when);
         self.add(is_shown, &format!("public {signature} {{"));
@@ -100,6 +104,7 @@ impl Writer<'_> {
         self.add(is_shown, "}");
     }
 
+    /// Writes `onAcknowledgement`, which has the hooks of both `on ack` and `on error`.
     fn on_acknowledgement(&mut self, interceptor: &Interceptor) {
         let has_ack_body = has_body(interceptor, When::Ack);
         let has_error_body = has_body(interceptor, When::Error);
@@ -128,6 +133,7 @@ impl Writer<'_> {
             When::Consume => "polled",
             _ => "metadata",
         };
+        // A hook is in no loop, so its iteration is always 0.
         let scope = Scope { iteration: "0".to_string(), subject: subject.to_string(), exception: "e".to_string() };
         let mut throws = false;
 
@@ -157,6 +163,7 @@ fn counts_calls(interceptor: &Interceptor) -> bool {
     on_close.any(|hook| matches!(&hook.does, Does::Print(text) if text.placeholders().next().is_some()))
 }
 
+/// The statement that counts this event, if the interceptor needs one.
 fn counter(interceptor: &Interceptor, when: When) -> Option<&'static str> {
     if !counts_calls(interceptor) {
         return None;

@@ -1,4 +1,7 @@
 //! Translates sends and their callbacks, transactions, and `construct` to Java.
+//!
+//! A send can have `on` lines below it. `on ok` and `on error` become its callback, and `on throw` becomes a `catch`
+//! around the call. [`handles`] tells whether a step has such a line.
 
 use super::control::constructor;
 use super::source::{list, nested, string};
@@ -33,6 +36,7 @@ impl Writer<'_> {
         }
     }
 
+    /// Translates a bare `await`, which waits for the `future` of the last send.
     pub fn await_send(&mut self) {
         let mut earlier = self.program.steps.iter().take(self.step);
         let last_send = earlier.rfind(|step| matches!(step.what, StatementKind::Send(_)));
@@ -55,9 +59,7 @@ impl Writer<'_> {
     /// `result` names the callback's first parameter, and `end` is the text that closes the call.
     pub fn with_callback(&mut self, step: &Step, method: &str, argument: Option<&str>, result: &str, end: &str) {
         let call = format!("{method}({}", argument.unwrap_or_default());
-        let ok = handles(step, On::Ok);
-        let error = handles(step, On::Error);
-        if !ok && !error {
+        if !handles(step, On::Ok) && !handles(step, On::Error) {
             return self.show(&format!("{call}{end}"));
         }
 
@@ -108,6 +110,7 @@ impl Writer<'_> {
         }
     }
 
+    /// The scope inside a callback. A lambda cannot use the loop variable `i`, so it uses the loop's final copy `n`.
     pub fn callback_scope(&self) -> Scope {
         Scope {
             iteration: nested("n", self.depth(StatementKind::is_loop)),
@@ -132,6 +135,7 @@ impl Writer<'_> {
         self.call(step, java);
     }
 
+    /// Translates `construct`, which creates a client with these settings and closes it at once.
     pub fn construct(&mut self, step: &Step, kind: ClientKind, config: &BTreeMap<String, Option<String>>) {
         let pair = |(key, value): (&String, &Option<String>)| {
             format!("{}, {}", string(key), value.as_deref().map_or_else(|| "null".to_string(), string))
@@ -157,10 +161,10 @@ fn record(send: &SendRecord, scope: &Scope) -> String {
         arguments.push(send.partition.map_or_else(null, |partition| partition.to_string()));
     }
     if has_timestamp {
-        let step = if send.timestamp_counts { format!(" + {}", scope.iteration) } else { String::new() };
+        let increment = if send.timestamp_counts { format!(" + {}", scope.iteration) } else { String::new() };
         arguments.push(
             send.timestamp
-                .map_or_else(null, |timestamp| format!("{timestamp}L{step}")),
+                .map_or_else(null, |timestamp| format!("{timestamp}L{increment}")),
         );
     }
     if has_partition || send.key.is_some() {

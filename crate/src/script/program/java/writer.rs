@@ -1,6 +1,7 @@
 //! [`Writer`] holds the state of one script's translation to Java, and dispatches each statement to its method.
 //!
-//! A line is either shown, in both the listing and the complete program, or hidden, in the complete program only.
+//! A line of Java is either shown or hidden. A shown line is in both the short listing that a reader sees and the
+//! complete program. A hidden line is only in the complete program.
 
 use super::Surroundings;
 use super::condition::field_as_text;
@@ -8,10 +9,11 @@ use super::source::{Line, comment, layout, nested, number, partition, string};
 use crate::node::Duration;
 use crate::script::expression::placeholder::header_name;
 use crate::script::expression::{DELIVERY_COUNT, RecordField};
-use crate::script::program::{Action, BRACE, On, Program, StatementKind, Step, Template, modulus, next_word};
+use crate::script::program::template::{BRACE, modulus, next_word};
+use crate::script::program::{Action, On, Program, StatementKind, Step, Template};
 use crate::script::{Client, ClientKind};
 
-/// The signals and counters that a program of the experiment uses.
+/// The keys of the state that one program shares with the experiment's other programs: see the `coordination` module.
 pub(super) struct Peer {
     pub client: String,
     pub reads: Vec<String>,
@@ -22,7 +24,7 @@ pub(super) struct Writer<'a> {
     pub program: &'a Program,
     pub client: &'a Client,
     pub surroundings: &'a Surroundings<'a>,
-    /// Every program that has Java, this one included. Empty while they are not known.
+    /// Every program that has Java, this one included. It is empty in the first pass, which collects the peers.
     pub peers: &'a [Peer],
     /// The partitioner and the interceptors.
     pub classes: Vec<Line>,
@@ -36,7 +38,8 @@ pub(super) struct Writer<'a> {
     pub writes: Vec<String>,
     /// The index of the step being translated.
     pub step: usize,
-    /// The program line that new lines belong to.
+    /// The index of the script's line that new lines of Java belong to. `None` for the lines that belong to no
+    /// statement.
     pub line: Option<u32>,
 }
 
@@ -71,6 +74,7 @@ impl<'a> Writer<'a> {
             line: None,
         };
 
+        // All output goes to `lines`, so the plugins' classes are moved out of it before `main` is written.
         let plugin_settings = writer.plugins();
         writer.classes = std::mem::take(&mut writer.lines);
         writer.main(&plugin_settings);
@@ -112,6 +116,7 @@ impl<'a> Writer<'a> {
         self.client.kind == ClientKind::ShareConsumer
     }
 
+    /// Whether any statement of the program matches.
     pub fn has(&self, matches: fn(&StatementKind) -> bool) -> bool {
         self.program.steps.iter().any(|step| matches(&step.what))
     }
@@ -124,6 +129,7 @@ impl<'a> Writer<'a> {
             .count()
     }
 
+    /// The Java variables that the current step can use: those of the innermost loop and `catch` around it.
     pub fn scope(&self) -> Scope {
         let caught = nested("e", self.depth(|head| matches!(head, StatementKind::Catch { .. })));
         Scope {
@@ -214,6 +220,7 @@ impl<'a> Writer<'a> {
         line.map_or("", |line| crate::script::program::parse::without_comment(line).trim_start())
     }
 
+    /// Shows a comment in place of a statement that has no translation.
     pub fn leave_out(&mut self) {
         self.show(&comment(&format!("Not possible with kafka-clients: {}", self.source())));
     }
@@ -226,7 +233,7 @@ impl<'a> Writer<'a> {
         self.show(&format!("System.out.println({});", text(template, scope)));
     }
 
-    /// A blocking call with its `on ok` and `on error` lines.
+    /// Shows a blocking call. The step's `on ok` lines follow the call, and its `on error` lines go in a `catch`.
     pub fn call(&mut self, step: &Step, java: &str) {
         self.guarded(step, &mut |writer| writer.show(java));
     }
@@ -246,7 +253,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// A `catch` clause without its closing brace.
+    /// Shows a `catch` clause with the step's `on` lines of one kind, without its closing brace.
     pub fn catch(&mut self, step: &Step, on: On) {
         let class = if self.client.kind == ClientKind::Admin { "Exception" } else { "RuntimeException" };
         let exception = self.new_exception();
@@ -254,7 +261,7 @@ impl<'a> Writer<'a> {
         self.actions(step, on, &Scope { exception: self.printed_exception(&exception), ..self.scope() });
     }
 
-    /// The statements of a step's `on` lines of one kind.
+    /// Shows the statements of a step's `on` lines of one kind.
     pub fn actions(&mut self, step: &Step, on: On, scope: &Scope) {
         for callback in step.callbacks.iter().filter(|callback| callback.on == on) {
             self.line = Some(callback.line);
@@ -280,10 +287,12 @@ impl<'a> Writer<'a> {
     }
 }
 
+/// Whether the step has an `on` line of this kind.
 pub(super) fn handles(step: &Step, on: On) -> bool {
     step.callbacks.iter().any(|callback| callback.on == on)
 }
 
+/// The Java variable that holds a client of this kind.
 pub(super) fn variable(kind: ClientKind) -> &'static str {
     match kind {
         ClientKind::Producer => "producer",

@@ -10,6 +10,7 @@ use crate::script::syntax::{Cursor, is_bare, is_name, is_word};
 type Change = (String, Option<String>);
 
 impl Parser<'_> {
+    /// Reads the arguments of the statement whose keyword is `word`. `place` is the keyword's position.
     pub(super) fn admin(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<AdminCommand> {
         self.require_kind(ClientKind::Admin, cursor, place, word)?;
         expect(cursor, "(")?;
@@ -27,6 +28,7 @@ impl Parser<'_> {
                 expect(cursor, ",")?;
                 AdminCommand::AlterConfigs { resource, changes: separated(cursor, change)? }
             }
+            // `elect`, `reassign` and `delete_records` all begin with a partition.
             _ => {
                 let partition = self.names.parse_partition(cursor)?;
                 expect(cursor, ",")?;

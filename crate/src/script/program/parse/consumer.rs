@@ -1,4 +1,6 @@
 //! Parses the statements of consumers and transactional producers.
+//!
+//! The caller has already taken the statement's keyword, which it passes as `word`, with its position as `place`.
 
 use super::{Parser, Read, admin, expect, separated, share};
 use crate::message::message;
@@ -107,7 +109,8 @@ impl Parser<'_> {
 
     pub(super) fn transaction_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {
         let is_send_offsets = word == "send_offsets";
-        // A consumer needs `use` to have a producer. `send_offsets` needs both clients, so it always needs `use`.
+        // A consumer's program has a producer only if it names one with the statement `use`. `send_offsets` needs both
+        // a consumer and a producer, so a producer's own program cannot call it.
         let has_needed_clients =
             self.program.used_producer().is_some() || (self.kind == ClientKind::Producer && !is_send_offsets);
         if !has_needed_clients {

@@ -1,6 +1,6 @@
 //! Parses control flow and the client's life cycle: `repeat`, `if`, `else`, `try`, `catch`, `use` and `restart`.
 
-use super::{Parser, admin, expect, span};
+use super::{Parser, admin, expect, expect_duration};
 use crate::message::message;
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
@@ -14,6 +14,8 @@ use crate::script::{ClientKind, Names};
 const TIMES_MAX: u64 = 1_000_000;
 
 impl Parser<'_> {
+    /// Reads the rest of `repeat forever:`, `repeat until CONDITION:` or `repeat COUNT:`. Each can have an interval,
+    /// such as `every 20 ms`.
     pub(super) fn repeat(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseError> {
         if cursor.take_word("forever") {
             let every = interval(cursor)?.max(INTERVAL_MIN);
@@ -48,6 +50,7 @@ impl Parser<'_> {
 
     /// A condition followed by the `:` that opens a block.
     pub(super) fn block_condition(&self, cursor: &mut Cursor<'_>) -> Result<Expr, ParseError> {
+        // The condition must reach the end of the line, so the colon is removed first.
         let has_colon = cursor.strip_suffix(':');
         let condition = self.condition(cursor)?;
         if !has_colon {
@@ -61,6 +64,7 @@ impl Parser<'_> {
         self.condition_with(cursor, false)
     }
 
+    /// A condition that extends to the end of the line. With `queries_cluster`, it may call functions such as `leader`.
     pub(super) fn condition_with(&self, cursor: &mut Cursor<'_>, queries_cluster: bool) -> Result<Expr, ParseError> {
         // This program's results come first, so they hide those of the same name in other programs.
         let local = self.program.kept.iter().map(|(name, query)| (name.as_str(), *query));
@@ -128,7 +132,7 @@ impl Parser<'_> {
 }
 
 fn interval(cursor: &mut Cursor<'_>) -> Result<Duration, ParseError> {
-    if cursor.take_word("every") { span(cursor) } else { Ok(Duration::ZERO) }
+    if cursor.take_word("every") { expect_duration(cursor) } else { Ok(Duration::ZERO) }
 }
 
 /// What follows `restart`: `(group.id=b) after 2 s`, both optional.
@@ -138,7 +142,7 @@ pub(super) fn restart(cursor: &mut Cursor<'_>) -> Result<StatementKind, ParseErr
     if config.contains_key("bootstrap.servers") {
         return Err(cursor.parse_error_at(place, message!("program-sets-bootstrap")));
     }
-    let after = if cursor.take_word("after") { span(cursor)? } else { Duration::ZERO };
+    let after = if cursor.take_word("after") { expect_duration(cursor)? } else { Duration::ZERO };
     Ok(StatementKind::Restart { config, after })
 }
 

@@ -19,7 +19,7 @@ const PRODUCER_EVENTS: [(&str, When, &[&str]); 5] = [
 const CONSUMER_EVENTS: [(&str, When, &[&str]); 3] =
     [("configure", When::Configure, &[]), ("consume", When::Consume, &["count"]), ("close", When::Close, &[])];
 
-/// Which block the lines that are indented belong to.
+/// The kind of plugin whose block is being parsed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Plugin {
     Partitioner,
@@ -54,6 +54,7 @@ impl Parser<'_> {
             return Err(cursor.parse_error_at(place, message!("program-plugin-not-first")));
         }
         self.plugin = Some(plugin);
+        // Only a producer can have a partitioner, so a share consumer gets here only with an interceptor.
         self.reject_if_share(cursor, place, Some(message!("program-share-interceptor")))?;
         expect(cursor, ":")?;
         Ok(true)
@@ -138,11 +139,8 @@ impl Parser<'_> {
         let place = cursor.place();
         let does = match (cursor.run(is_word), when) {
             ("print", _) => Does::Print(self.text_with(cursor, placeholders)?),
-            ("throw", When::Send | When::Ack | When::Error | When::Consume) => {
-                // The string can have no placeholders, so `fill` only restores its literal braces.
-                Does::Throw(self.text_with(cursor, &[])?.fill(0, &[]))
-            }
-            ("prefix", When::Send) => Does::Prefix(self.text_with(cursor, &[])?.fill(0, &[])),
+            ("throw", When::Send | When::Ack | When::Error | When::Consume) => Does::Throw(self.plain_text(cursor)?),
+            ("prefix", When::Send) => Does::Prefix(self.plain_text(cursor)?),
             ("header", When::Send) => {
                 let name = cursor.run(is_bare).to_string();
                 expect(cursor, "=")?;
@@ -158,6 +156,13 @@ impl Parser<'_> {
             interceptor.hooks.push(Hook { when: *when, does, line });
         }
         Ok(())
+    }
+
+    /// Reads a string in quotes that may have no placeholders.
+    fn plain_text(&self, cursor: &mut Cursor<'_>) -> Result<String, ParseError> {
+        let template = self.text_with(cursor, &[])?;
+        // There is nothing to replace, so `fill` only restores the literal braces.
+        Ok(template.fill(0, &[]))
     }
 
     /// Checks that a partitioner ends with `others:`, so that every key has a partition.

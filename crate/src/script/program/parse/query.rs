@@ -8,59 +8,61 @@ use crate::script::suffix::INTERNAL_TOPICS;
 use crate::script::syntax::{Cursor, is_name, is_result_name, is_word};
 use crate::script::{ClientKind, QueryKind, Question};
 
+/// The keyword and the kind of every query.
+fn queries() -> impl Iterator<Item = (&'static str, QueryKind)> {
+    QueryKind::ALL.into_iter().chain(QUERIES)
+}
+
 /// The result type of the keyword after `name =`.
 pub(super) fn result_type(keyword: &str) -> Option<QueryKind> {
-    QueryKind::ALL
-        .iter()
-        .chain(&QUERIES)
-        .find(|(name, _)| *name == keyword)
-        .map(|(_, asks)| *asks)
+    queries().find(|(name, _)| *name == keyword).map(|(_, kind)| kind)
 }
 
 impl Parser<'_> {
-    /// What follows `name =`.
-    pub(super) fn assignment(&mut self, cursor: &mut Cursor<'_>, place: usize, name: &str) -> Read<StatementKind> {
-        let word_at = cursor.place();
+    /// Reads what follows `name =`. `name_place` is the position of the name.
+    pub(super) fn assignment(&mut self, cursor: &mut Cursor<'_>, name_place: usize, name: &str) -> Read<StatementKind> {
+        let word_place = cursor.place();
         let word = cursor.run(is_word);
         if word == "produce_raw" {
-            check_result_name(cursor, place, name)?;
+            check_result_name(cursor, name_place, name)?;
             return self.produce_raw(cursor, Some(name));
         }
 
-        let Some(asks) = result_type(word) else {
-            let all: Vec<&str> = QueryKind::ALL
-                .iter()
-                .chain(&QUERIES)
-                .map(|(name, _)| *name)
-                .chain(["produce_raw"])
-                .collect();
-            let message = message!("program-no-result", word).suggesting(word, all.iter().copied());
-            return Err(cursor.parse_error_at(word_at, message.with_detail(&expected_one_of(&all))));
+        let Some(kind) = result_type(word) else {
+            let keywords: Vec<&str> = queries().map(|(keyword, _)| keyword).chain(["produce_raw"]).collect();
+            let message = message!("program-no-result", word).suggesting(word, keywords.iter().copied());
+            return Err(cursor.parse_error_at(word_place, message.with_detail(&expected_one_of(&keywords))));
         };
 
-        let kind = match asks {
+        let needed_client = match kind {
             QueryKind::Position | QueryKind::EndOffsets | QueryKind::GroupMetadata => ClientKind::Consumer,
             _ => ClientKind::Admin,
         };
-        self.require_kind(kind, cursor, word_at, word)?;
-        let kept = self.declare_result(cursor, place, name, asks)?;
+        self.require_kind(needed_client, cursor, word_place, word)?;
+        let kept = self.declare_result(cursor, name_place, name, kind)?;
+        self.query_arguments(cursor, kind, kept)
+    }
 
+    /// Reads a query from its `(` on. `kept` is the index under which its result is stored.
+    fn query_arguments(&self, cursor: &mut Cursor<'_>, kind: QueryKind, kept: u32) -> Read<StatementKind> {
         expect(cursor, "(")?;
-        let query = match asks {
+        let query = match kind {
             QueryKind::Group => Query::Group(id(cursor)?),
             QueryKind::Transaction => Query::Transaction(id(cursor)?),
             QueryKind::TransactionLog => Query::TransactionLog(id(cursor)?),
             QueryKind::Markers => Query::Markers(self.names.parse_partition(cursor)?),
             QueryKind::Position => Query::Position(self.names.parse_partition(cursor)?),
+            // An internal topic need not be declared in the experiment.
             QueryKind::EndOffsets if INTERNAL_TOPICS.contains(&cursor.clone().run(is_name)) => {
                 Query::EndOffsets(id(cursor)?)
             }
             QueryKind::EndOffsets => Query::EndOffsets(self.names.parse_topic(cursor)?.to_string()),
             QueryKind::GroupMetadata => Query::GroupMetadata,
+            // The other queries have no `until` of their own, because `wait until` can repeat them.
             _ => {
-                let of = if asks.is_about_a_partition() { Some(self.names.parse_partition(cursor)?) } else { None };
+                let of = if kind.is_about_a_partition() { Some(self.names.parse_partition(cursor)?) } else { None };
                 expect(cursor, ")")?;
-                return Ok(StatementKind::Ask { question: Question { asks, of }, kept });
+                return Ok(StatementKind::Ask { question: Question { asks: kind, of }, kept });
             }
         };
 
@@ -75,11 +77,12 @@ impl Parser<'_> {
         cursor: &Cursor<'_>,
         place: usize,
         name: &str,
-        asks: QueryKind,
+        kind: QueryKind,
     ) -> Read<u32> {
         // A result's name becomes a variable in the translation to Java, so it must be an ASCII word. The records that
         // `handle` collects are not a variable there, so their name may also be Chinese.
-        if asks != QueryKind::Records || name.is_ascii() {
+        let is_of_handle = kind == QueryKind::Records;
+        if !is_of_handle || name.is_ascii() {
             check_result_name(cursor, place, name)?;
         }
 
@@ -89,12 +92,14 @@ impl Parser<'_> {
             .names
             .kept
             .iter()
-            .any(|(known, kind)| *known == name && *kind != QueryKind::Records);
-        let would_be_overwritten = asks == QueryKind::Records && is_query_in_any_program;
+            .any(|(known, known_kind)| *known == name && *known_kind != QueryKind::Records);
+        let would_be_overwritten = is_of_handle && is_query_in_any_program;
 
         // Within one program, a name has only one type.
         let results = &mut self.program.kept;
-        let has_other_type = results.iter().any(|(known, kind)| known == name && *kind != asks);
+        let has_other_type = results
+            .iter()
+            .any(|(known, known_kind)| known == name && *known_kind != kind);
         if would_be_overwritten || has_other_type {
             return Err(cursor.parse_error_at(place, message!("program-result-conflict", name)));
         }
@@ -102,7 +107,7 @@ impl Parser<'_> {
         if let Some(index) = results.iter().position(|(known, _)| known == name) {
             return Ok(index as u32);
         }
-        results.push((name.to_string(), asks));
+        results.push((name.to_string(), kind));
         Ok((results.len() - 1) as u32)
     }
 }

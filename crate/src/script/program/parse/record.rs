@@ -6,13 +6,13 @@ use crate::script::program::{Datum, SendRecord, StatementKind};
 use crate::script::syntax::{Cursor, ParseError, is_bare, is_word};
 
 /// The options after the key and the value.
-const EXTRAS: [&str; 3] = ["partition", "timestamp", "header"];
+const OPTIONS: [&str; 3] = ["partition", "timestamp", "header"];
 
 /// The largest padded value: eight times the default max.request.size.
 const SIZE_MAX: u32 = 8 << 20;
 
 impl Parser<'_> {
-    /// Reads the arguments of a `send` that is not awaited.
+    /// Reads the arguments of a `send`. The caller sets `awaited` if `await` precedes it.
     pub(super) fn send(&mut self, cursor: &mut Cursor<'_>) -> Result<SendRecord, ParseError> {
         expect(cursor, "(")?;
         let topic = self.names.parse_topic(cursor)?.to_string();
@@ -54,10 +54,12 @@ impl Parser<'_> {
                     *cursor = ahead;
                     record.headers.push(self.header(cursor)?);
                 }
+                // The argument is not an option, and it is too late for the value.
                 _ if has_key || record.partition.is_some() || record.timestamp.is_some() => {
                     let wanted = message!("program-expected-send-option");
-                    return Err(cursor.parse_error_at(place, wanted.suggesting(word, EXTRAS)));
+                    return Err(cursor.parse_error_at(place, wanted.suggesting(word, OPTIONS)));
                 }
+                // The argument is the value, so the one before it was the key.
                 _ => {
                     record.key = record.value.take();
                     record.value = self.datum(cursor)?;
@@ -66,6 +68,7 @@ impl Parser<'_> {
             }
         }
 
+        // Without a `)`, the likely mistakes are `key=k`, and a value that needs quotes.
         if cursor.clone().take("=") {
             return Err(cursor.parse_error(message!("program-named-argument")));
         }
@@ -95,6 +98,7 @@ impl Parser<'_> {
 
     /// Reads a key, a value or a header's value. `null` gives `None`.
     fn datum(&self, cursor: &mut Cursor<'_>) -> Result<Option<Datum>, ParseError> {
+        // A value that only begins with `null`, such as `null-{i}`, is text.
         if cursor.clone().run(|c| is_bare(c) || c == '{') == "null" && cursor.take_word("null") {
             return Ok(None);
         }

@@ -1,13 +1,20 @@
-//! Parses keys, values and printed strings, and checks their placeholders.
+//! Parses keys, values and printed strings into [`Template`]s, and checks their placeholders.
+//!
+//! A placeholder's `word` is the text between its braces. Which words are allowed depends on the blocks around the
+//! line: `{i}` needs a loop, `{key}` needs `for each record`, and `{message}` needs `catch`.
 
 use super::{Parser, Read};
 use crate::message::{Message, message};
 use crate::script::ClientKind;
 use crate::script::expression::placeholder::{EXCEPTION, braced, header_name, is_known, placeholder, record_field};
 use crate::script::expression::{DELIVERY_COUNT, FUNCTIONS, no_delivery_count};
-use crate::script::program::{BRACE, RECORD, StatementKind, Template, modulus};
+use crate::script::program::template::{BRACE, modulus};
+use crate::script::program::{StatementKind, Template};
 use crate::script::syntax::{Cursor, ParseError, Quoted, is_bare, is_identifier};
 use crate::spelling::excerpt;
+
+/// The placeholders for the fields that every record has.
+const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];
 
 /// In the list of placeholders that a line allows, this entry stands for any header, such as `{header(retry)}`.
 const HEADER: &str = "header(NAME)";
@@ -150,6 +157,7 @@ impl Parser<'_> {
         if word == DELIVERY_COUNT && self.kind != ClientKind::ShareConsumer {
             return Err(no_delivery_count());
         }
+        // A line that allows no placeholder is outside `for each record`.
         if record_field(word).is_some() && words.is_empty() {
             return Err(message!("program-needs-record", word = format!("{{{word}}}")));
         }

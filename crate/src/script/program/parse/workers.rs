@@ -1,7 +1,7 @@
 //! Parses the statements of a consumer's worker pool: `workers.start`, `workers.submit` and `workers.wait`.
 
 use super::consumer::HANDLED;
-use super::{Parser, Read, expect, span};
+use super::{Parser, Read, expect, expect_duration};
 use crate::message::message;
 use crate::script::QueryKind;
 use crate::script::program::{StatementKind, WorkersCall};
@@ -32,7 +32,7 @@ impl Parser<'_> {
             "submit" if is_started => {
                 self.require_record(cursor, place, "workers.submit")?;
                 expect(cursor, "(")?;
-                let duration = span(cursor)?;
+                let duration = expect_duration(cursor)?;
                 expect(cursor, ")")?;
                 let kept = self.declare_result(cursor, place, HANDLED, QueryKind::Records)?;
                 Ok(WorkersCall::Submit { duration, kept })
