@@ -2,6 +2,10 @@
 //!
 //! A branch is one version of the run, defined by its journal of the reader's actions. An action in the past does not
 //! overwrite the current branch, but starts another, so the reader can return and compare.
+//!
+//! Knobs, settings and edited programs apply from the start of the run. All other actions are *timed*: they happen at
+//! the position, which is the point of the run that the reader is viewing. A journal without any action other than
+//! knobs is *scripted*, because its run is as the author wrote it.
 
 use serde::Serialize;
 
@@ -49,7 +53,7 @@ pub struct BranchInfo {
     pub outcome: Option<Outcome>,
 }
 
-/// Whether one more action can be taken at `us`.
+/// Checks that a journal with `earlier_actions` timed actions has room for one more, at the time `us`.
 pub(super) fn check_limits(earlier_actions: usize, us: i64) -> Result<(), ControlError> {
     if earlier_actions >= JOURNAL_MAX {
         return Err(message!("session-too-many-actions", limit = JOURNAL_MAX).into());
@@ -62,9 +66,12 @@ pub(super) fn check_limits(earlier_actions: usize, us: i64) -> Result<(), Contro
 }
 
 impl Session {
-    /// Call this when a replay has become ready. It replaces the journal's timed actions with those that the replay
-    /// could take. If the actions came from a link, the first that was not taken gives the link's error.
-    pub(super) fn settle_journal(&mut self, taken: Vec<Entry>) -> Result<(), Localized<SessionError>> {
+    /// Replaces the journal's timed actions with those that the replay could take. Call this when a replay has become
+    /// ready.
+    ///
+    /// The actions may come from a share link, whose texts wait in `unapplied`. The first that was not taken then gives
+    /// the link's error.
+    pub(super) fn keep_taken_actions(&mut self, taken: Vec<Entry>) -> Result<(), Localized<SessionError>> {
         self.unapplied.drain(..taken.len().min(self.unapplied.len()));
         let journal = &mut self.branches[self.current].journal;
         let was_scripted = journal.is_scripted();
@@ -80,6 +87,7 @@ impl Session {
             // None of the actions applied, so the journal is the author's run again. Replay it once more, because only
             // a replay that starts without actions has a narrator.
             let journal = journal.clone();
+            // Changing the branch clears `unapplied`, which must be kept.
             let unapplied = std::mem::take(&mut self.unapplied);
             self.abandon_branch()?;
             self.show(journal)?;
@@ -158,12 +166,12 @@ impl Session {
         // A control makes the run live.
         let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
         let us = run.at();
-        let is_newest = is_live && run.ordinal() >= run.story().next_ordinal();
+        let is_at_newest_instant = is_live && run.ordinal() >= run.story().next_ordinal();
 
         let entries = self.replay.act(intervention);
         let timed: Vec<Placement> = entries.into_iter().map(Placement::Named).collect();
         let has_added_action = timed.len() > self.journal().timed.len();
-        let extends_branch = is_newest && has_added_action && !self.is_narrated();
+        let extends_branch = is_at_newest_instant && has_added_action && !self.is_narrated();
         if extends_branch {
             self.replace_timed_actions(timed);
         } else {
@@ -185,9 +193,10 @@ impl Session {
             .filter(|write| run.at_event(write.ordinal) >= 0);
         let write = write.ok_or(SessionError::UnknownFrame(frame.clone()))?;
 
-        let ordinal = run.ordinal();
+        // A failed search may have moved the position, which is then restored.
+        let original_position = run.ordinal();
         if !run.seek_in_flight(write)? {
-            run.seek_ordinal(ordinal)?;
+            run.seek_ordinal(original_position)?;
             return Err(SessionError::UnknownFrame(frame));
         }
         Ok(write)
@@ -223,29 +232,36 @@ impl Session {
         let taken = self.run()?.actions_taken().min(journal.timed.len());
         let Some(index) = taken.checked_sub(1) else { return self.undo_initial_action() };
 
-        let is_last = index + 1 == journal.timed.len();
+        let has_later_actions = index + 1 < journal.timed.len();
         journal.timed.truncate(index);
         let has_matching_branch = self.branches.iter().any(|branch| branch.journal == journal);
         self.rewind_before_action(index, &journal)?;
 
-        let undone = self.current;
-        // If no later action is lost and no branch has the shorter journal, the current branch is simply shortened.
-        if is_last && !has_matching_branch {
+        if has_later_actions {
+            // The current branch stays, so that its later actions are not lost.
+            self.select_branch(journal);
+        } else if has_matching_branch {
+            self.leave_for_branch(journal);
+        } else {
             self.replace_timed_actions(journal.timed);
-            return Ok(true);
-        }
-
-        // Otherwise move to the branch with the shorter journal. The old branch is kept only if it has later actions,
-        // or is the first.
-        self.select_branch(journal);
-        if is_last && undone > 0 {
-            self.branches.remove(undone);
-            if self.current > undone {
-                self.current -= 1;
-            }
-            self.previous = None;
         }
         Ok(true)
+    }
+
+    /// Moves to the existing branch with this journal, and discards the branch that was current, unless it is the
+    /// first.
+    fn leave_for_branch(&mut self, journal: Journal) {
+        let left_index = self.current;
+        self.select_branch(journal);
+        if left_index == 0 {
+            return;
+        }
+
+        self.branches.remove(left_index);
+        if self.current > left_index {
+            self.current -= 1;
+        }
+        self.previous = None;
     }
 
     /// Removes the action with this index, and all later ones, from the replay. `journal` has the remaining actions.
@@ -253,8 +269,8 @@ impl Session {
         // A narration starts only with a new replay, so a run that becomes narrated again is not rewound in place.
         let becomes_narrated = journal.is_scripted() && !self.variant().presentation.steps.is_empty();
         if !becomes_narrated {
-            let remaining_actions = self.replay.remove_action(index)?;
-            if remaining_actions.is_some() {
+            let is_removed_in_place = self.replay.remove_action(index)?.is_some();
+            if is_removed_in_place {
                 return Ok(());
             }
         }
@@ -284,6 +300,7 @@ impl Session {
 
     /// Makes the branch with this journal current, and adds it if it is new.
     fn select_branch(&mut self, journal: Journal) {
+        // A share link that is still being opened no longer applies.
         self.translation = None;
         self.unapplied = Vec::new();
         if *self.journal() == journal {

@@ -1,17 +1,21 @@
 //! Decides whether the reader has solved a lesson's challenge at the position.
 //!
 //! A challenge has a goal and conditions of failure, all of which are expressions over the run's history. A long run
-//! discards parts of that history. If an expression needs a discarded part, the challenge counts as failed.
+//! discards parts of that history: it summarizes old records as counts, and drops its oldest events. If an expression
+//! needs a discarded part, the challenge counts as failed.
 
 use serde::Serialize;
 
 use super::{Session, SessionError};
 use crate::experiment::Text;
 use crate::history::observer::Observer;
+use crate::history::run::Run;
 use crate::script::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
 
-/// The lists that read single records, as do `RECORD_FUNCTIONS`. A summarized history keeps only the newest records.
+/// The lists of sends that read single records. A summarized history keeps only the newest records.
 const RECORD_LISTS: [Ids; 3] = [Ids::Log, Ids::Landed, Ids::FailedButLanded];
+
+/// The functions that read single records.
 const RECORD_FUNCTIONS: [Observation; 9] = [
     Observation::Client(ClientObservation::Received),
     Observation::Client(ClientObservation::Skipped),
@@ -56,8 +60,37 @@ pub struct ChallengeView {
 pub enum ChallengeState {
     Open,
     Solved,
-    /// The reader has to rewind or undo: `failed` holds, or the run has discarded what a condition needs.
+    /// The reader has to rewind or undo: a condition of failure holds, or the run has discarded what a condition needs.
     Failed,
+}
+
+/// The parts of a run's history that have been discarded.
+struct Discarded {
+    records: bool,
+    processed_records: bool,
+    events: bool,
+}
+
+impl Discarded {
+    fn of(run: &Run, observer: &Observer<'_>) -> Discarded {
+        let history = &observer.history;
+        let mut summaries = history
+            .clients
+            .iter()
+            .flat_map(|client| client.records.older.values());
+        Discarded {
+            records: history.is_summarized,
+            processed_records: summaries.any(|counts| counts.processed > 0),
+            events: run.oldest_history().events > history.first_event,
+        }
+    }
+
+    /// Whether `condition` reads a discarded part.
+    fn affects(&self, condition: &Expr) -> bool {
+        (self.records && (condition.uses(&RECORD_LISTS) || condition.calls(&RECORD_FUNCTIONS)))
+            || (self.processed_records && condition.calls(&PROCESSED_FUNCTIONS))
+            || (self.events && condition.calls(&EVENT_FUNCTIONS))
+    }
 }
 
 impl Session {
@@ -67,21 +100,9 @@ impl Session {
         let run = self.run()?;
         let observer = Observer::new(run.snapshot());
 
-        // A long run discards parts of its history, and a condition that reads those cannot be trusted.
-        let is_summarized = observer.history.is_summarized;
-        let mut discarded_records = observer
-            .history
-            .clients
-            .iter()
-            .flat_map(|client| client.records.older.values());
-        let lacks_processed = discarded_records.any(|counts| counts.processed > 0);
-        let lacks_events = run.oldest_history().events > observer.history.first_event;
-
+        let discarded = Discarded::of(run, &observer);
         let is_incomplete = |condition: &Expr| {
-            (is_summarized && (condition.uses(&RECORD_LISTS) || condition.calls(&RECORD_FUNCTIONS)))
-                || (lacks_processed && condition.calls(&PROCESSED_FUNCTIONS))
-                || (lacks_events && condition.calls(&EVENT_FUNCTIONS))
-                || observer.snapshot.lab.programs().lacks_items_for(condition)
+            discarded.affects(condition) || observer.snapshot.lab.programs().lacks_items_for(condition)
         };
 
         let is_reached = challenge.goal.evaluate(&observer) == Some(Value::Bool(true));
@@ -90,19 +111,20 @@ impl Session {
             Some(value) => value == Value::Bool(true) || is_incomplete(condition),
             // A function that needs a whole log has no value in a summarized history. That matters only once the goal
             // is reached, because the success cannot be confirmed then.
-            None => is_summarized && is_reached,
+            None => discarded.records && is_reached,
         };
 
-        // `failures` are the conditions of failure that come with a reason to show. `failed` has no reason.
+        // A challenge has two kinds of conditions of failure. Each of `failures` has a reason to show, and `failed` has
+        // none.
         let failure = challenge
             .failures
             .iter()
             .find(|(when, _)| when.evaluate(&observer) == Some(Value::Bool(true)));
-        let mut conditions = challenge
+        let mut failure_conditions = challenge
             .failed
             .iter()
             .chain(challenge.failures.iter().map(|(when, _)| when));
-        let state = if conditions.any(may_hold) || is_incomplete(&challenge.goal) {
+        let state = if failure_conditions.any(may_hold) || is_incomplete(&challenge.goal) {
             ChallengeState::Failed
         } else if is_reached {
             ChallengeState::Solved

@@ -1,4 +1,8 @@
 //! How a run is checked: its facts, the invariants that it violated, and the programs that failed.
+//!
+//! A fact is a value that the experiment measures, together with the value that its author expects. A structural fact,
+//! such as a count of lost records, is judged against that value. A timing fact is only reported. Facts apply only to a
+//! *scripted* run, in which the reader has changed nothing but knobs.
 
 use serde::Serialize;
 
@@ -120,15 +124,15 @@ impl Session {
         let has_ended = if run.is_live() { lab.programs().ended() } else { run.has_ended() };
 
         let measures = lab.programs().measures();
-        let failures = run.failures();
-        let is_judged = has_ended && failures.is_empty() && self.journal().is_scripted();
+        let program_failures = run.failures();
+        let is_judged = has_ended && program_failures.is_empty() && self.journal().is_scripted();
         let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
         let facts = lab.experiment().facts.iter().zip(report.facts);
         let facts = facts
             .map(|(fact, judged)| fact_view(fact, judged, has_ended))
             .collect();
 
-        let mut failures: Vec<Message> = failures
+        let mut failures: Vec<Message> = program_failures
             .iter()
             .map(|(client, reason)| Message::verbatim(client).with_detail(reason))
             .collect();
@@ -151,6 +155,7 @@ impl Session {
     }
 }
 
+/// `judged` is the fact's entry in the run's report. Its value is shown only once the run has ended.
 fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
     let value = if has_ended { judged.value } else { None };
     FactView {

@@ -1,5 +1,8 @@
 //! What the playground needs for its controls: the actions taken so far, the commands that apply to each node and
 //! client at the position, and the terminals.
+//!
+//! A [`Control`] is an action that changes the running cluster directly, such as killing a node. The reader takes such
+//! actions, and so does the *host* of a recording, which is the process that served real clients.
 
 use serde::Serialize;
 
@@ -118,13 +121,14 @@ impl Session {
             .into_iter()
             .map(|entry| (entry.position.us, entry.action));
 
-        let begun = self
+        // The host's times include the warm-up, so they are converted to times since t = 0.
+        let start = self
             .run()
             .ok()
             .and_then(|run| run.frontier().programs().begun())
             .unwrap_or_default();
-        let of_host = self.recorded.iter().flat_map(|recorded| &recorded.controls);
-        let of_host = of_host.map(move |(at, control)| (since(begun, *at), UserAction::Control(control.clone())));
+        let host_controls = self.recorded.iter().flat_map(|recorded| &recorded.controls);
+        let of_host = host_controls.map(move |(at, control)| (since(start, *at), UserAction::Control(control.clone())));
 
         let mut numbers = 0..;
         of_reader.chain(of_host).map(move |(us, action)| {
@@ -191,6 +195,7 @@ fn node_controls(lab: &Lab, node: &ServerNode, reassignments: &Reassignments<'_>
     }
 }
 
+/// The controls of the client with this index. An admin client and a raw client have none.
 fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientControls> {
     let kind = match client.kind {
         ClientKind::Producer => "producer",

@@ -1,4 +1,7 @@
 //! What the page shows of a Java program at the position, and the search for the next line at which its debugger stops.
+//!
+//! A program is identified by the index of its entry among the experiment's clients. It can be started several times in
+//! one run, for example after a crash.
 
 use serde::{Deserialize, Serialize};
 
@@ -144,22 +147,7 @@ impl Session {
         let start_us = programs.begun().map_or(0, |begun| begun.0);
         let clock_us = start_us.saturating_add_signed(run.at());
 
-        let mut idle = Vec::new();
-        for client in programs.clients_of(index) {
-            idle.extend(observer.why_stalled(Sender::Client(client), Instant(clock_us)));
-        }
-        idle.extend(lifecycle.busy_notice.clone());
-
-        let mut waiting_consumers = Vec::new();
-        for (client, deserializers) in java.activity.consumers.iter().cloned() {
-            let Some(Idle { why, reads }) = observer.why_idle(Sender::Client(client)) else { continue };
-            if !idle.contains(&why) {
-                idle.push(why);
-            }
-            if let Some(subscription) = reads {
-                waiting_consumers.push(WaitingConsumer { subscription, deserializers });
-            }
-        }
+        let Idleness { reasons, waiting_consumers } = idleness(run, &observer, index, java.activity, Instant(clock_us));
 
         let has_ended = lifecycle.ending.is_some();
         let is_silent = matches!(lifecycle.ending, Some(Ending::Exited { .. } | Ending::Killed))
@@ -183,7 +171,7 @@ impl Session {
             sent: java.activity.sent,
             threads: java.threads,
             clock_us,
-            idle,
+            idle: reasons,
             waiting_consumers,
             log: java.log.iter().map(|line| ClientLogLine::clone(line)).collect(),
             summary: if is_silent { summary(java.activity, &observer) } else { Vec::new() },
@@ -260,6 +248,35 @@ impl Session {
         };
         Ok(found.map(|stop| FoundStop { event: stop.event, us: run.at_event(stop.event) }))
     }
+}
+
+/// Why a program makes no progress.
+struct Idleness {
+    reasons: Vec<Message>,
+    waiting_consumers: Vec<WaitingConsumer>,
+}
+
+/// Collects the reasons in this order: stalled clients, a program that is only computing, and consumers with nothing to
+/// read.
+fn idleness(run: &Run, observer: &Observer<'_>, program: usize, activity: &Activity, now: Instant) -> Idleness {
+    let programs = run.lab().programs();
+    let mut reasons = Vec::new();
+    for client in programs.clients_of(program) {
+        reasons.extend(observer.why_stalled(Sender::Client(client), now));
+    }
+    reasons.extend(programs.lifecycle(program).busy_notice);
+
+    let mut waiting_consumers = Vec::new();
+    for (client, deserializers) in activity.consumers.iter().cloned() {
+        let Some(Idle { why, reads }) = observer.why_idle(Sender::Client(client)) else { continue };
+        if !reasons.contains(&why) {
+            reasons.push(why);
+        }
+        if let Some(subscription) = reads {
+            waiting_consumers.push(WaitingConsumer { subscription, deserializers });
+        }
+    }
+    Idleness { reasons, waiting_consumers }
 }
 
 /// The line at which the program with this index was last killed, in its current start or in an earlier one.

@@ -1,5 +1,8 @@
 //! A journal defines one branch of a session: the knob values, the settings and edited programs that apply from the
 //! start, and the reader's actions during the run. Replaying it always gives the same run.
+//!
+//! A knob is a choice that the lesson offers, and each combination of knob values selects a variant of the lesson.
+//! Knobs, settings and edited programs are the *initial* actions. The actions during the run are the *timed* ones.
 
 use super::link::ACTIONS_MAX;
 use crate::config::{BrokerConfigs, check_topic_configs};
@@ -77,6 +80,7 @@ impl Journal {
     /// itself changes.
     pub fn with_knob(&self, lesson: &Lesson, name: String, value: String) -> Result<Journal, UnknownChoice> {
         let mut knobs = self.knobs.clone();
+        // An exercise can have a knob that changes only its input data.
         let is_data_set = self.variant(lesson).selects_data_set(&name);
         knobs.insert(name, value);
         let mut journal = Journal::new(lesson, &knobs)?;
@@ -151,6 +155,7 @@ impl Journal {
         // The last journal that was valid, and how many of the actions it has.
         let mut valid = self.clone();
         let mut valid_count = 0;
+        // The number of initial actions that have been read.
         let mut initial_count = 0;
 
         for (index, text) in actions.iter().enumerate() {
@@ -199,8 +204,8 @@ impl Journal {
             .is_ok_and(|experiment| experiment.validate_configs().is_ok())
     }
 
-    /// The variant's experiment with the settings. Client and broker settings are checked when its processes are
-    /// created.
+    /// The variant's experiment with the edited programs and the settings. This checks the programs and the settings of
+    /// topics. Client and broker settings are checked when the experiment's processes are created.
     pub fn experiment(&self, lesson: &Lesson) -> Result<Experiment, InvalidConfig> {
         let mut experiment = self.variant(lesson).experiment.clone();
         for (client, text) in &self.programs {
@@ -210,31 +215,40 @@ impl Journal {
             }
         }
 
-        for InitialSetting { target, key, value } in &self.settings {
-            if matches!(target, Target::Brokers | Target::Node { .. }) {
-                check_partition_count(key, value)
-                    .map_err(|why| InvalidConfig { of: message!("setting-of-brokers"), why })?;
-            }
-
-            // A Java program sets its client's keys in code, so the reader's value is stored as an override of the
-            // program.
-            if let Target::Client { name } = target
-                && let Some(java) = experiment.java_creating_mut(name)
-            {
-                java.fixed.insert(key.clone(), value.clone());
-                continue;
-            }
-            for config in configs_mut(&mut experiment, target)? {
-                config.insert(key.clone(), value.clone());
-            }
+        for setting in &self.settings {
+            setting.apply_to(&mut experiment)?;
         }
 
+        // A topic's keys are checked together, and against the broker's, so all settings must be in place first.
         for setting in &self.settings {
             if let Target::Topic { name } = &setting.target {
                 check_topic(&experiment, name)?;
             }
         }
         Ok(experiment)
+    }
+}
+
+impl InitialSetting {
+    fn apply_to(&self, experiment: &mut Experiment) -> Result<(), InvalidConfig> {
+        let InitialSetting { target, key, value } = self;
+        if matches!(target, Target::Brokers | Target::Node { .. }) {
+            check_partition_count(key, value)
+                .map_err(|why| InvalidConfig { of: message!("setting-of-brokers"), why })?;
+        }
+
+        // A Java program sets its client's keys in code, so the reader's value is stored as an override of the program.
+        if let Target::Client { name } = target
+            && let Some(java) = experiment.java_creating_mut(name)
+        {
+            java.fixed.insert(key.clone(), value.clone());
+            return Ok(());
+        }
+
+        for config in configs_mut(experiment, target)? {
+            config.insert(key.clone(), value.clone());
+        }
+        Ok(())
     }
 }
 
@@ -251,6 +265,7 @@ pub(super) fn config<'a>(experiment: &'a Experiment, target: &Target) -> Option<
     })
 }
 
+/// The settings that a change of this target applies to. For `Target::Brokers`, they are those of every node.
 fn configs_mut<'a>(
     experiment: &'a mut Experiment,
     target: &Target,

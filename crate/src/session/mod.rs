@@ -1,10 +1,11 @@
-//! A lesson as the page runs it: a journal of the reader's actions, and one live run.
+//! A lesson as the page runs it: the journals of the reader's actions, and the run that the reader is viewing.
 //!
 //! Simulation happens only in [`Session::work`], which the caller can interrupt after any event. Only the current
 //! branch has a run. The others are a journal and an outcome, and are replayed when the reader returns to one.
 //!
 //! This module uses these terms:
 //!
+//! - A *branch* is one version of the run. Its *journal* lists the reader's actions, and a *replay* computes its run.
 //! - The *position* is the point of the run that the reader is viewing. The *frontier* is the newest computed state.
 //! - A *knob* is a choice that the lesson offers. Each combination of knob values selects a *variant* of the lesson.
 //! - A run is *scripted* while it is a variant as its author wrote it, without any other action of the reader.
@@ -84,10 +85,11 @@ pub struct Session {
     current: usize,
     /// The id of the branch that was current before the last action.
     previous: Option<u32>,
+    /// The id for the next new branch.
     next_id: u32,
     /// The replay of the current branch.
     replay: Replay,
-    /// A version 1 link that is being opened.
+    /// The translation of a share link of release 0.1.0, while such a link is being opened.
     translation: Option<Translation>,
     /// The actions of the opened link that the replay has not applied, or not yet.
     unapplied: Vec<String>,
@@ -95,7 +97,7 @@ pub struct Session {
     link_error: Option<(Message, String)>,
     /// Whether every run of the session is live.
     is_live: bool,
-    /// The host's journal, if the session replays one.
+    /// What the host of an embedded cluster has recorded, if the session replays that instead of a lesson.
     recorded: Option<recorded::Recorded>,
 }
 
@@ -178,7 +180,7 @@ impl Session {
             }
         }
 
-        self.check_replay()?;
+        self.check_not_diverged()?;
         if let Some(run) = self.replay.run_mut() {
             run.builder.extend_frames_in_flight();
         }
@@ -199,7 +201,7 @@ impl Session {
     /// an undo, a link or a branch switch moves that horizon back to the last action.
     pub fn run_until(&mut self, us: i64) {
         self.is_live = true;
-        let us = self.reach_recorded(us).unwrap_or(us);
+        let us = self.prepare_recorded_horizon(us).unwrap_or(us);
         self.replay.run_until(us);
     }
 
@@ -228,7 +230,7 @@ impl Session {
         let was_ready = self.replay.run().is_some();
         self.replay.advance()?;
         if !was_ready && let Some(run) = self.replay.run() {
-            self.settle_journal(run.entries())?;
+            self.keep_taken_actions(run.entries())?;
         }
 
         let branch = &mut self.branches[self.current];

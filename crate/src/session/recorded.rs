@@ -2,6 +2,9 @@
 //!
 //! The journal either arrives piece by piece while the host runs, or comes from a report. The run can be viewed but not
 //! changed, because the real clients will not run again.
+//!
+//! The journal is a header followed by entries, each framed by its length. An entry is either an input of the cluster
+//! or a status, which says how far the host has got and what it has found.
 
 use bytes::Bytes;
 use serde::Serialize;
@@ -104,18 +107,7 @@ impl Recorded {
         info.stopped = info.stop_message.as_ref().map(Message::to_string);
 
         if let Some(faults) = faults {
-            for fault in &faults {
-                let known = info.faults.iter().find(|known| known.id == fault.id);
-                // A fault becomes inactive when it is cancelled or used up. Only in the second case have its hits
-                // grown.
-                let is_cancellation =
-                    known.is_some_and(|known| known.active && !fault.active && known.hits == fault.hits);
-                if known.is_none() || is_cancellation {
-                    info.fault_actions
-                        .push(FaultAction { us: end_us, text: fault.text.clone(), is_cancellation });
-                }
-            }
-            info.faults = faults;
+            info.replace_faults(faults);
         }
 
         info.findings.truncate(finding_count);
@@ -125,6 +117,24 @@ impl Recorded {
                 None => info.findings.push(finding),
             }
         }
+    }
+}
+
+impl RecordingInfo {
+    /// Replaces the faults, and notes each injection or cancellation that has happened since the last status.
+    fn replace_faults(&mut self, faults: Vec<FaultStatus>) {
+        for fault in &faults {
+            let before = self.faults.iter().find(|known| known.id == fault.id);
+            // A fault becomes inactive when it is cancelled or used up. Only in the second case have its hits grown.
+            let is_cancellation =
+                before.is_some_and(|before| before.active && !fault.active && before.hits == fault.hits);
+            let is_injection = before.is_none();
+            if is_injection || is_cancellation {
+                self.fault_actions
+                    .push(FaultAction { us: self.end_us, text: fault.text.clone(), is_cancellation });
+            }
+        }
+        self.faults = faults;
     }
 }
 
@@ -174,7 +184,7 @@ impl Session {
 
     /// If the session replays a journal, returns `us` limited to the journal's end. If the run has already discarded
     /// that instant, the replay starts again from the beginning.
-    pub(super) fn reach_recorded(&mut self, us: i64) -> Option<i64> {
+    pub(super) fn prepare_recorded_horizon(&mut self, us: i64) -> Option<i64> {
         let recorded = self.recorded.as_ref()?;
         if self.replay.run().is_some_and(|run| us.max(0) < run.start()) {
             self.replay = recorded.replay().ok()?;
@@ -182,7 +192,8 @@ impl Session {
         Some(us.min(recorded.info.end_us))
     }
 
-    pub(super) fn check_replay(&self) -> Result<(), SessionError> {
+    /// Fails if the replay of a host's journal has diverged from what the host recorded.
+    pub(super) fn check_not_diverged(&self) -> Result<(), SessionError> {
         if self.run().is_ok_and(|run| run.frontier().has_diverged()) { Err(unreadable_journal()) } else { Ok(()) }
     }
 
@@ -203,6 +214,7 @@ fn unreadable_journal() -> SessionError {
     error(message!("session-recording-damaged"))
 }
 
+/// A lesson with only the recorded cluster: no knobs and no narration.
 fn lesson(setup: &Setup) -> Result<Lesson, RunError> {
     let experiment = setup.experiment().map_err(RunError::Config)?;
     Ok(Lesson {

@@ -1,7 +1,13 @@
 //! Turns a journal into a run, one event at a time: the warm-up, the journal's actions, then the rest of the run.
 //!
 //! The run is *ready*, and can be viewed, once all the journal's actions have been taken. Computing continues after
-//! that: to the end of the run, or for a live run to its horizon.
+//! that, to the end of the run.
+//!
+//! A *live* run has no end. It is computed only up to its *horizon*, which is first the position of each action in
+//! turn, and then the time that the page asks for.
+//!
+//! A [`Placement`] is an action with its position. The position is normally a time. Only the share links of release
+//! 0.1.0, which are called version 1, place an action by an event's ordinal.
 
 use std::sync::Arc;
 
@@ -50,7 +56,10 @@ fn end_of_instant(us: i64) -> TimePosition {
 
 /// How far a live run may be computed before it takes this action.
 fn horizon_for(placement: &Placement, run: &Run) -> TimePosition {
-    let Placement::Named(Entry { position, action }) = placement else { return end_of_instant(VERSION_1_RUN_US_MAX) };
+    let Placement::Named(Entry { position, action }) = placement else {
+        // An ordinal does not say at what time the action happens.
+        return end_of_instant(VERSION_1_RUN_US_MAX);
+    };
     let affects_frame = matches!(action, UserAction::FrameFault { .. } | UserAction::FrameError { .. });
     // With a Java program, a frame may be sent somewhat later than the time in its name, so look further ahead.
     if affects_frame && let Some(drift_us) = run.frame_drift_us() {
@@ -194,6 +203,7 @@ impl Replay {
             None => self.remaining.clear(),
         }
 
+        // A live run is ready at once. Any other run becomes ready in `compute_event`, after the action's event.
         self.is_ready = run.is_live() && self.remaining.is_empty();
         self.update_horizon();
     }
@@ -202,6 +212,7 @@ impl Replay {
     fn compute_event(&mut self) -> Result<(), RunError> {
         let Stage::Running(run) = &mut self.stage else { return Ok(()) };
         let has_advanced = run.advance();
+        // Right after the warm-up or an action, the run's history is behind the simulation, and must catch up first.
         if !run.is_story_current() {
             return Ok(());
         }

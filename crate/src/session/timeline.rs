@@ -1,4 +1,7 @@
 //! A run's time range, steps, lanes and outages. They grow while the run is computed.
+//!
+//! A lane is one process of the run: a client, a broker or a controller. An outage is a time in which one is not
+//! serving.
 
 use serde::Serialize;
 
@@ -25,6 +28,7 @@ pub struct TimelineInfo {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<usize>,
     /// Mistakes in the narration, such as a step that is never reached or a false `check`.
+    // The Rust API gives English text. JavaScript gets the translatable `problem_messages` under this name.
     #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub problems: Vec<String>,
     #[serde(rename = "problems")]
@@ -95,7 +99,8 @@ fn lane_kind(lane: &Lane, lab: &Lab) -> LaneKind {
 
 impl Session {
     fn is_lane_drawn(&self, run: &Run, index: usize, lane: &Lane) -> bool {
-        // The host's own clients only set up and inspect the cluster, unless they produce.
+        // The host is the process that embeds the cluster. Its own clients only set up and inspect the cluster, unless
+        // they produce.
         if run.frontier().host_client(lane.process).is_some() {
             return run.story().records.iter().any(|record| record.lane == index);
         }

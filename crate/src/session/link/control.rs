@@ -1,6 +1,6 @@
 //! A [`Control`] as the text of a share link: its kind and its arguments, separated by `/`.
 //!
-//! | text | |
+//! | text | remark |
 //! |---|---|
 //! | `add-broker` | |
 //! | `create-topic/NAME/PARTITIONS/REPLICATION_FACTOR/KEY=VALUE…` | |
@@ -15,14 +15,19 @@
 //! | `processing-time/CLIENT/MS` | |
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
 //! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
-//! | `shell/TERMINAL/LINE` | a line whose `docker kill` or `docker start` takes time; under `console` it takes none |
+//! | `shell/TERMINAL/LINE` | see below |
 //! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | `FILE_NAME/TEXT/SETUP` repeats for each file |
 //! | `run-listing/NAME/COUNT/SUPPLIED…/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | `run-java`, with the first file's supplied declarations and arguments |
 //! | `add-instance/NAME/OF` | |
 //! | `lose-response/ID` | |
 //! | `java/NAME/FAULT` | |
+//! | `stop-scenario` | |
 //!
 //! In an argument, `~` is written `~0` and `/` is written `~1`, as in a JSON pointer.
+//!
+//! `console` and `shell` both enter a line into a terminal. They differ only for a line that kills or starts a
+//! container, such as `docker kill`: that takes simulated time under `shell`, and none under `console`. So `shell` is
+//! written only for such a line.
 
 use std::fmt::Display;
 
@@ -123,7 +128,6 @@ pub(super) fn write(control: &Control) -> String {
             }
             parts.add_pair(key, value);
         }
-        // `shell` marks a line whose container commands take time. See the table above.
         Control::Console { terminal, line } if may_have_delays(line) => parts.add(&[&"shell", terminal, line]),
         Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {
             parts.add(&[&"console", terminal, line])
@@ -146,11 +150,11 @@ pub(super) fn write(control: &Control) -> String {
 
 /// Reads a control, or returns `None` if the text is malformed.
 pub(super) fn parse(text: &str) -> Option<Control> {
-    let arguments: Vec<String> = text
+    let unescaped: Vec<String> = text
         .split('/')
-        .map(|text| text.replace("~1", "/").replace("~0", "~"))
+        .map(|part| part.replace("~1", "/").replace("~0", "~"))
         .collect();
-    let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
+    let parts: Vec<&str> = unescaped.iter().map(String::as_str).collect();
 
     let config = |pairs: &[&str]| {
         pairs
@@ -161,7 +165,7 @@ pub(super) fn parse(text: &str) -> Option<Control> {
     let configure =
         |target, pair| super::assignment(pair).map(|(key, value)| Control::Configure { target, key, value });
 
-    Some(match *arguments.as_slice() {
+    Some(match *parts.as_slice() {
         ["add-broker"] => Control::AddBroker,
         ["add-instance", name, of] => Control::AddInstance { name: name.into(), of: of.into() },
         ["java", name, fault] => Control::Java { name: name.into(), fault: JavaFault::named(fault)? },
@@ -221,7 +225,6 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["configure", "topic", name, pair] => configure(Target::Topic { name: name.into() }, pair)?,
         ["configure", "node", id, pair] => configure(Target::Node { id: id.parse().ok()? }, pair)?,
         ["configure", "brokers", pair] => configure(Target::Brokers, pair)?,
-        // Under `console`, container commands take no time. Only `shell` has their delays.
         ["console", terminal, line] if may_have_delays(line) => {
             Control::ConsoleWithoutDelays { terminal: terminal.parse().ok()?, line: line.into() }
         }
@@ -231,11 +234,11 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["signal", terminal, signal] => {
             Control::Signal { terminal: terminal.parse().ok()?, signal: Signal::named(signal)? }
         }
-        ["run-java", name, ref parts @ ..] => Control::RunJava { name: name.into(), files: sources(parts)? },
-        ["run-listing", name, ref parts @ ..] => {
-            let (supplied, parts) = counted(parts)?;
-            let (arguments, parts) = counted(parts)?;
-            let mut files = sources(parts)?;
+        ["run-java", name, ref rest @ ..] => Control::RunJava { name: name.into(), files: sources(rest)? },
+        ["run-listing", name, ref rest @ ..] => {
+            let (supplied, rest) = counted(rest)?;
+            let (arguments, rest) = counted(rest)?;
+            let mut files = sources(rest)?;
             let first = files.first_mut()?;
             first.supplied = supplied;
             first.arguments = arguments;

@@ -1,5 +1,7 @@
 //! Share links of release 0.1.0, which name frames and positions by that release's event ordinals.
 //!
+//! A [`Translation`] turns the actions of such a link into [`Placement`]s, which are actions with their positions.
+//!
 //! One table per experiment, generated from the release, translates them (`www/public/links-v1`). Its first line is
 //! `HASH SEED ORDINAL`. One line per event follows, from that ordinal on: the microseconds since the previous event,
 //! then `EFFECT:NAME` for each frame that the event sent.
@@ -23,7 +25,7 @@ struct Table {
     seed: u64,
     first_ordinal: u64,
     /// The time of each event from `first_ordinal` on, in microseconds since t = 0.
-    instants: Vec<i64>,
+    event_times_us: Vec<i64>,
     /// Each frame that the run sent: the write that sent it, and its name.
     frames: Vec<(WriteId, String)>,
 }
@@ -36,12 +38,13 @@ impl Table {
         let seed = header.next()?.parse().ok()?;
         let first_ordinal = header.next()?.parse().ok()?;
 
-        let mut table = Table { hash: hash.to_owned(), seed, first_ordinal, instants: Vec::new(), frames: Vec::new() };
+        let mut table =
+            Table { hash: hash.to_owned(), seed, first_ordinal, event_times_us: Vec::new(), frames: Vec::new() };
         let mut us = 0_i64;
         for (ordinal, line) in (first_ordinal..u64::MAX).zip(lines) {
             let mut words = line.split(' ');
             us = us.checked_add(words.next()?.parse().ok()?)?;
-            table.instants.push(us);
+            table.event_times_us.push(us);
             for word in words {
                 let (effect, name) = word.split_once(':')?;
                 table
@@ -55,7 +58,7 @@ impl Table {
     /// The position after `ordinal` events.
     fn position(&self, ordinal: u64) -> Option<TimePosition> {
         let count = usize::try_from(ordinal.checked_sub(self.first_ordinal)?).ok()?;
-        let happened = self.instants.get(..count)?;
+        let happened = self.event_times_us.get(..count)?;
         let us = *happened.last()?;
         Some(TimePosition { us, events: happened.iter().rev().take_while(|at| **at == us).count() })
     }
@@ -93,8 +96,8 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<Placement> {
         .split('.')
         .map(|number| number.parse().ok())
         .collect::<Option<_>>()?;
-    let [span_us, ordinal, write, effect] = numbers[..] else { return None };
-    let write = WriteId { ordinal: write, effect: effect.try_into().ok()? };
+    let [span_us, ordinal, write_ordinal, write_effect] = numbers[..] else { return None };
+    let write = WriteId { ordinal: write_ordinal, effect: write_effect.try_into().ok()? };
     let action = FrameFaultKind::named(kind)?.action(span_us)?;
     Some(Placement::AtOrdinal(ordinal, Intervention::FrameFault(write, action)))
 }
@@ -137,8 +140,9 @@ impl Translation {
         Translation { placements, seed, verification, run: None }
     }
 
-    /// Computes one event. Once the placements of the link's first actions are known, it returns them, and must not be
-    /// called again.
+    /// Computes one event of the verifying run, and returns `None` while there is more to compute.
+    ///
+    /// At the end, it returns the placements of the actions that apply, and must not be called again.
     pub fn advance(&mut self) -> Option<Vec<Placement>> {
         let Some((table, warm_up)) = &mut self.verification else { return Some(std::mem::take(&mut self.placements)) };
 

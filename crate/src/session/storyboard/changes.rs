@@ -73,6 +73,7 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
         add(*event, ChangeKind::Message { api: message.api, is_response: message.is_response }, *importance);
     }
 
+    // A decision is a change of a partition's leader or ISR.
     for decision in &events.story.decisions {
         if events.ordinals.contains(&decision.event)
             && let Some(partition) = events.story.partitions.get(decision.partition)
@@ -108,6 +109,7 @@ fn importance(mark: &MarkRow) -> Option<Importance> {
         // A leader's high watermark moves when a message arrives, which is a change already. A follower's high
         // watermark only copies the leader's.
         Kind::HighWatermark => return None,
+        // A background mark is routine, and hidden by default.
         _ if mark.background => return None,
         Kind::Ok | Kind::Polled | Kind::Processed | Kind::OffsetCommitted | Kind::MemberAssigned => Importance::Result,
         Kind::Accepted => Importance::Result,

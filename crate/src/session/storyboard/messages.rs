@@ -3,6 +3,10 @@
 //!
 //! [`arrivals`] turns each frame that is worth drawing into a message. [`rounds`] then groups the messages of one kind,
 //! such as all Produce requests, so that they are animated together.
+//!
+//! Whether a frame is worth drawing depends on what its arrival causes. The history notes that as *marks*, such as
+//! "appended", on the event of the arrival. It flags routine frames and marks as *background*. The lesson's *focus*
+//! lists the APIs that the lesson is about.
 
 use std::ops::Range;
 
@@ -267,19 +271,20 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     // Find the records that a fetch delivers, or that a share consumer acquires or acknowledges.
     let fetched = if api == ApiKey::FETCH && is_response { fetched_sends(events, event) } else { None };
     let share_records = events.run.share_records(frame);
-    let mut importance = match share_records {
-        Some(_) if is_lost => Importance::Disruption,
-        Some(_) => Importance::Progress,
-        None if fetched.is_some() && !is_lost => Importance::Progress,
-        None => arriving.importance_without_records()?,
+    let base_importance = if share_records.is_some() {
+        if is_lost { Importance::Disruption } else { Importance::Progress }
+    } else if fetched.is_some() && !is_lost {
+        Importance::Progress
+    } else {
+        arriving.importance_without_records()?
     };
 
     let is_received_response = is_response && !is_lost;
-    let error = if is_received_response { error_of(events, frame) } else { None };
-    if error.is_some_and(is_routine_error) {
+    let error_code = if is_received_response { error_of(events, frame) } else { None };
+    if error_code.is_some_and(is_routine_error) {
         return None;
     }
-    let error = error.map(ErrorCode::name);
+    let error = error_code.map(ErrorCode::name);
 
     // Build the message, with the records that it carries.
     let acknowledgement = share_records.as_ref().and_then(ShareRecords::acknowledgement);
@@ -297,11 +302,13 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     message.is_background = !arriving.is_in_focus() && !is_lost && error.is_none() && message.records.is_empty();
 
     // An error, records or a visible effect make the message more important.
-    if error.is_some() {
-        importance = Importance::Disruption;
+    let importance = if error.is_some() {
+        Importance::Disruption
     } else if !message.records.is_empty() || arriving.has_effect() {
-        importance = importance.max(Importance::Progress);
-    }
+        base_importance.max(Importance::Progress)
+    } else {
+        base_importance
+    };
 
     let is_success = is_received_response && error.is_none();
     let appended = if is_success { sends().filter_map(|send| last_append(send, frame.event)).min() } else { None };
@@ -334,14 +341,16 @@ fn last_append(send: &Send, until: u64) -> Option<u64> {
         .rfind(|event| *event <= until)
 }
 
-/// The event in which a Produce request reaches a paused broker, which reads it only when it resumes.
+/// The event in which a Produce request reaches the socket of a paused broker, which reads it only when it resumes.
+/// `None` for any other frame.
 fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u64> {
     if frame.kind != FrameKind::Request || ApiKey(frame.api_key) != ApiKey::PRODUCE {
         return None;
     }
     let write = frame.write()?;
-    let until = frame.ended.unwrap_or(u64::MAX).min(events.ordinals.end);
-    if until < events.ordinals.start {
+    let search_end = frame.ended.unwrap_or(u64::MAX).min(events.ordinals.end);
+    // A frame that has ended before the step is not drawn in it.
+    if search_end < events.ordinals.start {
         return None;
     }
 
@@ -349,15 +358,19 @@ fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u6
         let what = events.run.event(*ordinal).map(|event| &event.what);
         matches!(what, Some(EventKind::Buffered { write: buffered, .. }) if *buffered == write)
     };
-    let event = (frame.event..until).find(is_buffered)?;
+    let event = (frame.event..search_end).find(is_buffered)?;
+    is_paused(events, frame.to, event).then_some(event)
+}
 
+/// Whether the broker of this lane is paused just before an event.
+fn is_paused(events: &StepEvents<'_>, lane: usize, event: u64) -> bool {
     // A pause leaves the mark `Dying`, and lasts until the broker resumes or starts again.
-    let mut of_broker = events
+    let mut kinds = events
         .marks(0..event)
-        .filter(|mark| mark.lane == frame.to)
+        .filter(|mark| mark.lane == lane)
         .map(|mark| mark.what.kind());
-    let last = of_broker.rfind(|kind| matches!(kind, MarkKind::Dying | MarkKind::Continued | MarkKind::Started))?;
-    (last == MarkKind::Dying).then_some(event)
+    let latest = kinds.rfind(|kind| matches!(kind, MarkKind::Dying | MarkKind::Continued | MarkKind::Started));
+    latest == Some(MarkKind::Dying)
 }
 
 /// The ids of the sends whose records a follower appends or a poll returns in this event. It is `None` if the event has

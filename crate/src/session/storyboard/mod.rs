@@ -4,6 +4,14 @@
 //! that change the scene, [`selection`] chooses the few that get a scene, and [`messages`] and [`waits`] say what is
 //! animated between two scenes. A scene together with the animation that leads to it is a [`Shot`].
 //!
+//! The run's history, its [`Story`], has these terms:
+//!
+//! - A *lane* is the index of a process. The scene draws a client or a broker as a box, which is called its *card*.
+//! - A *mark* is something that happened to one process in one event, such as "appended" or "killed".
+//! - A *decision* is a change of a partition's leader or ISR.
+//!
+//! The messages of one kind that are animated together, such as all Produce requests, form a *round*.
+//!
 //! Nothing here reads the run beyond the step's event, so the result does not depend on how far the run is computed.
 
 mod changes;
@@ -64,6 +72,7 @@ struct StepEvents<'a> {
     presentation: &'a Presentation,
     /// The topics that are drawn. If there are none, all user topics are.
     topics: &'a [String],
+    /// The ordinals of the step's events.
     ordinals: Range<u64>,
 }
 
@@ -73,9 +82,9 @@ impl StepEvents<'_> {
     ///
     /// A dedicated controller has no card, nor has a client that the lesson does not draw. A producer that a consumer's
     /// program uses is shown on that consumer's card.
-    fn card(&self, lane: usize) -> Option<&str> {
+    fn card(&self, lane_index: usize) -> Option<&str> {
         let lab = self.run.frontier();
-        let lane = self.story.lanes.get(lane)?;
+        let lane = self.story.lanes.get(lane_index)?;
         let Some(client) = lane.client else {
             let id = node_of(lab, lane.process)?;
             let node = lab.experiment().cluster.nodes.iter().find(|node| node.id == id)?;
@@ -137,27 +146,31 @@ pub(super) fn shots(
         let rounds = rounds.into_iter().map(|round| round.messages).collect();
         run.seek_event(event)?;
         let shot = Shot { event, us: run.at(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
-
-        let shows_wait = match &shot.wait {
-            Some(wait) if wait.setting.is_some() => true,
-            // A wait without a setting is idle time. It is shown only if the step has nothing but its initial shot.
-            Some(_) => shots.len() == 1,
-            None => false,
-        };
-        let has_animation = shows_wait || !shot.rounds.is_empty();
-        match shots.last_mut() {
-            // A shot that would show nothing new replaces the one before it.
-            Some(last) if !has_animation && visible(&last.scene) == visible(&shot.scene) => {
-                last.event = shot.event;
-                last.us = shot.us;
-                last.scene = shot.scene;
-            }
-            _ => shots.push(shot),
-        }
+        push_shot(&mut shots, shot);
     }
 
     place_session_waits(&mut shots);
     Ok(shots)
+}
+
+/// Appends a shot. If it would show nothing new, the last shot moves on to its event instead.
+fn push_shot(shots: &mut Vec<Shot>, shot: Shot) {
+    let shows_wait = match &shot.wait {
+        Some(wait) if wait.setting.is_some() => true,
+        // A wait without a setting is idle time. It is shown only if the step has nothing but its initial shot.
+        Some(_) => shots.len() == 1,
+        None => false,
+    };
+    let has_animation = shows_wait || !shot.rounds.is_empty();
+
+    match shots.last_mut() {
+        Some(last) if !has_animation && visible(&last.scene) == visible(&shot.scene) => {
+            last.event = shot.event;
+            last.us = shot.us;
+            last.scene = shot.scene;
+        }
+        _ => shots.push(shot),
+    }
 }
 
 /// Divides the events after `first`, up to `last`, into transitions with few enough rounds of messages. The run's
@@ -186,6 +199,7 @@ fn plan_transitions(events: &StepEvents<'_>, last_decisions: &[Decision], first:
         transitions
     };
 
+    // If there are too many rounds, repeated changes first lose their own scenes. Then single rounds are dropped.
     let mut plan = transitions(Repeats::Shown);
     if round_count(&plan) > ROUNDS_MAX {
         plan = transitions(Repeats::Merged);
@@ -217,7 +231,7 @@ fn place_session_waits(shots: &mut [Shot]) {
             continue;
         }
 
-        let changes_leaders = |shot: &usize| leaders(&shots[*shot]) != leaders(&shots[shot - 1]);
+        let changes_leaders = |candidate: &usize| leaders(&shots[*candidate]) != leaders(&shots[candidate - 1]);
         if let Some(fencing) = (1..=index).rfind(changes_leaders) {
             shots[fencing].wait = shots[index].wait.take();
         }

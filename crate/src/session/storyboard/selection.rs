@@ -2,6 +2,9 @@
 //!
 //! Each change gets a [`Priority`], and the cuts are filled from the highest priority down. The first change of each
 //! kind ranks above its repeats.
+//!
+//! Consecutive changes of one kind, such as five appends, form a *series*. Its last change represents it, because that
+//! scene shows the result of all five.
 
 use super::changes::{Change, ChangeKind, Importance, is_fault};
 use super::waits::Wait;
@@ -70,23 +73,24 @@ pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, repeats:
 
 /// The changes before `last_event`, with their priorities.
 fn candidates(changes: &[Change], waits: &[Wait], last_event: u64) -> Vec<Candidate> {
-    let mut seen: Vec<ChangeKind> = Vec::new();
+    let mut represented_kinds: Vec<ChangeKind> = Vec::new();
     let mut candidates = Vec::new();
     for (index, change) in changes.iter().enumerate() {
         if change.event >= last_event {
             continue;
         }
 
-        // A series of changes of one kind is represented by its last change. An earlier change of the series is a
-        // candidate only if the next does not follow at once.
+        // A change in the middle of a series is a candidate only if the next does not follow at once.
         let next = changes.get(index + 1);
         let is_series_continued = next.is_some_and(|next| next.kind == change.kind);
         if is_series_continued && next.is_some_and(|next| next.us - change.us < SIMULTANEOUS_US) {
             continue;
         }
-        let is_first = !is_series_continued && !seen.contains(&change.kind);
+
+        // The first of its kind is the change that ends the kind's first series.
+        let is_first = !is_series_continued && !represented_kinds.contains(&change.kind);
         if is_first {
-            seen.push(change.kind);
+            represented_kinds.push(change.kind);
         }
 
         let priority = if is_starting_scene(change, next, waits) {
