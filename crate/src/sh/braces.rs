@@ -1,5 +1,8 @@
 //! Brace expansion: `a{b,c}` and `{1..10}`. As in bash, it works on a word as it is written, before any other
 //! expansion.
+//!
+//! A *group* is one pair of braces that expands. The groups of a word are expanded from left to right, and each
+//! multiplies the words so far: `{a,b}-{1..2}` gives `a` and `b`, and then `a-1`, `a-2`, `b-1` and `b-2`.
 
 use super::{check_length, unsupported};
 use crate::message::{Message, message};
@@ -25,6 +28,27 @@ struct Group {
     /// The commas that are not within a nested group.
     commas: Vec<usize>,
     close: usize,
+}
+
+impl Group {
+    /// The group whose `{` is at `open`. It closes at the first `}` of its own level that follows a comma or `..`.
+    fn opening_at(syntax: &[u8], open: usize) -> Option<Group> {
+        let mut commas = Vec::new();
+        let mut has_dots = false;
+        let mut depth = 0;
+        for index in open + 1..syntax.len() {
+            match &syntax[index..] {
+                [b'{', ..] => depth += 1,
+                [b'}', ..] if depth > 0 => depth -= 1,
+                _ if depth > 0 => {}
+                [b',', ..] => commas.push(index),
+                [b'.', b'.', next, ..] if *next != b'}' => has_dots = true,
+                [b'}', ..] if has_dots || !commas.is_empty() => return Some(Group { open, commas, close: index }),
+                _ => {}
+            }
+        }
+        None
+    }
 }
 
 impl Spelling {
@@ -82,23 +106,11 @@ impl Spelling {
             // As in bash, `{}` at the start of a word opens no group. It is the placeholder of `find -exec`.
             let is_empty_pair =
                 syntax[open..].starts_with(b"{}") && (open == start || self.text.as_bytes()[open - 1] == b' ');
-            if syntax[open] != b'{' || is_empty_pair {
-                continue;
-            }
-
-            let mut commas = Vec::new();
-            let mut has_dots = false;
-            let mut depth = 0;
-            for index in open + 1..end {
-                match &syntax[index..] {
-                    [b'{', ..] => depth += 1,
-                    [b'}', ..] if depth > 0 => depth -= 1,
-                    _ if depth > 0 => {}
-                    [b',', ..] => commas.push(index),
-                    [b'.', b'.', next, ..] if *next != b'}' => has_dots = true,
-                    [b'}', ..] if has_dots || !commas.is_empty() => return Some(Group { open, commas, close: index }),
-                    _ => {}
-                }
+            if syntax[open] == b'{'
+                && !is_empty_pair
+                && let Some(group) = Group::opening_at(syntax, open)
+            {
+                return Some(group);
             }
         }
         None

@@ -10,6 +10,7 @@ pub enum Escapes {
     Printf,
     /// `echo -e`.
     Echo,
+    /// The arguments of kcat, such as its format and its delimiters.
     Kcat,
 }
 
@@ -89,7 +90,7 @@ impl Escapes {
 
     /// Replaces the escapes in a text. A backslash that begins no escape stays.
     ///
-    /// Returns `None` for an escape that the console lacks. kcat has no such escape.
+    /// Returns `None` for an escape that the console lacks, such as `\c`. That never happens in kcat's dialect.
     pub fn bytes(self, mut text: &str) -> Option<Vec<u8>> {
         let mut bytes = Vec::new();
         while let Some((before, after)) = text.split_once('\\') {

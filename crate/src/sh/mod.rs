@@ -1,7 +1,8 @@
 //! The subset of the POSIX shell that the page's console reads, and the commands of it that only work on text.
 //!
-//! In: a command line as a tutorial prints it, with its prompt, typographic quotes and Windows paths. Out: a
-//! [`Script`], which is a flat list of operations, so that a keyframe can hold a position in it.
+//! The input is a command line as a tutorial prints it, with its prompt, typographic quotes and Windows paths. The
+//! output is a [`Script`], which is a flat list of operations, so that a keyframe can hold a position in it. A
+//! [`Repair`] notes where the line would have to change for a real shell.
 
 mod braces;
 mod escapes;
@@ -58,7 +59,8 @@ pub type Script = Vec<Operation>;
 pub enum Operation {
     Statement(Statement),
     Pipeline(Vec<Command>),
-    /// Jumps to `to` if the last command's failure equals `has_failed`, which is true for `&&` and false for `||`.
+    /// Jumps to `to` if the last command has failed, for `&&`, or if it has succeeded, for `||`. `has_failed` is true in
+    /// the first case.
     SkipIf {
         has_failed: bool,
         to: usize,
@@ -68,8 +70,9 @@ pub enum Operation {
     Capture,
     /// Ends the `Capture` at this index, and keeps its output for the words that refer to it.
     EndCapture(usize),
+    /// Expands the words of a `for` loop into its values.
     BeginLoop(Vec<Word>),
-    /// Assigns the innermost loop's next value, or leaves the loop.
+    /// Assigns the innermost loop's next value to `variable`. If there is none, it jumps to `end`.
     NextValue {
         variable: String,
         end: usize,

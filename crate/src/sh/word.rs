@@ -1,4 +1,8 @@
 //! Words, and their expansion into a command's arguments.
+//!
+//! The parser divides a word into [`Part`]s: `a$B` is a text and a variable. When the command runs, each part is
+//! replaced by its value, and unquoted values are split at white space. If `B` is `1 2`, the arguments are `a1` and
+//! `2`.
 
 use super::check_length;
 use crate::message::Message;
@@ -19,21 +23,14 @@ pub struct Word {
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Part {
+    /// Literal text, which is never split.
     Text(String),
     /// Text of a variable's default, which is split as the variable's value would be.
     Unquoted(String),
     /// A variable. If it is not set and has no default, it expands to `written`, its spelling in the command.
-    Variable {
-        name: String,
-        written: String,
-        default: Option<Word>,
-        is_quoted: bool,
-    },
+    Variable { name: String, written: String, default: Option<Word>, is_quoted: bool },
     /// What an `Operation::Capture` has collected.
-    Output {
-        capture: usize,
-        is_quoted: bool,
-    },
+    Output { capture: usize, is_quoted: bool },
 }
 
 /// One argument of a command, which results from expanding a word. POSIX calls it a field.
@@ -72,7 +69,7 @@ impl Word {
         }
     }
 
-    /// Its source up to the first quote.
+    /// The word's source up to the first quote.
     pub(super) fn before_quotes(&self) -> &str {
         self.source
             .split(['\'', '"', '‘', '’', '“', '”'])
@@ -126,7 +123,7 @@ impl Word {
         }
     }
 
-    /// Whether it has a variable or a command substitution whose value is split into fields.
+    /// Whether the word has a variable or a command substitution whose value is split into fields.
     pub fn is_split(&self) -> bool {
         let is_unquoted = |part: &Part| {
             matches!(part, Part::Variable { is_quoted: false, .. } | Part::Output { is_quoted: false, .. })
@@ -159,7 +156,9 @@ impl Word {
     }
 }
 
-/// Whether the text is a long option whose two hyphens typesetting has joined to one long dash.
+/// Whether the text is a long option whose two hyphens typesetting has joined to one long dash, as in `–topic`.
+///
+/// A name of one or two letters is taken for a short option.
 fn is_typeset_long_option(text: &str) -> bool {
     let Some(name) = text.strip_prefix(['–', '—', '―']) else { return false };
     name.is_empty() || (name.len() > 2 && name.starts_with(char::is_lowercase))
@@ -190,40 +189,56 @@ struct Expansion {
 impl Expansion {
     fn add_word(&mut self, word: &Word, scope: &mut dyn Scope) -> Result<(), Message> {
         for part in &word.parts {
-            let (text, is_quoted) = match part {
-                Part::Text(text) => (text.clone(), true),
-                Part::Unquoted(text) => (text.clone(), false),
+            match part {
+                Part::Text(text) => self.add_unsplit(text)?,
+                Part::Unquoted(text) => self.add_split(text)?,
                 Part::Output { capture, is_quoted } => {
-                    (scope.output(*capture).trim_end_matches('\n').to_owned(), *is_quoted)
+                    self.add_value(scope.output(*capture).trim_end_matches('\n'), *is_quoted)?;
                 }
                 Part::Variable { name, written, default, is_quoted } => match (scope.variable(name), default) {
-                    (Some(value), None) => (value, *is_quoted),
-                    (Some(value), Some(_)) if !value.is_empty() => (value, *is_quoted),
-                    (_, Some(default)) => {
-                        self.add_word(default, scope)?;
-                        continue;
-                    }
+                    (Some(value), None) => self.add_value(&value, *is_quoted)?,
+                    (Some(value), Some(_)) if !value.is_empty() => self.add_value(&value, *is_quoted)?,
+                    (_, Some(default)) => self.add_word(default, scope)?,
                     (None, None) => {
                         scope.note_unset(name, written);
-                        (written.clone(), true)
+                        self.add_unsplit(written)?;
                     }
                 },
-            };
-
-            self.bytes += text.len();
-            check_length(self.bytes)?;
-            if is_quoted || !self.splits {
-                *self.current.get_or_insert_default() += &text;
-                continue;
-            }
-            for c in text.chars() {
-                match c {
-                    ' ' | '\t' | '\n' => self.end_field(),
-                    c => self.current.get_or_insert_default().push(c),
-                }
             }
         }
         Ok(())
+    }
+
+    fn add_value(&mut self, value: &str, is_quoted: bool) -> Result<(), Message> {
+        if is_quoted { self.add_unsplit(value) } else { self.add_split(value) }
+    }
+
+    /// Appends text to the current field.
+    fn add_unsplit(&mut self, text: &str) -> Result<(), Message> {
+        self.count_bytes(text)?;
+        *self.current.get_or_insert_default() += text;
+        Ok(())
+    }
+
+    /// Appends text in which white space ends a field, if this expansion splits at all.
+    fn add_split(&mut self, text: &str) -> Result<(), Message> {
+        if !self.splits {
+            return self.add_unsplit(text);
+        }
+
+        self.count_bytes(text)?;
+        for c in text.chars() {
+            match c {
+                ' ' | '\t' | '\n' => self.end_field(),
+                c => self.current.get_or_insert_default().push(c),
+            }
+        }
+        Ok(())
+    }
+
+    fn count_bytes(&mut self, text: &str) -> Result<(), Message> {
+        self.bytes += text.len();
+        check_length(self.bytes)
     }
 
     fn end_field(&mut self) {

@@ -1,4 +1,7 @@
 //! Reads the parts of a word that begin with `$`, a backtick, `%` or `~`.
+//!
+//! A command substitution is compiled to operations that capture its output, and the word refers to that capture.
+//! [`Parser::refuse`] notes syntax that the console lacks, but parsing continues, to find where the command ends.
 
 use super::{Parsed, Parser, SyntaxError};
 use crate::message::message;
@@ -9,7 +12,7 @@ use crate::sh::word::{Part, Word, is_name, split_name};
 const SPECIAL_PARAMETERS: &str = "0123456789@*#$!-[";
 
 impl Parser {
-    /// Reads an expansion into `word`, and returns whether one came next.
+    /// Reads an expansion into `word`, and returns whether one came next. `is_quoted` is true within double quotes.
     pub(super) fn expansion(&mut self, word: &mut Word, is_quoted: bool) -> Parsed<bool> {
         let start = self.source.at;
         let part = if self.rest().starts_with("$((") {
@@ -84,6 +87,7 @@ impl Parser {
         }
     }
 
+    /// Reads the rest of a command substitution in backticks.
     fn backticks(&mut self, is_quoted: bool) -> Parsed<Part> {
         // An unclosed backtick is an error, and does not wait for more lines: it is most often pasted Markdown.
         let text = self
@@ -104,8 +108,8 @@ impl Parser {
     /// Reads the rest of `$'…'`.
     fn ansi_quoted(&mut self) -> Parsed<Part> {
         let written = self.until_unescaped('\'')?;
-        let text = Escapes::AnsiQuotes.text(&written).unwrap_or_else(|limit| {
-            self.note_limit(limit);
+        let text = Escapes::AnsiQuotes.text(&written).unwrap_or_else(|refusal| {
+            self.note_refusal(refusal);
             written
         });
         Ok(Part::Text(text))
@@ -139,6 +143,7 @@ impl Parser {
             }
             match self.next().ok_or(SyntaxError::Incomplete)? {
                 '"' => self.double_quoted(&mut word, "\"")?,
+                // The caller refuses a default with a backslash, so the escaped character only has to be skipped.
                 '\\' => {
                     self.next();
                 }
@@ -168,6 +173,7 @@ impl Parser {
                 self.refuse("~NAME", message!("sh-use-path"));
                 false
             }
+            // The word continues without a `/`, as in `~.bak`, so the `~` is ordinary text.
             Some(c) if !"/:".contains(c) && !self.ends_word(c) => false,
             _ => {
                 self.next();
@@ -180,7 +186,7 @@ impl Parser {
     }
 }
 
-/// The name and length of `$NAME`, `${NAME}`, `$?` or cmd's `%NAME%`.
+/// If `text` begins with `$NAME`, `${NAME}`, `$?` or cmd's `%NAME%`, returns the name, and the length of the whole.
 fn variable(text: &str) -> Option<(&str, usize)> {
     if let Some(rest) = text.strip_prefix("${") {
         let (name, after) = rest.split_at(rest.find(|c: char| !c.is_alphanumeric() && !"_.- ".contains(c))?);

@@ -18,6 +18,7 @@ impl Parser {
     /// Reads a redirection into `command`, and returns whether one came next.
     pub(super) fn redirection(&mut self, command: &mut Command) -> Parsed<bool> {
         self.skip_blanks()?;
+        // The `<` of a placeholder such as `<topic>` begins a word.
         if self.placeholder().is_some() {
             return Ok(false);
         }
@@ -70,43 +71,50 @@ impl Parser {
         let strips_tabs = self.eat("-");
         let marker = self.operand(Role::Text)?.word;
         let end_marker = marker.unexpanded().unwrap_or_default();
+        let body = self.document_body(&end_marker, strips_tabs)?;
 
+        // Quotes in the marker, as in `<<'EOF'`, turn off expansions in the body.
+        let is_quoted = marker.source != end_marker;
+        if is_quoted { Ok(Word::text(&body)) } else { self.within(body, Parser::document) }
+    }
+
+    /// Reads ahead to the line with `end_marker`, and returns the text before it. `strips_tabs` is true after `<<-`.
+    ///
+    /// The parser stays in the command's line. `Source::documents` makes it skip the body when that line ends.
+    fn document_body(&mut self, end_marker: &str, strips_tabs: bool) -> Parsed<String> {
         // The body follows the command's line, or an earlier here-document of that line.
         let Source { text, at, documents, .. } = &mut self.source;
-        let line_end = end_of_command_line(text, *at).ok_or(SyntaxError::Incomplete)?;
-        let mut position = documents.as_ref().map_or(line_end + 1, |earlier| earlier.end);
-        let mut lines = text[position..].split_inclusive('\n');
+        let command_end = end_of_command_line(text, *at).ok_or(SyntaxError::Incomplete)?;
+        let body_start = documents.as_ref().map_or(command_end + 1, |earlier| earlier.end);
+        let mut lines = text[body_start..].split_inclusive('\n');
 
-        // `position` advances to the start of the line with the end marker.
         let mut body_lines = Vec::new();
-        let end_line = loop {
+        let mut body_end = body_start;
+        let marker_line = loop {
             let line = lines.next().ok_or(SyntaxError::Incomplete)?;
             if line.trim_start_matches(SECOND_PROMPT).trim() == end_marker {
                 break line;
             }
-            position += line.len();
+            body_end += line.len();
             body_lines.push(if strips_tabs { line.trim_start_matches('\t') } else { line });
         };
-        *documents = Some(line_end..position + end_line.len());
+        *documents = Some(command_end..body_end + marker_line.len());
 
         // A document that was copied from a terminal has a prompt before each line, including the last.
-        let has_prompts = end_line.starts_with(SECOND_PROMPT);
+        let has_prompts = marker_line.starts_with(SECOND_PROMPT);
         let mut body = String::new();
         for line in body_lines {
             body += if has_prompts { line.strip_prefix(SECOND_PROMPT).unwrap_or(line) } else { line };
         }
 
         // Bash accepts no white space around the marker, except for the tabs that `<<-` strips.
-        let written = end_line.trim_end_matches('\n');
+        let written = marker_line.trim_end_matches('\n');
         let as_bash_reads = if strips_tabs { written.trim_start_matches('\t') } else { written };
         if !has_prompts && as_bash_reads != end_marker {
-            let range = position..position + written.len();
-            self.repair(Repair::EndMarker, range, &end_marker);
+            let range = body_end..body_end + written.len();
+            self.repair(Repair::EndMarker, range, end_marker);
         }
-
-        // Quotes in the marker, as in `<<'EOF'`, turn off expansions in the body.
-        let is_quoted = marker.source != end_marker;
-        if is_quoted { Ok(Word::text(&body)) } else { self.within(body, Parser::document) }
+        Ok(body)
     }
 }
 

@@ -1,6 +1,8 @@
 //! Recognizes the syntax that bash has and the console lacks, and finds its end.
 //!
-//! Lines arrive one at a time. If `while` were refused at once, the lines of its body would then run by themselves.
+//! Lines arrive one at a time. If `while` were refused at once, the lines of its body would then run by themselves. So
+//! the parser only notes the refusal, and parses on to the end of the construct. The operations that it compiles after
+//! that are never run.
 
 use std::sync::LazyLock;
 
@@ -19,15 +21,16 @@ static BODY_HEADER: LazyLock<Option<Regex>> =
 const CONTROL_COMMANDS: [&str; 5] = ["[", "[[", "!", "break", "continue"];
 
 impl Parser {
-    /// Makes the parser refuse the line with the error `limit` once it is complete. Only the first such error is kept.
-    pub(super) fn note_limit(&mut self, limit: Message) {
-        if self.limit.is_none() {
-            self.limit = Some(limit);
+    /// Makes the parser refuse the line with this error once the line is complete. Only the first such error is kept.
+    pub(super) fn note_refusal(&mut self, refusal: Message) {
+        if self.refusal.is_none() {
+            self.refusal = Some(refusal);
         }
     }
 
+    /// Notes a refusal that quotes the unsupported `syntax`, and gives `advice` on what to write instead.
     pub(super) fn refuse(&mut self, syntax: &str, advice: Message) {
-        self.note_limit(unsupported(syntax, advice));
+        self.note_refusal(unsupported(syntax, advice));
     }
 
     /// Refuses and skips a compound command that the console lacks, and returns whether one came next.
@@ -141,7 +144,8 @@ impl Parser {
         if after.trim_start_matches('+').starts_with("=(") { self.skip_parentheses() } else { Ok(()) }
     }
 
-    /// Skips a process substitution or the redirection of another file descriptor, and returns whether one came next.
+    /// Refuses and skips a process substitution, as in `<(sort a)`, or the number of an unsupported file descriptor, as
+    /// in `3>log`. Returns whether one came next.
     pub(super) fn unsupported_redirection(&mut self) -> Parsed<bool> {
         if self.rest().starts_with("<(") || self.rest().starts_with(">(") {
             self.refuse(&format!("{}…)", &self.rest()[..2]), message!("sh-use-file"));

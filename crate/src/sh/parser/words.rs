@@ -1,4 +1,4 @@
-//! Reads the words of a command line, and the white space and comments between them.
+//! Reads the words of a command line, with their quotes, escapes and braces.
 //!
 //! Besides POSIX syntax, it accepts commands that were written for cmd or PowerShell, or damaged by copying from a web
 //! page. Where bash would read such text differently, the parser records a [`Repair`], which tells the user what to
@@ -10,13 +10,10 @@ use regex_lite::Regex;
 
 use super::{Parsed, Parser, Source, SyntaxError};
 use crate::message::message;
-use crate::pasted::{half_width, is_dash};
+use crate::pasted::half_width;
 use crate::sh::braces::Spelling;
 use crate::sh::word::{Part, WILDCARDS, Word};
 use crate::sh::{Repair, check_length};
-
-/// The characters that continue a line in sh, cmd and PowerShell.
-const CONTINUATIONS: [char; 3] = ['\\', '^', '`'];
 
 /// Matches a path that begins with a drive, `.\` or `%NAME%\`, or that ends in a file name with an extension.
 static WINDOWS_PATH: LazyLock<Option<Regex>> =
@@ -41,7 +38,8 @@ pub(super) struct WrittenWord {
 }
 
 impl WrittenWord {
-    /// Whether the word is a flag's value of the form `{a,b}`, as in `--flag {a,b}` or `--flag={a,b}`.
+    /// Whether the word is a flag's value of the form `{a,b}`, as in `--flag {a,b}` or `--flag={a,b}`. Such braces are
+    /// not expanded.
     ///
     /// `previous` is the word before this one.
     pub fn is_template(&self, previous: &str) -> bool {
@@ -61,117 +59,10 @@ impl WrittenWord {
     }
 }
 
-fn is_blank(c: char) -> bool {
-    c.is_whitespace() && c != '\n'
-}
-
-/// Whether a line begins with an option such as `--topic`. Such a line is probably the rest of a wrapped command.
-pub(super) fn starts_with_option(line: &str) -> bool {
-    let Some(name) = line.trim_start_matches(is_blank).strip_prefix(is_dash) else { return false };
-    name.trim_start_matches(is_dash)
-        .starts_with(|c: char| c.is_ascii_lowercase())
-}
-
 impl Parser {
-    /// Skips white space, line continuations and comments, and records a repair for each that bash would not skip.
-    pub(super) fn skip_blanks(&mut self) -> Parsed {
-        let mut comment_start = None;
-        loop {
-            let rest = self.rest();
-            let at = self.source.at;
-            if let Some(blank) = rest.chars().next().filter(|c| is_blank(*c)) {
-                self.next();
-                if !blank.is_ascii() {
-                    self.repair_last(Repair::Space, blank, " ");
-                }
-            } else if self.is_at_wrapped_line() {
-                // A backslash at the end of a comment continues nothing, so the backslash replaces the comment.
-                self.repair_missing_backslash(comment_start.take().unwrap_or(at));
-                self.next();
-            } else if self.is_at_joined_continuation() {
-                self.repair(Repair::TextAfterBackslash, at..at + "\\ ".len(), "");
-                self.next();
-            } else if rest.starts_with('#') || rest.strip_prefix("//").is_some_and(is_prose) {
-                // Bash has no `//` comments. At the start of the text it would run `//` as a command, which needs a
-                // repair. After a command it passes the words on as arguments, which Kafka's tools ignore.
-                let starts_with_slashes = rest.starts_with('/') && at == 0;
-                self.source.at += rest.find('\n').unwrap_or(rest.len());
-                comment_start = Some(at);
-                if starts_with_slashes {
-                    self.repair(Repair::Comment, 0.."//".len(), "#");
-                }
-            } else if !self.skip_continuation()? {
-                return Ok(());
-            }
-        }
-    }
-
-    /// Whether a line ends here without a backslash, although the next line begins with an option of its command.
-    fn is_at_wrapped_line(&self) -> bool {
-        let has_here_document = self.source.documents.is_some();
-        self.rest().strip_prefix('\n').is_some_and(starts_with_option) && !has_here_document
-    }
-
-    /// Records that the line that ends here needs a backslash. The backslash replaces the text from `start` on.
-    fn repair_missing_backslash(&mut self, start: usize) {
-        let line_break = self.source.at;
-        let before = self.source.text[..start].trim_end_matches(' ');
-        let is_line_empty = before.ends_with('\n');
-        let follows_space = before.len() < start;
-
-        let (range, replacement) = if is_line_empty {
-            // A line that is blank, or only a comment, is deleted together with its line break.
-            (before.len()..line_break + 1, "")
-        } else if follows_space {
-            (start..line_break, "\\")
-        } else {
-            (start..line_break, " \\")
-        };
-        self.repair(Repair::MissingBackslash, range, replacement);
-    }
-
-    /// Whether a continuation comes next whose line break became a space in copying, as in `tool \ --list`.
-    fn is_at_joined_continuation(&self) -> bool {
-        let after = self
-            .rest()
-            .strip_prefix(['\\', '^'])
-            .and_then(|after| after.strip_prefix(' '));
-        after.is_some_and(|after| after.trim_start_matches(is_blank).starts_with(|c| c != '\n'))
-    }
-
-    /// Skips a line continuation, and returns whether one came next.
-    ///
-    /// It also skips a prompt that was copied with the next line, such as the `>` of `> --topic orders`.
-    fn skip_continuation(&mut self) -> Parsed<bool> {
-        let Some(after) = self.rest().strip_prefix(CONTINUATIONS) else { return Ok(false) };
-        if after.trim().is_empty() {
-            return Err(SyntaxError::Incomplete);
-        }
-        let Some(next_line) = after.trim_start_matches(is_blank).strip_prefix('\n') else { return Ok(false) };
-
-        // The marker is the continuation character, with any blanks between it and the line break.
-        let line_break = self.source.text.len() - next_line.len() - "\n".len();
-        let marker = self.source.at..line_break;
-        let is_backslash = self.rest().starts_with('\\');
-        let has_trailing_blanks = marker.len() > 1;
-
-        let unread = match next_line.trim_start().strip_prefix(['>', '$']) {
-            Some(after_prompt) if starts_with_option(after_prompt) => after_prompt,
-            _ => next_line,
-        };
-        self.source.at = self.source.text.len() - unread.len();
-
-        if is_backslash && has_trailing_blanks {
-            self.repair(Repair::TextAfterBackslash, marker, "\\");
-        } else if !is_backslash && !self.is_for_windows() {
-            self.repair(Repair::WindowsContinuation, marker, "\\");
-        }
-        Ok(true)
-    }
-
     /// Whether the command runs a `.bat` file. It is then meant for a Windows shell, so Windows syntax is correct in
     /// it.
-    fn is_for_windows(&self) -> bool {
+    pub(super) fn is_for_windows(&self) -> bool {
         self.source.text.contains(".bat")
     }
 
@@ -181,6 +72,7 @@ impl Parser {
         if repaired.parts != word.parts
             && let Some(start) = self.source.text[..self.source.at].rfind(&word.source)
         {
+            // The repair changes only the text before the first quote.
             let written = word.before_quotes();
             let plain = Word { source: written.to_owned(), ..Word::text(written) }.with_hyphens();
             self.repair(Repair::Dash, start..start + written.len(), &plain.unexpanded().unwrap_or_default());
@@ -206,16 +98,6 @@ impl Parser {
         (is_name && is_closed).then_some("<>".len() + name.len())
     }
 
-    /// Whether `//` and a remark come next. If so, it skips the spaces before them.
-    pub(super) fn skip_to_slashes(&mut self) -> bool {
-        let rest = self.rest().trim_start_matches(' ');
-        let is_next = rest.strip_prefix("//").is_some_and(is_prose);
-        if is_next {
-            self.source.at = self.source.text.len() - rest.len();
-        }
-        is_next
-    }
-
     /// Skips blanks, and reads the next word. Returns `None` at an operator or at the end of the command.
     pub(super) fn written_word(&mut self, role: Role) -> Parsed<Option<WrittenWord>> {
         self.skip_blanks()?;
@@ -236,7 +118,8 @@ impl Parser {
         let is_path = self.is_at_windows_path(role);
         let mut word = Word::default();
         let mut spelling = Spelling::default();
-        // The word ends after its last piece. A line continuation after that is not part of it.
+        // A word consists of pieces: a placeholder, a character, an escape, a quoted string or an expansion. The word
+        // ends after its last piece, so a line continuation after that is not part of it.
         let mut end = start;
 
         loop {
@@ -284,14 +167,14 @@ impl Parser {
 
     /// Expands the braces of a word: `a{b,c}` gives `ab` and `ac`. JSON stays one word.
     pub(super) fn expand_braces(&mut self, written: WrittenWord) -> Parsed<Vec<Word>> {
-        if self.limit.is_some() || written.has_json() {
+        if self.refusal.is_some() || written.has_json() {
             return Ok(vec![self.keep_braces(written)]);
         }
         let texts = match written.spelling.expand_braces() {
             Ok(Some(texts)) => texts,
             Ok(None) => return Ok(vec![written.word]),
-            Err(limit) => {
-                self.note_limit(limit);
+            Err(refusal) => {
+                self.note_refusal(refusal);
                 return Ok(vec![written.word]);
             }
         };
@@ -302,8 +185,8 @@ impl Parser {
         let mut words = Vec::new();
         for text in texts {
             self.expanded_bytes += text.len() + 1;
-            if let Err(limit) = check_length(self.expanded_bytes) {
-                self.note_limit(limit);
+            if let Err(refusal) = check_length(self.expanded_bytes) {
+                self.note_refusal(refusal);
                 break;
             }
 
@@ -318,7 +201,7 @@ impl Parser {
 
     /// The word without brace expansion. If bash would expand it, that is noted as a repair.
     pub(super) fn keep_braces(&mut self, written: WrittenWord) -> Word {
-        let is_repair_relevant = self.limit.is_none() && !self.repairs.kinds.contains(&Repair::Braces);
+        let is_repair_relevant = self.refusal.is_none() && !self.repairs.kinds.contains(&Repair::Braces);
         let bash_keeps_word = || matches!(written.spelling.expand_braces(), Ok(None));
         if is_repair_relevant && !bash_keeps_word() {
             self.repairs.add(Repair::Braces);
@@ -330,7 +213,8 @@ impl Parser {
         c.is_whitespace() || "|&;<>".contains(c) || (c == ')' && self.is_in_parentheses)
     }
 
-    /// Reads a character, or a quoted string. Returns false at the end of the text.
+    /// Reads one piece of a word outside quotes: an expansion, an escape, a whole quoted string or a character. Returns
+    /// false at the end of the text.
     fn unquoted(&mut self, word: &mut Word) -> Parsed<bool> {
         let is_quoted = false;
         if self.expansion(word, is_quoted)? {
@@ -410,11 +294,6 @@ impl Parser {
         self.double_quoted(&mut word, "")?;
         Ok(word)
     }
-}
-
-/// Whether this text after `//` makes it a comment.
-fn is_prose(text: &str) -> bool {
-    text.starts_with(|c: char| c == ' ' || !c.is_ascii())
 }
 
 /// Whether `rest` begins with a backslash that separates two parts of a Windows path. `before` is the path up to there.

@@ -1,0 +1,98 @@
+//! `grep` and `egrep`.
+
+use regex_lite::Regex;
+
+use super::options::Options;
+
+/// A running `grep`.
+#[derive(Debug, Clone)]
+pub(super) struct Grep {
+    pattern: Regex,
+    /// The number of lines that have matched so far.
+    pub matches: usize,
+    /// How many lines are to be printed, from the current one on: the value of `-A` plus one at a match, and one less
+    /// at each other line.
+    lines_to_print: usize,
+}
+
+impl Grep {
+    /// Takes the pattern from `-e`, or else out of `operands`. Returns `None` if the pattern or `-A` is invalid.
+    pub fn new(name: &str, options: &Options, operands: &mut Vec<String>) -> Option<Grep> {
+        if options.get(&'A').is_some_and(|count| count.parse::<usize>().is_err()) {
+            return None;
+        }
+        let given = match options.get(&'e') {
+            Some(pattern) => pattern.clone(),
+            None if operands.is_empty() => return None,
+            None => operands.remove(0),
+        };
+
+        let has = |option| options.contains_key(&option);
+        let pattern = if has('F') {
+            regex_lite::escape(&given)
+        } else if has('E') || name == "egrep" {
+            given
+        } else {
+            extended(&given)
+        };
+
+        let case = if has('i') { "(?i)" } else { "" };
+        let edge = if has('w') { r"\b" } else { "" };
+        let pattern = Regex::new(&format!("{case}{edge}(?:{pattern}){edge}")).ok()?;
+        Some(Grep { pattern, matches: 0, lines_to_print: 0 })
+    }
+
+    /// Takes the line with this number, without its line break, and appends what it prints to `output`.
+    pub fn take_line(&mut self, text: &str, line_number: usize, options: &Options, output: &mut String) {
+        let has = |option| options.contains_key(&option);
+        let inverts = has('v');
+        let only_matches = has('o');
+        let has_numbers = has('n');
+        let is_quiet = has('c') || has('q');
+        let lines_after = options.get(&'A').and_then(|count| count.parse::<usize>().ok());
+
+        let is_match = self.pattern.is_match(text) != inverts;
+        if is_match {
+            // With `-A`, a line of `--` separates two groups of lines that are not adjacent.
+            let follows_gap = self.matches > 0 && self.lines_to_print == 0;
+            if follows_gap && lines_after.is_some() && !is_quiet {
+                *output += "--\n";
+            }
+            self.matches += 1;
+            self.lines_to_print = lines_after.unwrap_or(0).saturating_add(1);
+        } else {
+            self.lines_to_print = self.lines_to_print.saturating_sub(1);
+        }
+        if is_quiet || self.lines_to_print == 0 {
+            return;
+        }
+
+        let separator = if is_match { ':' } else { '-' };
+        let number = if has_numbers { format!("{line_number}{separator}") } else { String::new() };
+        if only_matches {
+            for found in self.pattern.find_iter(text).filter(|found| !found.is_empty()) {
+                *output += &format!("{number}{}\n", found.as_str());
+            }
+        } else {
+            *output += &format!("{number}{text}\n");
+        }
+    }
+}
+
+/// Converts a basic regular expression to an extended one: `a\|b+` becomes `a|b\+`.
+///
+/// The characters `+?(){}|` are operators with a backslash in a basic expression, and without one in an extended one.
+fn extended(basic: &str) -> String {
+    let mut pattern = String::new();
+    let mut chars = basic.chars().peekable();
+    let is_swapped = |c: &char| "+?(){}|".contains(*c);
+    while let Some(c) = chars.next() {
+        match c {
+            '\\' if chars.peek().is_some_and(is_swapped) => pattern.extend(chars.next()),
+            '\\' => pattern.extend([c].into_iter().chain(chars.next())),
+            c if is_swapped(&c) => pattern.extend(['\\', c]),
+            c => pattern.push(c),
+        }
+    }
+    pattern
+}
