@@ -33,10 +33,20 @@ pub(super) struct InFlight {
     pub sent_by: EventId,
 }
 
+/// The versions of one API that a node supports.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct SupportedVersions {
+    pub api_key: i16,
+    pub min_version: i16,
+    pub max_version: i16,
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Connection {
     pub state: State,
     pub address: Address,
+    /// When the client last started to connect, or was disconnected. The setup timeout and the reconnect backoff both
+    /// count from this time.
     pub last_attempt_ms: i64,
     /// The number of disconnects since the connection was last ready. It lengthens the reconnect backoff.
     failed_attempts: u32,
@@ -49,8 +59,7 @@ pub(super) struct Connection {
     pub in_flight: VecDeque<InFlight>,
     pub received: FrameSplitter,
     pub bytes_sent: u64,
-    /// The API key, minimum version and maximum version of each API that the node supports.
-    pub versions: Vec<(i16, i16, i16)>,
+    pub versions: Vec<SupportedVersions>,
     /// The event of the last state change. It is a cause of any request that waited for the connection.
     pub changed_by: EventId,
 }
@@ -93,6 +102,7 @@ impl Connection {
         self.state == State::Disconnected
     }
 
+    /// Whether the connection is being set up.
     pub fn is_preparing(&self) -> bool {
         matches!(self.state, State::Connecting(_) | State::CheckingApiVersions(_))
     }
@@ -112,6 +122,8 @@ impl Connection {
             .back()
             .is_none_or(|last| last.written && self.in_flight.len() < max_in_flight)
     }
+
+    // The next four methods are the state transitions. Each has the name of the state that it enters.
 
     pub fn connecting(&mut self, token: ConnectToken, now_ms: i64) {
         self.state = State::Connecting(token);
@@ -148,7 +160,7 @@ impl Connection {
         self.versions.clear();
     }
 
-    pub fn attempts(&self) -> u32 {
+    pub fn failed_attempts(&self) -> u32 {
         self.failed_attempts
     }
 

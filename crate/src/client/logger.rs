@@ -9,6 +9,12 @@ use crate::node::{ExtendedReply, LogEvent};
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Logger(&'static str);
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Level {
+    Info,
+    Warning,
+}
+
 impl Logger {
     pub const NETWORK: Logger = Logger("NetworkClient");
     pub const SENDER: Logger = Logger("producer.internals.Sender");
@@ -26,15 +32,16 @@ impl Logger {
     const OF_APPLICATION: [Logger; 3] = [Logger::ASYNC_CONSUMER, Logger::LISTENER, Logger::FETCH_COLLECTOR];
 
     pub fn info(self, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
-        self.log(false, outbox, text);
+        self.log(Level::Info, outbox, text);
     }
 
     pub fn warn(self, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
-        self.log(true, outbox, text);
+        self.log(Level::Warning, outbox, text);
     }
 
-    fn log(self, is_warning: bool, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
+    fn log(self, level: Level, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
         let Some(watcher) = outbox.log_watcher else { return };
+        let is_warning = level == Level::Warning;
         let is_in_application_thread = outbox.is_in_application_thread || Logger::OF_APPLICATION.contains(&self);
         // The context is the prefix that names the client. ConsumerUtils is a static helper, and logs without one.
         let has_context = self != Logger::CONSUMER_UTILS;

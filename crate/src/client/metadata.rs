@@ -86,14 +86,30 @@ impl NewLeader {
     }
 }
 
+/// How a client treats the topics that it uses.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct TopicPolicy {
+    /// The producer's metadata.max.idle.ms. A topic that is unused for this long is evicted. Other clients have `None`,
+    /// so their topics never expire.
+    pub max_idle_ms: Option<i64>,
+    /// Whether a Metadata request may create a topic that does not exist.
+    pub allow_auto_creation: bool,
+}
+
+/// The topics that Metadata requests ask for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum TopicScope {
+    InUse,
+    /// Every topic of the cluster, as a pattern subscription needs.
+    All,
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Metadata {
     backoff: ExponentialBackoff,
     rng: Rng,
     max_age_ms: i64,
-    /// The producer's metadata.max.idle.ms. A topic that is unused for this long is evicted.
-    idle_ms: Option<i64>,
-    allow_auto_topic_creation: bool,
+    policy: TopicPolicy,
     bootstrap: Vec<Address>,
 
     /// Incremented by every response and every rebootstrap, so that a caller can wait for newer metadata.
@@ -102,8 +118,7 @@ pub(super) struct Metadata {
     request_version: u32,
     /// The `request_version` of the last response since the bootstrap.
     response_version: Option<u32>,
-    /// Whether requests ask for all topics, as a pattern subscription needs.
-    all_topics: bool,
+    scope: TopicScope,
     /// When an update last succeeded or failed. The backoff counts from here.
     last_refresh_ms: i64,
     /// When a full update last succeeded. metadata.max.age.ms counts from here.
@@ -139,19 +154,17 @@ pub(super) struct Metadata {
 }
 
 impl Metadata {
-    /// `idle_ms` is the producer's metadata.max.idle.ms. A consumer passes `None`, so its topics never expire.
-    pub fn new(config: &ConnectionConfig, idle_ms: Option<i64>, allow_auto_topic_creation: bool, rng: Rng) -> Metadata {
+    pub fn new(config: &ConnectionConfig, policy: TopicPolicy, rng: Rng) -> Metadata {
         let mut metadata = Metadata {
             backoff: ExponentialBackoff::new(config.retry_backoff_ms, config.retry_backoff_max_ms),
             rng,
             max_age_ms: config.metadata_max_age_ms,
-            idle_ms,
-            allow_auto_topic_creation,
+            policy,
             bootstrap: config.bootstrap_servers.clone(),
             update_version: 0,
             request_version: 0,
             response_version: None,
-            all_topics: false,
+            scope: TopicScope::InUse,
             last_refresh_ms: NEVER_MS,
             last_successful_refresh_ms: NEVER_MS,
             attempts: 0,
@@ -218,9 +231,9 @@ impl Metadata {
         self.response_version == Some(self.request_version)
     }
 
-    pub fn set_all_topics(&mut self, all_topics: bool) {
-        self.all_topics = all_topics;
-        if all_topics {
+    pub fn set_scope(&mut self, scope: TopicScope) {
+        self.scope = scope;
+        if scope == TopicScope::All {
             self.request_update_for_new_topics();
         }
     }
@@ -288,7 +301,10 @@ impl Metadata {
 
     /// Marks a topic as in use. A new topic triggers an immediate update.
     pub fn add(&mut self, topic: &str, now_ms: i64) {
-        let until = self.idle_ms.map_or(i64::MAX, |idle| now_ms.saturating_add(idle));
+        let until = self
+            .policy
+            .max_idle_ms
+            .map_or(i64::MAX, |idle| now_ms.saturating_add(idle));
         if self.topics_in_use.insert(topic.to_owned(), until).is_none() {
             self.new_topics.insert(topic.to_owned());
             self.request_update_for_new_topics();
@@ -331,7 +347,7 @@ impl Metadata {
 
     /// Whether the client is a producer, which is the only kind with a metadata.max.idle.ms.
     fn is_producer(&self) -> bool {
-        self.idle_ms.is_some()
+        self.policy.max_idle_ms.is_some()
     }
 
     /// When the next update is due, including any backoff.
@@ -370,8 +386,8 @@ impl Metadata {
         };
 
         let request = MetadataRequest {
-            topics: if self.all_topics { None } else { Some(topics) },
-            allow_auto_topic_creation: self.allow_auto_topic_creation,
+            topics: if self.scope == TopicScope::All { None } else { Some(topics) },
+            allow_auto_topic_creation: self.policy.allow_auto_creation,
             ..Default::default()
         };
         (request, Update { request_version: self.request_version, partial })
@@ -469,7 +485,7 @@ impl Metadata {
 
         let topics_in_use = &self.topics_in_use;
         self.last_seen_leader_epochs
-            .retain(|partition, _| self.all_topics || topics_in_use.contains_key(&partition.topic));
+            .retain(|partition, _| self.scope == TopicScope::All || topics_in_use.contains_key(&partition.topic));
         self.new_topics.retain(|topic| !names_in_response.contains(topic));
     }
 
@@ -486,7 +502,7 @@ impl Metadata {
 
     /// Whether the topic belongs in the cache.
     fn is_wanted(&self, topic: &str) -> bool {
-        self.all_topics || self.topics_in_use.contains_key(topic)
+        self.scope == TopicScope::All || self.topics_in_use.contains_key(topic)
     }
 
     /// Builds a topic's cache entry from a response, and records the leader epochs of its partitions.

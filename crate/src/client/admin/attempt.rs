@@ -37,11 +37,15 @@ impl From<Exception> for Failure {
 pub type Attempted<T> = Result<T, Failure>;
 pub type PartitionResults<T> = BTreeMap<TopicPartition, Result<T, Exception>>;
 
-/// Starts the attempt over if the error is retriable. Any other error is left to the caller. That includes
-/// UNKNOWN_TOPIC_OR_PARTITION, so that an unknown topic is reported at once.
+/// Whether an admin call is retried after this error. UNKNOWN_TOPIC_OR_PARTITION is retriable in the protocol, but is
+/// not retried here, so that an unknown topic is reported at once.
+pub(super) fn is_retried(error: ErrorCode) -> bool {
+    error.is_retriable() && error != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION
+}
+
+/// Starts the attempt over if `is_retried` holds for the error. Any other error is left to the caller.
 pub fn retry_if_possible(error_code: i16) -> Attempted<()> {
-    let error = ErrorCode(error_code);
-    if error.is_retriable() && error != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION { Err(Failure::Retry) } else { Ok(()) }
+    if is_retried(ErrorCode(error_code)) { Err(Failure::Retry) } else { Ok(()) }
 }
 
 /// The result of one entry of a response.
@@ -56,7 +60,7 @@ pub fn check(error_code: i16, message: Option<&str>) -> Attempted<()> {
     Ok(result(error_code, message)?)
 }
 
-/// The responses to an attempt's requests so far.
+/// One run of a call's code. It yields the responses received so far, in the order of their requests.
 pub struct Attempt<'a>(std::slice::Iter<'a, Completion>);
 
 impl<'a> Attempt<'a> {
@@ -75,6 +79,7 @@ impl<'a> Attempt<'a> {
         Ok(done)
     }
 
+    /// Like `exchange`, for a request that depends on neither the version nor the deadline.
     pub(super) fn send_to(
         &mut self,
         route: Route,
@@ -100,6 +105,7 @@ impl<'a> Attempt<'a> {
         }
     }
 
+    /// Like `send_if_supported`, but fails the call if the broker lacks the API.
     pub fn send<R: Message>(
         &mut self,
         broker: Option<&ClusterNode>,

@@ -1,4 +1,13 @@
 //! One admin call in progress: its deadline, its backoff, and the routing of its next request.
+//!
+//! The call's logic is a function of the responses so far (see `attempt`). A call repeats three states until that
+//! function has a result:
+//!
+//! 1. `Due`: [`Call::resume`] runs the function, which names the request that it needs next.
+//! 2. `Unsent`: [`Call::send`] finds the request's broker, connects to it, and sends the request.
+//! 3. `InFlight`: [`Call::on_response`] stores the response, and makes the call due again.
+//!
+//! A call comes either from a command-line tool or from an [`AdminCommand`].
 
 use super::attempt::{Attempt, Attempted, Failure};
 use super::outgoing::{Outgoing, Route};
@@ -9,7 +18,7 @@ use crate::node::{AdminCommand, At, CallId, Duration, EventId, Exception, Extend
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum State {
-    /// The call's function (see `attempt`) runs next at this time. `Instant::ZERO` means at once.
+    /// The call's function runs next at this time. `Instant::ZERO` means at once.
     Due(Instant),
     /// The request waits to be sent. `contacted` says whether a connection to its broker has been attempted.
     Unsent {
@@ -60,8 +69,9 @@ pub(super) struct Call {
     deadline: Instant,
     backoff: Duration,
     state: State,
-    /// The latest request.
+    /// The latest request, which is kept after it has been sent so that it can be repeated.
     request: Option<Outgoing>,
+    /// The responses of the current attempt, in the order of their requests.
     responses: Vec<Completion>,
 }
 
@@ -134,6 +144,7 @@ impl Call {
             }
             Err(Failure::Retry) => self.start_over(network, at),
             Err(Failure::Resend(error)) => {
+                // Without its last response, the function asks for the last request again.
                 if let (Some(done), Some(coordinator)) = (self.responses.pop(), &mut self.coordinator) {
                     coordinator.on_error(done.node, error);
                 }
@@ -156,8 +167,10 @@ impl Call {
         self.state = State::Due(self.policy.now(at) + self.backoff.max(self.policy.backoff_min));
     }
 
-    /// Sends the request if its broker is ready. Returns whether the call made progress. Only a call with one request
-    /// fails here: any other function gets an unsupported version as a response, since it may have a fallback.
+    /// Sends the request if its broker is ready. Returns whether the call made progress.
+    ///
+    /// If the broker does not support the request, a call with only one request fails here. Any other call gets that
+    /// outcome as its response, because its function may fall back to another request.
     pub fn send(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Result<bool, UnsupportedVersion> {
         let (State::Unsent { contacted }, Some(request)) = (self.state, &self.request) else { return Ok(false) };
 
@@ -175,7 +188,7 @@ impl Call {
                     .get_or_insert_with(|| Coordinator::new(key.clone()))
                     .ready(network, outbox)
             }
-            // The connection attempt has failed, so the broker is looked up again.
+            // The attempt to connect has failed. Starting over looks the broker up again.
             Route::Resolved(broker) if contacted && network.is_disconnected(broker.id) => {
                 self.start_over(network, outbox.at);
                 return Ok(true);
@@ -201,10 +214,10 @@ impl Call {
             return Ok(false);
         }
 
-        let left = Duration(self.deadline.0.saturating_sub(self.policy.now(outbox.at).0));
-        let timeout_ms = i32::try_from(left.as_ms()).unwrap_or(i32::MAX);
-        let earlier = self.policy.has_one_request.then_some(self.called_by);
-        let options = SendOptions { earlier: earlier.as_slice(), ..SendOptions::to(node) };
+        let time_left = Duration(self.deadline.0.saturating_sub(self.policy.now(outbox.at).0));
+        let timeout_ms = i32::try_from(time_left.as_ms()).unwrap_or(i32::MAX);
+        let cause = self.policy.has_one_request.then_some(self.called_by);
+        let options = SendOptions { earlier: cause.as_slice(), ..SendOptions::to(node) };
 
         match request.body.send(network, options, self.id, timeout_ms, outbox) {
             Err(unsupported) if self.policy.has_one_request => return Err(unsupported),

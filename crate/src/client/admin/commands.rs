@@ -1,6 +1,9 @@
 //! Runs each [`AdminCommand`]: it sends the command's requests through an [`Attempt`], and builds the reply. The
 //! commands for a coordinator are in `coordinated`.
 //!
+//! A command's function is run again from the start after each response. `?` leaves it while a response is missing, and
+//! `Failure::Retry` starts the command over after a backoff.
+//!
 //! Two commands have no equivalent in Kafka's Admin API: listing the offsets of a specific replica, as Kafka's
 //! debugging tools do, and fetching from a specific replica, as consumers fetch from followers.
 
@@ -76,13 +79,15 @@ pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted
         AdminCommand::DescribePartition { partition } => describe_partition(partition, attempt),
         AdminCommand::CountPartitions { topic } => count_partitions(topic, attempt),
         AdminCommand::DescribeQuorum => describe_quorum(attempt),
-        AdminCommand::ListOffset { partition, timestamp, of } => {
-            Ok(Reply::Offset(list_offset(partition, timestamp, READ_UNCOMMITTED, of, attempt)?.offset))
+        AdminCommand::ListOffset { partition, timestamp, of: broker } => {
+            Ok(Reply::Offset(list_offset(partition, timestamp, READ_UNCOMMITTED, broker, attempt)?.offset))
         }
         AdminCommand::LastStableOffset { partition } => {
             Ok(Reply::Offset(list_offset(partition, requests::LATEST, READ_COMMITTED, None, attempt)?.offset))
         }
-        AdminCommand::FetchReplica { partition, offset, of } => fetch_replica(partition, offset, of, attempt),
+        AdminCommand::FetchReplica { partition, offset, of: broker } => {
+            fetch_replica(partition, offset, broker, attempt)
+        }
         AdminCommand::DescribeGroup { group } => coordinated::describe_group(&group, attempt),
         AdminCommand::ListGroupOffsets { group, require_stable } => {
             coordinated::list_offsets(&group, require_stable, attempt).map(group_offsets::reply)
@@ -97,7 +102,8 @@ pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted
     }
 }
 
-/// Sends a request and decodes its response. Retries if the response is lost or malformed.
+/// Sends a request and decodes its response. Retries if the response is lost or malformed. `build` makes the request
+/// from the API version and the milliseconds left until the call's deadline.
 fn send<M: Message, R: Message>(
     attempt: &mut Attempt<'_>,
     route: Route,
@@ -206,18 +212,30 @@ fn describe_cluster(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     ))
 }
 
-/// The route, type and name of a resource. Only a broker itself knows its configs.
-fn locate(resource: ConfigResource) -> (Route, i8, String) {
-    match resource {
-        ConfigResource::Topic(name) => (Route::AnyBroker, TOPIC_RESOURCE, name),
-        ConfigResource::Broker(id) => (Route::Broker(id), BROKER_RESOURCE, id.to_string()),
-        ConfigResource::ClusterDefault => (Route::AnyBroker, BROKER_RESOURCE, String::new()),
-        ConfigResource::Group(id) => (Route::AnyBroker, GROUP_RESOURCE, id),
+/// How a config request names a resource, and where the request goes.
+struct ConfigTarget {
+    route: Route,
+    resource_type: i8,
+    name: String,
+}
+
+impl From<ConfigResource> for ConfigTarget {
+    fn from(resource: ConfigResource) -> ConfigTarget {
+        let on_any_broker = |resource_type, name| ConfigTarget { route: Route::AnyBroker, resource_type, name };
+        match resource {
+            ConfigResource::Topic(name) => on_any_broker(TOPIC_RESOURCE, name),
+            // Only a broker itself knows its configs.
+            ConfigResource::Broker(id) => {
+                ConfigTarget { route: Route::Broker(id), resource_type: BROKER_RESOURCE, name: id.to_string() }
+            }
+            ConfigResource::ClusterDefault => on_any_broker(BROKER_RESOURCE, String::new()),
+            ConfigResource::Group(id) => on_any_broker(GROUP_RESOURCE, id),
+        }
     }
 }
 
 pub(super) fn describe_configs(resource: ConfigResource, attempt: &mut Attempt<'_>) -> Attempted<Vec<DescribedConfig>> {
-    let (route, resource_type, name) = locate(resource);
+    let ConfigTarget { route, resource_type, name } = resource.into();
     let include_synonyms = false;
     let build = move |_, _| requests::describe_configs(resource_type, slice::from_ref(&name), include_synonyms);
     let response: DescribeConfigsResponse = send(attempt, route, build)?;
@@ -242,7 +260,7 @@ pub(super) fn alter_configs(
     validate_only: bool,
     attempt: &mut Attempt<'_>,
 ) -> Attempted<Reply> {
-    let (route, resource_type, name) = locate(resource);
+    let ConfigTarget { route, resource_type, name } = resource.into();
     let response: IncrementalAlterConfigsResponse = send(attempt, route, move |_, _| {
         let changes: Vec<_> = changes
             .iter()
@@ -285,7 +303,8 @@ fn delete_records(partition: TopicPartition, offset: i64, attempt: &mut Attempt<
     let route = Route::Leader(partition.clone());
     let build = move |_, timeout_ms| requests::delete_records(&[(&partition, offset)], timeout_ms);
     let response: DeleteRecordsResponse = send(attempt, route, build)?;
-    check(first(first(response.topics)?.partitions)?.error_code, None)?;
+    let topic = first(response.topics)?;
+    check(first(topic.partitions)?.error_code, None)?;
     Ok(Reply::Done)
 }
 
@@ -293,13 +312,11 @@ fn reassign(partition: TopicPartition, replicas: Vec<i32>, attempt: &mut Attempt
     let build = move |_, timeout_ms| requests::reassign(&[(&partition, Some(&replicas))], timeout_ms);
     let response: AlterPartitionReassignmentsResponse = send(attempt, Route::AnyBroker, build)?;
 
-    let result = response
-        .responses
-        .into_iter()
-        .next()
-        .and_then(|topic| topic.partitions.into_iter().next());
-    let top_level = (response.error_code, response.error_message);
-    controller_reply([result.map_or(top_level, |result| (result.error_code, result.error_message))])
+    let topic = response.responses.into_iter().next();
+    match topic.and_then(|topic| topic.partitions.into_iter().next()) {
+        Some(result) => controller_reply([(result.error_code, result.error_message)]),
+        None => controller_reply([(response.error_code, response.error_message)]),
+    }
 }
 
 fn describe_topic(name: String, attempt: &mut Attempt<'_>) -> Attempted<DescribeTopicPartitionsResponse> {
@@ -336,6 +353,7 @@ fn count_partitions(name: String, attempt: &mut Attempt<'_>) -> Attempted<Reply>
     Ok(Reply::Partitions(i32::try_from(topic.partitions.len()).unwrap_or(i32::MAX)))
 }
 
+/// Describes all partitions of a topic. Fails if they do not fit into one response.
 pub(super) fn describe_whole_topic(
     name: String,
     attempt: &mut Attempt<'_>,

@@ -1,6 +1,9 @@
 //! The admin commands that go to a group or transaction coordinator.
+//!
+//! After a retriable error, only the latest request is repeated (`Failure::Resend`). If the error shows that the
+//! coordinator has moved, the call first looks it up again.
 
-use super::attempt::{Attempt, Attempted, Failure, result, retry_if_possible};
+use super::attempt::{Attempt, Attempted, Failure, is_retried, result};
 use super::outgoing::Route;
 use super::share;
 use crate::client::coordinator::CoordinatorKey;
@@ -23,11 +26,11 @@ use crate::wire::messages::offset_commit::OffsetCommitResponse;
 /// that exists and is neither a consumer group nor a classic group is then described as a share group.
 pub(super) fn describe_group(group: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let request = ConsumerGroupDescribeRequest { group_ids: vec![group.to_owned()], ..Default::default() };
-    let mut described = consumer_group(attempt.send_to(group_route(group), request)?);
+    let mut described = read_consumer_group(attempt.send_to(group_route(group), request)?);
     if matches!(described, Err(ErrorCode::GROUP_ID_NOT_FOUND | ErrorCode::UNSUPPORTED_VERSION)) {
         let request = DescribeGroupsRequest { groups: vec![group.to_owned()], ..Default::default() };
         let done = attempt.send_to(group_route(group), request)?;
-        described = classic_group(done);
+        described = read_classic_group(done);
         if described.is_err() && is_of_another_type(done) {
             return share::description(group, attempt).map(Reply::Group);
         }
@@ -35,16 +38,17 @@ pub(super) fn describe_group(group: &str, attempt: &mut Attempt<'_>) -> Attempte
 
     described
         .map(Reply::Group)
-        .map_err(|error| failure(error, not_found(error, group)))
+        .map_err(|error| resend_or_fail(error, not_found_message(error, group)))
 }
 
+/// Fetches all committed offsets of a group. An error of any partition fails the call.
 pub(super) fn list_offsets(
     group: &str,
     require_stable: bool,
     attempt: &mut Attempt<'_>,
 ) -> Attempted<group_offsets::Offsets> {
     let done = attempt.send_to(group_route(group), group_offsets::fetch_request(group, None, require_stable))?;
-    group_offsets::fetch_result(done).map_err(|error| failure(error, not_found(error, group)))
+    group_offsets::fetch_result(done).map_err(|error| resend_or_fail(error, not_found_message(error, group)))
 }
 
 /// Fetches a group's committed offsets. Like Kafka's admin client, it omits a partition with an error, such as one
@@ -56,11 +60,12 @@ pub(super) fn fetch_offsets(
     attempt: &mut Attempt<'_>,
 ) -> Attempted<ExtendedReply> {
     let done = attempt.send_to(group_route(group), group_offsets::fetch_request(group, partitions, require_stable))?;
-    let entries = group_offsets::fetched_entries(done).map_err(|error| failure(error, not_found(error, group)))?;
+    let entries =
+        group_offsets::fetched_entries(done).map_err(|error| resend_or_fail(error, not_found_message(error, group)))?;
     Ok(ExtendedReply::Offsets(entries.into_iter().flatten().collect()))
 }
 
-fn commit<'a>(
+fn send_commit<'a>(
     group: &str,
     offsets: &[(TopicPartition, OffsetAndMetadata)],
     attempt: &mut Attempt<'a>,
@@ -76,14 +81,16 @@ pub(super) fn commit_offsets(
     offsets: &[(TopicPartition, OffsetAndMetadata)],
     attempt: &mut Attempt<'_>,
 ) -> Attempted<ExtendedReply> {
-    let response: OffsetCommitResponse = commit(group, offsets, attempt)?
+    let response: OffsetCommitResponse = send_commit(group, offsets, attempt)?
         .response()
-        .map_err(|error| failure(error, None))?;
+        .map_err(|error| resend_or_fail(error, None))?;
 
     let mut errors = Vec::new();
     for topic in &response.topics {
         for entry in &topic.partitions {
-            retry_if_possible(entry.error_code).map_err(|_| Failure::Resend(ErrorCode(entry.error_code)))?;
+            if is_retried(ErrorCode(entry.error_code)) {
+                return Err(Failure::Resend(ErrorCode(entry.error_code)));
+            }
             if let Err(error) = result(entry.error_code, None) {
                 errors.push((TopicPartition { topic: topic.name.clone(), partition: entry.partition_index }, error));
             }
@@ -93,26 +100,28 @@ pub(super) fn commit_offsets(
     Ok(ExtendedReply::PartitionErrors(errors))
 }
 
+/// Commits offsets for a group. An error of any partition fails the call.
 pub(super) fn alter_offsets(
     group: &str,
     offsets: &[(TopicPartition, OffsetAndMetadata)],
     attempt: &mut Attempt<'_>,
 ) -> Attempted<Reply> {
-    let done = commit(group, offsets, attempt)?;
+    let done = send_commit(group, offsets, attempt)?;
     group_offsets::commit_result(done)
         .map(|()| Reply::Done)
         .map_err(|error| {
             let partitions = topics::display_all(offsets.iter().map(|(partition, _)| partition));
-            failure(error, Some(format!("Failed altering group offsets for the following partitions: {partitions}")))
+            let message = format!("Failed altering group offsets for the following partitions: {partitions}");
+            resend_or_fail(error, Some(message))
         })
 }
 
 pub(super) fn describe_transaction(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let request = DescribeTransactionsRequest { transactional_ids: vec![id.to_owned()], ..Default::default() };
     let done = attempt.send_to(Route::Coordinator(CoordinatorKey::Transaction(id.to_owned())), request)?;
-    transaction(done)
+    read_transaction(done)
         .map(Reply::Transaction)
-        .map_err(|error| failure(error, not_found(error, id)))
+        .map_err(|error| resend_or_fail(error, not_found_message(error, id)))
 }
 
 fn group_route(group: &str) -> Route {
@@ -120,15 +129,12 @@ fn group_route(group: &str) -> Route {
 }
 
 /// Turns a coordinator's error into a resend if it is retriable, and otherwise into an exception.
-fn failure(error: ErrorCode, message: Option<String>) -> Failure {
-    match retry_if_possible(error.0) {
-        Ok(()) => exception_with(error, message.as_deref()).into(),
-        Err(_) => Failure::Resend(error),
-    }
+fn resend_or_fail(error: ErrorCode, message: Option<String>) -> Failure {
+    if is_retried(error) { Failure::Resend(error) } else { exception_with(error, message.as_deref()).into() }
 }
 
 /// The exception's message if the error is GROUP_ID_NOT_FOUND. Other errors keep their default messages.
-fn not_found(error: ErrorCode, group: &str) -> Option<String> {
+fn not_found_message(error: ErrorCode, group: &str) -> Option<String> {
     (error == ErrorCode::GROUP_ID_NOT_FOUND).then(|| format!("Group {group} not found."))
 }
 
@@ -155,7 +161,7 @@ pub(crate) fn assigned_partitions(assignment: Assignment) -> Vec<TopicPartition>
     )
 }
 
-fn consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
+fn read_consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
     let group = first(done.response::<ConsumerGroupDescribeResponse>()?.groups)?;
     check(group.error_code)?;
 
@@ -186,7 +192,7 @@ fn consumer_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
     })
 }
 
-fn classic_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
+fn read_classic_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
     let group = first(done.response::<DescribeGroupsResponse>()?.groups)?;
     check(group.error_code)?;
 
@@ -211,7 +217,7 @@ fn classic_group(done: &Completion) -> Result<GroupDescription, ErrorCode> {
     })
 }
 
-fn transaction(done: &Completion) -> Result<TransactionDescription, ErrorCode> {
+fn read_transaction(done: &Completion) -> Result<TransactionDescription, ErrorCode> {
     let state = first(done.response::<DescribeTransactionsResponse>()?.transaction_states)?;
     check(state.error_code)?;
     Ok(TransactionDescription {

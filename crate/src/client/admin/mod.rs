@@ -23,7 +23,7 @@ use super::coordinator::CoordinatorKey;
 use super::drive::{Driven, drive};
 use super::exceptions::{illegal_state, timeout};
 use super::instant;
-use super::metadata::Metadata;
+use super::metadata::{Metadata, TopicPolicy};
 use super::network::{Completion, Network, Request, UnsupportedVersion};
 use super::outbox::Outbox;
 use crate::node::{
@@ -45,8 +45,8 @@ pub(crate) struct AdminClient {
 
 impl AdminClient {
     pub fn new(client_id: String, config: &AdminConfig, rng: &Rng) -> AdminClient {
-        let allow_auto_topic_creation = false;
-        let metadata = Metadata::new(&config.connection, None, allow_auto_topic_creation, rng.fork("metadata"));
+        let policy = TopicPolicy { max_idle_ms: None, allow_auto_creation: false };
+        let metadata = Metadata::new(&config.connection, policy, rng.fork("metadata"));
         let duration = |ms: i64| Duration::from_ms(ms.max(0).unsigned_abs());
         AdminClient {
             default_timeout: duration(config.default_api_timeout_ms),
@@ -128,6 +128,7 @@ impl AdminClient {
         });
     }
 
+    /// Fails the commands whose deadline has passed. A tool's call has no command, and times out in `poll` instead.
     fn expire_commands(&mut self, outbox: &mut Outbox<'_>) {
         let at = outbox.at;
         self.calls.retain(|call| {

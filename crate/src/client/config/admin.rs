@@ -33,6 +33,6 @@ fn read(given: &BTreeMap<String, String>) -> Result<(AdminConfig, Vec<KnownKey>)
     let mut keys = Reader::new(given);
     let connection = ConnectionConfig::read(&mut keys, "admin client", ADMIN_CONNECTIONS_MAX_IDLE_MS)?;
     let default_api_timeout_ms = keys.int("default.api.timeout.ms", 60_000, 0..=i32::MAX)?.into();
-    let (no_effect, known) = keys.finish(&[no_effect::BOTH, no_effect::ADMIN])?;
+    let (no_effect, known) = keys.finish(&[no_effect::ALL_CLIENTS, no_effect::ADMIN])?;
     Ok((AdminConfig { connection, default_api_timeout_ms, no_effect }, known))
 }

@@ -1,6 +1,6 @@
 //! A consumer's configuration (Kafka's ConsumerConfig).
 
-use super::group::{GROUP_KEYS, GroupConfig};
+use super::group::{GROUP_KEYS, GroupConfig, GroupKeys};
 use super::reader::Reader;
 use super::{CONNECTIONS_MAX_IDLE_MS, ConfigError, ConnectionConfig, KnownKey, no_effect};
 pub(crate) use crate::config::duration_ms;
@@ -44,8 +44,7 @@ impl ConsumerConfig {
     /// Reads Kafka's keys for a consumer without a group: group keys are validated and listed in `no_effect`. Use
     /// [`ConsumerSettings::parse`] for groups and `auto.offset.reset=by_duration`.
     pub fn parse(given: &BTreeMap<String, String>) -> Result<ConsumerConfig, ConfigError> {
-        let use_group = false;
-        let (settings, _) = read(given, use_group)?;
+        let (settings, _) = read(given, GroupKeys::OnlyValidated)?;
         if settings.reset_by_duration_ms.is_some() {
             let key = "auto.offset.reset";
             return Err(ConfigError::NotServed { key, value: given.get(key).cloned().unwrap_or_default() });
@@ -53,7 +52,7 @@ impl ConsumerConfig {
         Ok(settings.consumer)
     }
 
-    /// All consumer config keys.
+    /// All consumer config keys. The group keys are marked as having no effect.
     pub fn known_keys() -> Vec<KnownKey> {
         let without_group = |key: KnownKey| KnownKey { acts: key.acts && !GROUP_KEYS.contains(&key.name), ..key };
         ConsumerSettings::known_keys()
@@ -77,16 +76,16 @@ pub struct ConsumerSettings {
 impl ConsumerSettings {
     /// Reads Kafka's keys. `bootstrap.servers` is the only one without a default.
     pub fn parse(given: &BTreeMap<String, String>) -> Result<ConsumerSettings, ConfigError> {
-        let use_group = true;
-        read(given, use_group).map(|(settings, _)| settings)
+        read(given, GroupKeys::Used).map(|(settings, _)| settings)
     }
 
     /// All consumer config keys.
     pub fn known_keys() -> Vec<KnownKey> {
         // Reading a minimal valid config records every key, with its default.
         let given = BTreeMap::from([("bootstrap.servers".to_owned(), "localhost:9092".to_owned())]);
-        let use_group = true;
-        read(&given, use_group).map(|(_, known)| known).unwrap_or_default()
+        read(&given, GroupKeys::Used)
+            .map(|(_, known)| known)
+            .unwrap_or_default()
     }
 }
 
@@ -96,8 +95,11 @@ impl From<ConsumerConfig> for ConsumerSettings {
     }
 }
 
-/// Reads the settings, and lists all known keys. Unless `use_group` is set, the group keys are only validated.
-fn read(given: &BTreeMap<String, String>, use_group: bool) -> Result<(ConsumerSettings, Vec<KnownKey>), ConfigError> {
+/// Reads the settings, and lists all known keys.
+fn read(
+    given: &BTreeMap<String, String>,
+    group_keys: GroupKeys,
+) -> Result<(ConsumerSettings, Vec<KnownKey>), ConfigError> {
     let mut keys = Reader::new(given);
     let isolation = keys.one_of("isolation.level", "read_uncommitted", &["read_committed", "read_uncommitted"])?;
     let reset_text = keys.string("auto.offset.reset", "latest");
@@ -124,10 +126,10 @@ fn read(given: &BTreeMap<String, String>, use_group: bool) -> Result<(ConsumerSe
         no_effect: Vec::new(),
     };
 
-    let group = GroupConfig::read(&mut keys, use_group)?;
-    super::no_classes("consumer", &interceptors)?;
+    let group = GroupConfig::read(&mut keys, group_keys)?;
+    super::reject_interceptor_classes("consumer", &interceptors)?;
 
-    let (no_effect, known) = keys.finish(&[no_effect::BOTH, no_effect::CONSUMER])?;
+    let (no_effect, known) = keys.finish(&[no_effect::ALL_CLIENTS, no_effect::CONSUMER])?;
     config.no_effect = no_effect;
     if group.is_none() {
         config

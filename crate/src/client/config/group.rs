@@ -23,6 +23,14 @@ pub(super) const GROUP_KEYS: &[&str] = &[
 const DEFAULT_ASSIGNORS: &str = "class org.apache.kafka.clients.consumer.RangeAssignor,\
                                  class org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
 
+/// What a consumer does with the [`GROUP_KEYS`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum GroupKeys {
+    Used,
+    /// The consumer has no group, even if `group.id` is set.
+    OnlyValidated,
+}
+
 /// `group.protocol`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
@@ -86,8 +94,8 @@ pub struct GroupConfig {
 }
 
 impl GroupConfig {
-    /// Gives `None` without a `group.id`, or if `use_group` is false; the keys are validated in either case.
-    pub(super) fn read(keys: &mut Reader<'_>, use_group: bool) -> Result<Option<GroupConfig>, ConfigError> {
+    /// Validates the group keys. Returns the config if they are used and include a `group.id`.
+    pub(super) fn read(keys: &mut Reader<'_>, group_keys: GroupKeys) -> Result<Option<GroupConfig>, ConfigError> {
         let protocol = keys.one_of_any_case("group.protocol", "classic", &["CONSUMER", "CLASSIC"])?;
         let strategy = keys.string("partition.assignment.strategy", DEFAULT_ASSIGNORS);
         let config = GroupConfig {
@@ -98,6 +106,7 @@ impl GroupConfig {
             } else {
                 GroupProtocol::Consumer
             },
+            // `strategy` is parsed last, and only if the group is used.
             assignors: Vec::new(),
             session_timeout_ms: keys.int("session.timeout.ms", 45_000, i32::MIN..=i32::MAX)?,
             heartbeat_interval_ms: keys.int("heartbeat.interval.ms", 3000, i32::MIN..=i32::MAX)?,
@@ -133,7 +142,7 @@ impl GroupConfig {
             return failed("IllegalArgumentException", "Heartbeat must be set lower than the session timeout");
         }
 
-        if !use_group {
+        if group_keys == GroupKeys::OnlyValidated {
             return Ok(None);
         }
         Ok(Some(GroupConfig { assignors: assignors(&strategy)?, ..config }))

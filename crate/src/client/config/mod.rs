@@ -102,10 +102,12 @@ pub struct ConnectionConfig {
 }
 
 impl ConnectionConfig {
+    /// Reads the shared keys. `client` is the kind of client, as an exception names it. `default_max_idle_ms` is that
+    /// client's default for `connections.max.idle.ms`.
     fn read(
         keys: &mut reader::Reader<'_>,
         client: &'static str,
-        max_idle_ms: i64,
+        default_max_idle_ms: i64,
     ) -> Result<ConnectionConfig, ConfigError> {
         let security = keys.one_of_any_case(
             "security.protocol",
@@ -135,7 +137,7 @@ impl ConnectionConfig {
                 30_000,
                 i64::MIN..=i64::MAX,
             )?,
-            connections_max_idle_ms: keys.long("connections.max.idle.ms", max_idle_ms, i64::MIN..=i64::MAX)?,
+            connections_max_idle_ms: keys.long("connections.max.idle.ms", default_max_idle_ms, i64::MIN..=i64::MAX)?,
             metadata_max_age_ms: keys.long("metadata.max.age.ms", 300_000, 0..=i64::MAX)?,
             rebootstrap: strategy.eq_ignore_ascii_case("rebootstrap"),
             metadata_recovery_rebootstrap_trigger_ms: keys.long(
@@ -148,7 +150,7 @@ impl ConnectionConfig {
 }
 
 /// Rejects interceptor class names. Java classes cannot be loaded, so interceptors are passed as plugins.
-fn no_classes(client: &'static str, list: &str) -> Result<(), ConfigError> {
+fn reject_interceptor_classes(client: &'static str, list: &str) -> Result<(), ConfigError> {
     let Some(class) = list.split(',').map(str::trim).find(|class| !class.is_empty()) else { return Ok(()) };
     let missing = Exception::new("ClassNotFoundException", class.to_owned());
     let cause = Exception::new("KafkaException", format!("Class {class} cannot be found")).caused_by(missing);

@@ -31,7 +31,7 @@ impl NoEffect {
 }
 
 /// Keys that all clients share: security, metrics, buffers.
-pub const BOTH: &[NoEffect] = &[
+pub const ALL_CLIENTS: &[NoEffect] = &[
     NoEffect::new(
         "client.dns.lookup",
         Some("use_all_dns_ips"),

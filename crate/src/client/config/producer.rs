@@ -89,6 +89,8 @@ impl ProducerSettings {
     }
 }
 
+/// Reads the settings, and lists all known keys. Each key is validated as it is read, and the rules that involve
+/// several keys are checked afterwards.
 fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<KnownKey>), ConfigError> {
     let mut keys = Reader::new(given);
     let acks = keys.one_of("acks", "all", &["all", "-1", "0", "1"])?;
@@ -97,8 +99,8 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
     let idempotence_wanted = keys.boolean("enable.idempotence", true)?;
     let compression = compression(&mut keys)?;
     let two_phase_commit = keys.boolean("transaction.two.phase.commit.enable", false)?;
-    let timeout_ms = keys.int("transaction.timeout.ms", 60_000, i32::MIN..=i32::MAX)?;
-    let round_robin = partitioner_class(&mut keys)?;
+    let transaction_timeout_ms = keys.int("transaction.timeout.ms", 60_000, i32::MIN..=i32::MAX)?;
+    let round_robin = selects_round_robin(&mut keys)?;
     let transactional_id = keys.non_empty("transactional.id")?;
     let connection = ConnectionConfig::read(&mut keys, "producer", CONNECTIONS_MAX_IDLE_MS)?;
     let interceptors = keys.string("interceptor.classes", "");
@@ -130,18 +132,15 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
         connection,
     };
 
-    let idempotence_given = keys.is_given("enable.idempotence");
-    let delivery_given = keys.is_given("delivery.timeout.ms");
-    let timeout_given = keys.is_given("transaction.timeout.ms");
-    let (no_effect, known) = keys.finish(&[no_effect::BOTH, no_effect::PRODUCER])?;
+    let (no_effect, known) = keys.finish(&[no_effect::ALL_CLIENTS, no_effect::PRODUCER])?;
     config.no_effect = no_effect;
 
-    check_idempotence(&mut config, idempotence_given)?;
+    resolve_idempotence(&mut config, given)?;
     if transactional_id.is_some() && !config.idempotence {
         let text = "Cannot set a transactional.id without also enabling idempotence.";
         return Err(ConfigError::config(text.to_owned()));
     }
-    if two_phase_commit && timeout_given {
+    if two_phase_commit && given.contains_key("transaction.timeout.ms") {
         let text = "Cannot set transaction.timeout.ms when transaction.two.phase.commit.enable is set to true. \
                     Transactions will not expire with two-phase commit enabled.";
         return Err(ConfigError::config(text.to_owned()));
@@ -150,23 +149,24 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
         return Err(ConfigError::NotServed { key: "transaction.two.phase.commit.enable", value: "true".to_owned() });
     }
 
-    super::no_classes("producer", &interceptors)?;
-    check_delivery_timeout(&mut config, delivery_given)?;
+    super::reject_interceptor_classes("producer", &interceptors)?;
+    resolve_delivery_timeout(&mut config, given)?;
 
-    let transaction = transactional_id.map(|transactional_id| TransactionConfig { transactional_id, timeout_ms });
+    let transaction = transactional_id
+        .map(|transactional_id| TransactionConfig { transactional_id, timeout_ms: transaction_timeout_ms });
     Ok((ProducerSettings { producer: config, transaction }, known))
 }
 
 /// The delivery timeout must cover `linger.ms` and one request. A shorter timeout is an error if it was set
 /// explicitly, and is raised otherwise.
-fn check_delivery_timeout(config: &mut ProducerConfig, is_explicit: bool) -> Result<(), ConfigError> {
+fn resolve_delivery_timeout(config: &mut ProducerConfig, given: &BTreeMap<String, String>) -> Result<(), ConfigError> {
     let one_attempt_ms = config.linger_ms.saturating_add(config.connection.request_timeout_ms);
     let minimum_ms = one_attempt_ms.min(i32::MAX.into());
     if config.delivery_timeout_ms >= minimum_ms {
         return Ok(());
     }
 
-    if is_explicit {
+    if given.contains_key("delivery.timeout.ms") {
         let message = "delivery.timeout.ms should be equal to or larger than linger.ms + request.timeout.ms".to_owned();
         return Err(ConfigError::construction("producer", Exception::new("ConfigException", message)));
     }
@@ -189,7 +189,7 @@ fn compression(keys: &mut Reader<'_>) -> Result<Compression, ConfigError> {
 
 /// Whether `partitioner.class` selects RoundRobinPartitioner. Any other class is rejected; custom partitioners are
 /// passed as plugins.
-fn partitioner_class(keys: &mut Reader<'_>) -> Result<bool, ConfigError> {
+fn selects_round_robin(keys: &mut Reader<'_>) -> Result<bool, ConfigError> {
     match keys.optional("partitioner.class").as_deref() {
         None => Ok(false),
         Some(RoundRobinPartitioner::CLASS) => Ok(true),
@@ -202,11 +202,12 @@ fn partitioner_class(keys: &mut Reader<'_>) -> Result<bool, ConfigError> {
 
 /// Conflicting acks or retries are an error if idempotence was enabled explicitly, and disable it otherwise. The
 /// in-flight limit is checked in both cases (ProducerConfig.postProcessAndValidateIdempotenceConfigs).
-fn check_idempotence(config: &mut ProducerConfig, is_explicit: bool) -> Result<(), ConfigError> {
+fn resolve_idempotence(config: &mut ProducerConfig, given: &BTreeMap<String, String>) -> Result<(), ConfigError> {
     if !config.idempotence {
         return Ok(());
     }
 
+    let is_explicit = given.contains_key("enable.idempotence");
     if config.retries == 0 {
         if is_explicit {
             let text = "Must set retries to non-zero when using the idempotent producer.";

@@ -16,6 +16,8 @@ pub struct KnownKey {
     pub acts: bool,
 }
 
+/// Reads the `given` properties one key at a time. Reading a key also adds it to `known`, so the code that reads a
+/// client's config is the only list of that client's keys.
 pub(super) struct Reader<'a> {
     given: &'a BTreeMap<String, String>,
     known: Vec<KnownKey>,
@@ -36,6 +38,7 @@ impl<'a> Reader<'a> {
         self.given.get(name).map(String::as_str)
     }
 
+    /// Reads a key that has no default. The caller reports a missing value.
     pub fn required(&mut self, name: &'static str) -> Option<&'a str> {
         self.take(name, None)
     }
@@ -104,13 +107,13 @@ impl<'a> Reader<'a> {
     /// Validates the keys that have no effect and rejects unknown keys. Returns the no-effect keys that were set, and
     /// all known keys.
     pub fn finish(mut self, without_effect: &[&[NoEffect]]) -> Result<(Vec<&'static str>, Vec<KnownKey>), ConfigError> {
-        let mut set = Vec::new();
+        let mut given_without_effect = Vec::new();
         for key in without_effect.iter().copied().flatten() {
             self.known
                 .push(KnownKey { name: key.name, default: key.default.map(str::to_owned), acts: false });
             if let Some(value) = self.given.get(key.name) {
                 key.check.validate(key.name, value)?;
-                set.push(key.name);
+                given_without_effect.push(key.name);
             }
         }
 
@@ -121,7 +124,7 @@ impl<'a> Reader<'a> {
             }
         }
 
-        Ok((set, self.known))
+        Ok((given_without_effect, self.known))
     }
 }
 

@@ -7,11 +7,13 @@ use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, Posi
 use super::{Consumer, PartitionsFor, Poll};
 use crate::client::exceptions::{check_offsets, illegal_argument, illegal_state};
 use crate::client::group_offsets::Offsets;
+use crate::client::metadata::TopicScope;
 use crate::client::outbox::Outbox;
 use crate::client::{group_offsets, topics};
 use crate::node::{CallId, Command, Duration, Exception, Note, Reply, SeekTo, SubscribeTo, TopicPartition};
 
-/// The reply of a call that returns at once, or `None` if it comes later.
+/// The result of starting a call: the reply if the call returns at once, `None` if the reply comes later or the command
+/// has none, or the exception that the call throws.
 pub(super) type Started = Result<Option<Reply>, Exception>;
 
 impl Consumer {
@@ -39,7 +41,7 @@ impl Consumer {
                 self.close(call, i64::MAX, outbox)
             }
             Command::Unsubscribe => self.unsubscribe(call, outbox),
-            Command::Subscribe { to, listener } => self.subscribe(call, to, listener, outbox),
+            Command::Subscribe { to, listener: has_listener } => self.subscribe(call, to, has_listener, outbox),
             Command::Assign { partitions } => self.assign(call, partitions, outbox),
             Command::Assignment => Ok(Some(Reply::Assignment(self.subscription.partitions()))),
             Command::GroupMetadata => Ok(Some(Reply::GroupMetadata(self.group().ok_or_else(no_group)?.metadata()))),
@@ -104,12 +106,12 @@ impl Consumer {
         Ok(None)
     }
 
-    fn subscribe(&mut self, call: CallId, to: SubscribeTo, listener: bool, outbox: &mut Outbox<'_>) -> Started {
+    fn subscribe(&mut self, call: CallId, to: SubscribeTo, has_listener: bool, outbox: &mut Outbox<'_>) -> Started {
         // As in Kafka, subscribing to no topics unsubscribes.
         if self.group().is_some() && to == SubscribeTo::Topics(Vec::new()) {
             return self.unsubscribe(call, outbox);
         }
-        let subscribed = self.with_group(outbox, |group, cx| group.subscribe(to, listener, cx));
+        let subscribed = self.with_group(outbox, |group, cx| group.subscribe(to, has_listener, cx));
         subscribed.unwrap_or_else(|| Err(no_group()))?;
         Ok(Some(Reply::Done))
     }
@@ -130,7 +132,7 @@ impl Consumer {
         self.subscription.assign(partitions, outbox.event());
 
         let topics = self.subscription.topics();
-        self.network.metadata.set_all_topics(false);
+        self.network.metadata.set_scope(TopicScope::InUse);
         self.network.metadata.retain(&topics);
         for topic in &topics {
             self.network.metadata.add(topic, outbox.now_ms());
@@ -177,6 +179,7 @@ impl Consumer {
     }
 
     /// Starts a commit. `commitAsync()` returns or throws at once, while `commitSync()` replies when it has finished.
+    /// The two calls also throw through different replies, so `offsets` is passed with any error of its validation.
     pub(super) fn commit(
         &mut self,
         kind: CommitKind,

@@ -17,6 +17,7 @@ use crate::wire::messages::fetch::AbortedTransaction;
 pub(super) struct CompletedFetch {
     pub partition: TopicPartition,
     pub error: ErrorCode,
+    /// The offset of the next record to return. It starts at the request's fetch offset.
     pub next_fetch_offset: i64,
     /// The leader epoch of the last batch that was read.
     pub last_epoch: Option<i32>,
@@ -26,14 +27,17 @@ pub(super) struct CompletedFetch {
     pub read_replica: Option<i32>,
     /// The high watermark, or with `read_committed` the last stable offset. It is −1 if unknown.
     pub end_offset: i64,
-    /// Whether the one-time checks that precede the first read have passed.
+    /// Whether the fetcher has done its work before the first read: checking for truncation, and storing `end_offset`
+    /// and `read_replica` in the subscription.
     pub initialized: bool,
+    /// The size of the fetched batches, in bytes.
     pub size: u64,
+    /// The batches after `current`.
     batches: Batches,
     /// The batch being read.
     current: Option<Batch<Bytes>>,
-    /// Whether `current` has been added to a poll's result.
-    reported: bool,
+    /// Whether `current` has been added to a poll's result, which lists each batch once beside the records.
+    is_current_reported: bool,
     /// The records of `current` that have not been returned yet.
     records: VecDeque<ConsumerRecord>,
     /// Why the next record cannot be read.
@@ -51,15 +55,15 @@ impl CompletedFetch {
         error: ErrorCode,
         fetch_offset: i64,
         records: Bytes,
-        given: Vec<AbortedTransaction>,
+        aborted_transactions: Vec<AbortedTransaction>,
         causes: [EventId; 2],
     ) -> CompletedFetch {
         // Sorted by descending first offset, so that `pop` yields the next one. Brokers send them in ascending order,
         // so each insert is normally an append.
-        let mut aborted: Vec<AbortedTransaction> = Vec::with_capacity(given.len());
-        for transaction in given.into_iter().rev() {
-            let at = aborted.partition_point(|known| known.first_offset > transaction.first_offset);
-            aborted.insert(at, transaction);
+        let mut aborted: Vec<AbortedTransaction> = Vec::with_capacity(aborted_transactions.len());
+        for transaction in aborted_transactions.into_iter().rev() {
+            let index = aborted.partition_point(|other| other.first_offset > transaction.first_offset);
+            aborted.insert(index, transaction);
         }
 
         CompletedFetch {
@@ -74,7 +78,7 @@ impl CompletedFetch {
             size: records.len() as u64,
             batches: Batches::new(records),
             current: None,
-            reported: false,
+            is_current_reported: false,
             records: VecDeque::new(),
             failure: None,
             aborted,
@@ -88,6 +92,7 @@ impl CompletedFetch {
         self.consumed
     }
 
+    /// Discards the records that have not been returned.
     pub fn drain(&mut self) {
         self.consumed = true;
     }
@@ -108,12 +113,7 @@ impl CompletedFetch {
         let mut taken = Vec::new();
         while taken.len() < max && !self.consumed {
             if let Some(record) = self.records.pop_front() {
-                if !self.reported
-                    && let Some(batch) = &self.current
-                {
-                    batches.push(FetchedBatch { partition: self.partition.clone(), bytes: batch.bytes().clone() });
-                    self.reported = true;
-                }
+                self.report_current_batch(batches);
                 self.next_fetch_offset = record.offset.saturating_add(1);
                 taken.push(record);
                 continue;
@@ -127,6 +127,15 @@ impl CompletedFetch {
         }
 
         Ok(taken)
+    }
+
+    fn report_current_batch(&mut self, batches: &mut Vec<FetchedBatch>) {
+        if !self.is_current_reported
+            && let Some(batch) = &self.current
+        {
+            batches.push(FetchedBatch { partition: self.partition.clone(), bytes: batch.bytes().clone() });
+            self.is_current_reported = true;
+        }
     }
 
     /// Advances to the next batch, and decodes its records into `records` unless the batch is skipped.
@@ -160,7 +169,7 @@ impl CompletedFetch {
         });
 
         self.current = Some(batch);
-        self.reported = false;
+        self.is_current_reported = false;
         if is_readable { Ok(()) } else { Err(self.unreadable()) }
     }
 

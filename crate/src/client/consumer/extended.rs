@@ -23,9 +23,9 @@ impl Consumer {
             ExtendedCommand::WithTimeout { timeout, command } => {
                 self.start_timed_call(call, *command, millis(timeout), outbox)
             }
-            ExtendedCommand::Wakeup { call } => {
-                if self.cancel(call, outbox) {
-                    outbox.reply(&[], call, Reply::Failed(wakeup()));
+            ExtendedCommand::Wakeup { call: blocked } => {
+                if self.cancel(blocked, outbox) {
+                    outbox.reply(&[], blocked, Reply::Failed(wakeup()));
                 }
                 Ok(None)
             }
@@ -101,8 +101,10 @@ impl Consumer {
             .zip(position)
             .map(|(end, position)| end.saturating_sub(position.offset));
 
+        // No call waits for this lookup. Its response only stores the end offset in the subscription.
         let wanted = vec![(partition, LATEST_TIMESTAMP)];
-        if end.is_none() && self.offsets_calls.iter().all(|query| query.timestamps != wanted) {
+        let is_requested = self.offsets_calls.iter().any(|query| query.timestamps == wanted);
+        if end.is_none() && !is_requested {
             self.list_offsets(CallId::NONE, wanted, timeout_ms, outbox)?;
         }
         Ok(Some(lag.map_or(Reply::Done, Reply::Offset)))

@@ -1,6 +1,9 @@
-//! Sends Fetch requests and collects their records (Kafka's AbstractFetch and FetchCollector). Each node has at most
-//! one fetch in flight, and none while data from it is still buffered. Records are returned in the order in which the
-//! responses arrived.
+//! Sends Fetch requests and collects their records (Kafka's AbstractFetch and FetchCollector).
+//!
+//! 1. `send_fetches` sends a request to each node that has neither a fetch in flight nor data in the buffer.
+//! 2. `on_fetch_response` adds each partition of the response to the buffer, as a [`CompletedFetch`].
+//! 3. `collect` runs in `poll()`. It takes records from the buffer in the order in which the responses arrived. Only
+//!    this step advances positions and handles a partition's error.
 
 use bytes::Bytes;
 
@@ -10,16 +13,16 @@ use super::session::PartitionRequest;
 use super::subscription::{FetchState, Position};
 use super::{Consumer, Request};
 use crate::client::config::IsolationLevel;
-use crate::client::drive;
 use crate::client::logger::Logger;
 use crate::client::metadata::{NewLeader, node_address};
 use crate::client::network::{Completion, Outcome, SendOptions};
 use crate::client::outbox::Outbox;
+use crate::client::{drive, topics};
 use crate::disk::Slice;
 use crate::node::{ConsumerRecord, EventId, Exception, FetchedBatch, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::ErrorCode;
-use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse};
+use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, PartitionData};
 
 /// The first Fetch version that identifies topics by id only (KIP-516).
 const FETCH_TOPIC_IDS: i16 = 13;
@@ -29,7 +32,7 @@ const FETCH_TOPIC_IDS: i16 = 13;
 pub(super) struct Collected {
     pub records: Vec<ConsumerRecord>,
     pub batches: Vec<FetchedBatch>,
-    /// A position advanced, possibly only past control records. That is enough for `poll()` to return.
+    /// Whether a position advanced, possibly only past control records. That is enough for `poll()` to return.
     pub advanced: bool,
     /// The events of the fetches that returned the records.
     pub causes: Vec<EventId>,
@@ -38,13 +41,24 @@ pub(super) struct Collected {
 impl Consumer {
     /// Sends fetches for all fetchable partitions without buffered data. Returns true if a request was sent.
     pub(super) fn send_fetches(&mut self, outbox: &mut Outbox<'_>) -> bool {
+        let mut made_progress = false;
+        for (node, requested) in self.fetchable_by_node(outbox.now_ms()) {
+            if self.network.ready_or_wake(node, outbox) {
+                made_progress |= self.send_fetch(node, requested, outbox);
+            }
+        }
+        made_progress
+    }
+
+    /// The partitions to fetch from each node, in fetch order. Requests metadata if a partition's leader is unknown.
+    fn fetchable_by_node(&mut self, now_ms: i64) -> BTreeMap<i32, Vec<(TopicPartition, PartitionRequest)>> {
         let buffered: BTreeSet<&TopicPartition> = self
             .buffer
             .iter()
             .filter(|fetch| !fetch.is_consumed())
             .map(|fetch| &fetch.partition)
             .collect();
-        let now_ms = outbox.now_ms();
+        // The data of a paused partition may stay in the buffer indefinitely, so it must not block its node.
         let buffered_nodes: BTreeSet<i32> = buffered
             .iter()
             .filter(|partition| !self.subscription.is_paused(partition))
@@ -74,14 +88,7 @@ impl Consumer {
         if lacks_leader {
             self.network.metadata.request_update();
         }
-
-        let mut made_progress = false;
-        for (node, requested) in by_node {
-            if self.network.ready_or_wake(node, outbox) {
-                made_progress |= self.send_fetch(node, requested, outbox);
-            }
-        }
-        made_progress
+        by_node
     }
 
     fn partition_request(&self, partition: &TopicPartition, position: Position) -> PartitionRequest {
@@ -118,12 +125,12 @@ impl Consumer {
         let assigned = requested
             .iter()
             .filter_map(|(partition, _)| self.subscription.get(partition));
-        let mut earlier: Vec<EventId> = assigned.map(|assigned| assigned.set_by).collect();
-        earlier.push(self.network.metadata.changed_by);
-        earlier.extend(self.poll.as_ref().map(|poll| poll.called_by));
+        let mut causes: Vec<EventId> = assigned.map(|assigned| assigned.set_by).collect();
+        causes.push(self.network.metadata.changed_by);
+        causes.extend(self.poll.as_ref().map(|poll| poll.called_by));
 
         let next = self.sessions.entry(node).or_default().next(requested);
-        let latest = if next.by_name { FETCH_TOPIC_IDS - 1 } else { i16::MAX };
+        let latest_version = if next.by_name { FETCH_TOPIC_IDS - 1 } else { i16::MAX };
 
         let config = &self.config;
         let build = |_| FetchRequest {
@@ -139,7 +146,7 @@ impl Consumer {
             ..Default::default()
         };
 
-        let options = SendOptions { latest, earlier: &earlier, ..SendOptions::to(node) };
+        let options = SendOptions { latest: latest_version, earlier: &causes, ..SendOptions::to(node) };
         let is_sent = self.network.send(options, Request::Fetch, build, outbox).is_ok();
         if is_sent {
             self.fetching.insert(node);
@@ -149,20 +156,10 @@ impl Consumer {
 
     pub(super) fn on_fetch_response(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
         self.fetching.remove(&done.node);
-        let Ok(response) = done.response::<FetchResponse>() else {
-            if let Some(session) = self.sessions.get_mut(&done.node) {
-                session.failed();
-            }
-            // A response that could not be decoded is malformed. Otherwise the node did not respond at all.
-            return match done.outcome {
-                Outcome::Response(_) => drive::close_connection(self, done.node, outbox),
-                _ => self.subscription.clear_read_replicas_on(done.node),
-            };
-        };
+        let Ok(response) = done.response::<FetchResponse>() else { return self.on_fetch_lost(&done, outbox) };
 
         self.network
             .throttle(done.node, response.throttle_time_ms, outbox.now_ms());
-        let error = ErrorCode(response.error_code);
 
         let Some(session) = self.sessions.get_mut(&done.node) else { return };
         // Resolve each entry of the response to a partition of the session, or to `None` if it is not in the session.
@@ -173,14 +170,16 @@ impl Consumer {
             }
         }
 
-        let named: Vec<Option<TopicPartition>> = partitions.iter().map(|(partition, _)| partition.clone()).collect();
-        let fetch_offsets: Vec<Option<i64>> = named
+        let returned: Vec<Option<TopicPartition>> = partitions.iter().map(|(partition, _)| partition.clone()).collect();
+        let fetch_offsets: Vec<Option<i64>> = returned
             .iter()
             .map(|partition| session.fetch_offset(partition.as_ref()?))
             .collect();
 
-        if !session.handle_response(error, response.session_id, &named) {
-            if error == ErrorCode::FETCH_SESSION_TOPIC_ID_ERROR {
+        let session_error = ErrorCode(response.error_code);
+        let is_valid = session.handle_response(session_error, response.session_id, &returned);
+        if !is_valid {
+            if session_error == ErrorCode::FETCH_SESSION_TOPIC_ID_ERROR {
                 self.network.metadata.request_update();
             }
             return;
@@ -190,21 +189,11 @@ impl Consumer {
         for ((partition, data), fetch_offset) in partitions.into_iter().zip(fetch_offsets) {
             let (Some(partition), Some(fetch_offset)) = (partition, fetch_offset) else { continue };
             let error = ErrorCode(data.error_code);
-            let current = &data.current_leader;
-            new_leaders.extend(NewLeader::reported(error, &partition, current.leader_id, current.leader_epoch));
+            let leader = &data.current_leader;
+            new_leaders.extend(NewLeader::reported(error, &partition, leader.leader_id, leader.leader_epoch));
 
-            let records = match data.records {
-                Some(Slice::Bytes(bytes)) => bytes,
-                // Decoding never yields a file slice.
-                Some(Slice::File(_)) | None => Bytes::new(),
-            };
-            let aborted = data.aborted_transactions.unwrap_or_default();
             let causes = [outbox.event(), done.sent_by];
-            let mut fetch = CompletedFetch::new(partition, error, fetch_offset, records, aborted, causes);
-            fetch.read_replica = Some(data.preferred_read_replica).filter(|replica| *replica >= 0);
-            let is_committed = self.config.isolation_level == IsolationLevel::ReadCommitted;
-            fetch.end_offset = if is_committed { data.last_stable_offset } else { data.high_watermark };
-            self.buffer.push_back(fetch);
+            self.buffer_partition(partition, fetch_offset, data, causes);
         }
 
         let nodes = response
@@ -214,6 +203,45 @@ impl Consumer {
         self.network
             .metadata
             .update_leadership(new_leaders, nodes.collect(), outbox.event());
+    }
+
+    /// Handles a fetch that got no response, or one that cannot be decoded.
+    fn on_fetch_lost(&mut self, done: &Completion, outbox: &mut Outbox<'_>) {
+        if let Some(session) = self.sessions.get_mut(&done.node) {
+            session.failed();
+        }
+
+        let is_malformed = matches!(done.outcome, Outcome::Response(_));
+        if is_malformed {
+            drive::close_connection(self, done.node, outbox);
+        } else {
+            self.subscription.clear_read_replicas_on(done.node);
+        }
+    }
+
+    /// Adds one partition of a response to the buffer, with its records or its error.
+    fn buffer_partition(
+        &mut self,
+        partition: TopicPartition,
+        fetch_offset: i64,
+        data: PartitionData,
+        causes: [EventId; 2],
+    ) {
+        let records = match data.records {
+            Some(Slice::Bytes(bytes)) => bytes,
+            // Decoding never yields a file slice.
+            Some(Slice::File(_)) | None => Bytes::new(),
+        };
+        let error = ErrorCode(data.error_code);
+        let aborted = data.aborted_transactions.unwrap_or_default();
+
+        let mut fetch = CompletedFetch::new(partition, error, fetch_offset, records, aborted, causes);
+        fetch.read_replica = Some(data.preferred_read_replica).filter(|replica| *replica >= 0);
+        fetch.end_offset = match self.config.isolation_level {
+            IsolationLevel::ReadCommitted => data.last_stable_offset,
+            IsolationLevel::ReadUncommitted => data.high_watermark,
+        };
+        self.buffer.push_back(fetch);
     }
 
     /// Takes up to max.poll.records from the buffer. An error that follows some records is deferred to the next
@@ -269,29 +297,11 @@ impl Consumer {
         if fetch.error.is_error() {
             fetch.drain();
             self.subscription.move_to_end(&fetch.partition);
-            return self.fetch_failed(fetch, position, outbox);
+            return self.on_partition_error(fetch, position, outbox);
         }
 
         if !fetch.initialized {
-            if fetch.is_truncated() {
-                let at = format!("{}-{}", fetch.partition.topic, fetch.partition.partition);
-                let message = format!(
-                    "Failed to make progress reading messages at {at}={}. Received a non-empty fetch response from the \
-                     server, but no complete records were found.",
-                    fetch.next_fetch_offset
-                );
-                return Err(Exception::new("KafkaException", message));
-            }
-
-            fetch.initialized = true;
-            self.subscription.set_end_offset(&fetch.partition, fetch.end_offset);
-            if let Some(replica) = fetch.read_replica {
-                let until_ms = outbox
-                    .now_ms()
-                    .saturating_add(self.config.connection.metadata_max_age_ms);
-                self.subscription
-                    .set_read_replica(&fetch.partition, replica, until_ms);
-            }
+            self.initialize_fetch(fetch, outbox.now_ms())?;
         }
 
         let mut records = fetch.take(max, &self.config, &mut collected.batches)?;
@@ -311,35 +321,71 @@ impl Consumer {
         Ok(())
     }
 
-    fn fetch_failed(
+    /// Runs before the first read of a fetch. It rejects a truncated fetch, and stores the end offset and the preferred
+    /// read replica that the response reported.
+    fn initialize_fetch(&mut self, fetch: &mut CompletedFetch, now_ms: i64) -> Result<(), Exception> {
+        if fetch.is_truncated() {
+            let message = format!(
+                "Failed to make progress reading messages at {}={}. Received a non-empty fetch response from the \
+                 server, but no complete records were found.",
+                topics::display(&fetch.partition),
+                fetch.next_fetch_offset
+            );
+            return Err(Exception::new("KafkaException", message));
+        }
+
+        fetch.initialized = true;
+        self.subscription.set_end_offset(&fetch.partition, fetch.end_offset);
+        if let Some(replica) = fetch.read_replica {
+            let until_ms = now_ms.saturating_add(self.config.connection.metadata_max_age_ms);
+            self.subscription
+                .set_read_replica(&fetch.partition, replica, until_ms);
+        }
+        Ok(())
+    }
+
+    /// Recovers from the error of a fetched partition, or returns the exception for `poll()` to throw.
+    fn on_partition_error(
         &mut self,
         fetch: &CompletedFetch,
         position: Position,
         outbox: &mut Outbox<'_>,
     ) -> Result<(), Exception> {
         let partition = &fetch.partition;
-        let at = format!("{}-{}", partition.topic, partition.partition);
         match fetch.error {
             error if STALE_METADATA_ERRORS.contains(&error) => {
                 self.subscription.clear_read_replica(partition);
                 self.network.metadata.request_update();
                 Ok(())
             }
-            // If the fetch went to a follower, which may lag or may have deleted the offset, the guard clears that
-            // preference. The fetch is then retried on the leader before the position is reset.
-            ErrorCode::OFFSET_OUT_OF_RANGE if self.subscription.clear_read_replica(partition) => Ok(()),
-            ErrorCode::OFFSET_OUT_OF_RANGE => {
-                let position = position.describe(partition, &self.network.metadata);
-                let message = format!("Fetch position {position} is out of range for partition {at}");
-                let Some(timestamp) = self.reset_timestamp(outbox) else {
-                    return Err(Exception::new("OffsetOutOfRangeException", message));
-                };
-                Logger::FETCH_COLLECTOR.info(outbox, format_args!("{message}, resetting offset"));
-                self.subscription
-                    .set(partition, FetchState::reset_to(timestamp), outbox.event());
-                Ok(())
-            }
+            ErrorCode::OFFSET_OUT_OF_RANGE => self.on_offset_out_of_range(partition, position, outbox),
             error => fetch_exception(error, partition, Some(fetch.next_fetch_offset)).map_or(Ok(()), Err),
         }
+    }
+
+    /// Resets the position as `auto.offset.reset` says, or fails if there is no reset policy.
+    fn on_offset_out_of_range(
+        &mut self,
+        partition: &TopicPartition,
+        position: Position,
+        outbox: &mut Outbox<'_>,
+    ) -> Result<(), Exception> {
+        // A follower may lag, or may have deleted the offset. The fetch is then retried on the leader before any reset.
+        let had_read_replica = self.subscription.clear_read_replica(partition);
+        if had_read_replica {
+            return Ok(());
+        }
+
+        let described = position.describe(partition, &self.network.metadata);
+        let name = topics::display(partition);
+        let message = format!("Fetch position {described} is out of range for partition {name}");
+        let Some(timestamp) = self.reset_timestamp(outbox) else {
+            return Err(Exception::new("OffsetOutOfRangeException", message));
+        };
+
+        Logger::FETCH_COLLECTOR.info(outbox, format_args!("{message}, resetting offset"));
+        self.subscription
+            .set(partition, FetchState::reset_to(timestamp), outbox.event());
+        Ok(())
     }
 }

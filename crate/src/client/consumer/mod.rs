@@ -39,7 +39,7 @@ use super::config::{ConsumerConfig, ConsumerSettings, GroupConfig, GroupProtocol
 use super::coordinator::{Coordinator, CoordinatorKey};
 use super::drive::Driven;
 use super::exceptions::timeout;
-use super::metadata::Metadata;
+use super::metadata::{Metadata, TopicPolicy};
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ConsumerPlugins;
@@ -83,6 +83,7 @@ pub(super) struct Consumer {
     plugins: ConsumerPlugins,
     network: Network,
     subscription: Subscription,
+    /// The fetch session with each node.
     sessions: BTreeMap<i32, FetchSession>,
     /// Nodes with a fetch in flight.
     fetching: BTreeSet<i32>,
@@ -95,7 +96,8 @@ pub(super) struct Consumer {
     metadata_calls: Vec<MetadataCall>,
     /// What the next `poll()` throws.
     failure: Option<Exception>,
-    /// Whether the consumer uses the network only inside a call. The first `poll()` ends this.
+    /// Whether the consumer uses the network only inside a call, as Kafka's classic consumer does before its first
+    /// `poll()`. `SuspendNetwork` sets this, and the first `poll()` clears it.
     defers_network: bool,
     closed: bool,
 }
@@ -172,7 +174,8 @@ impl Consumer {
             config: Arc::new(config),
         });
 
-        let metadata = Metadata::new(&config.connection, None, config.allow_auto_create_topics, rng.fork("metadata"));
+        let policy = TopicPolicy { max_idle_ms: None, allow_auto_creation: config.allow_auto_create_topics };
+        let metadata = Metadata::new(&config.connection, policy, rng.fork("metadata"));
         let network = Network::new(client_id, &config.connection, MAX_IN_FLIGHT, metadata, rng.fork("network"));
         Consumer {
             config: Arc::new(config),
@@ -212,12 +215,16 @@ impl Consumer {
             return None;
         }
 
-        let ends = self
+        // The other calls register their deadlines with the network.
+        let offsets_deadlines = self
             .offsets_calls
             .iter()
             .map(|query| query.since_ms.saturating_add(query.timeout_ms));
-        let partitions = self.partitions_for.iter().map(|call| call.deadline_ms);
-        ends.chain(partitions).chain(self.network.next_timeout_ms()).min()
+        let partitions_for_deadlines = self.partitions_for.iter().map(|call| call.deadline_ms);
+        offsets_deadlines
+            .chain(partitions_for_deadlines)
+            .chain(self.network.next_timeout_ms())
+            .min()
     }
 
     /// The topics that are subscribed or assigned.
@@ -300,34 +307,39 @@ impl Consumer {
         }
         let Some(poll) = self.poll.clone() else { return false };
 
-        let mut made_progress = match self.update_positions(outbox) {
-            Ok(sent) => sent,
-            Err(exception) => return self.fail_poll(&poll, exception, outbox),
-        };
+        self.try_advance_poll(&poll, outbox).unwrap_or_else(|exception| {
+            self.fail_poll(&poll, exception, outbox);
+            true
+        })
+    }
+
+    /// Ends the `poll()` if there are records or its timeout has expired, and sends the requests that it needs. Returns
+    /// whether something changed, or the exception that the `poll()` throws.
+    fn try_advance_poll(&mut self, poll: &Poll, outbox: &mut Outbox<'_>) -> Result<bool, Exception> {
+        let mut made_progress = self.update_positions(outbox)?;
 
         let holds_records = self.group().is_some_and(Group::holds_records);
-        let collected = if holds_records { Ok(Collected::default()) } else { self.collect(outbox) };
-        match collected {
-            Err(exception) => return self.fail_poll(&poll, exception, outbox),
-            Ok(collected) if !collected.records.is_empty() || collected.advanced => {
-                // Prefetch while the application processes these records.
-                self.send_fetches(outbox);
-                self.poll = None;
-                let mut earlier = collected.causes;
-                earlier.push(poll.called_by);
-                let records = self.plugins.on_consume(collected.records, poll.call, outbox);
-                let reply = Reply::Polled { records, batches: collected.batches };
-                outbox.reply(&earlier, poll.call, reply);
-                return true;
-            }
-            Ok(_) => made_progress |= self.send_fetches(outbox),
-        }
+        let collected = if holds_records { Collected::default() } else { self.collect(outbox)? };
+        // If there are records, this prefetches while the application processes them.
+        made_progress |= self.send_fetches(outbox);
 
+        if !collected.records.is_empty() || collected.advanced {
+            self.end_poll_with(poll, collected, outbox);
+            return Ok(true);
+        }
         if self.network.reached(poll.deadline_ms, outbox) {
             self.end_poll_empty(outbox);
-            return true;
+            return Ok(true);
         }
-        made_progress
+        Ok(made_progress)
+    }
+
+    fn end_poll_with(&mut self, poll: &Poll, collected: Collected, outbox: &mut Outbox<'_>) {
+        self.poll = None;
+        let mut causes = collected.causes;
+        causes.push(poll.called_by);
+        let records = self.plugins.on_consume(collected.records, poll.call, outbox);
+        outbox.reply(&causes, poll.call, Reply::Polled { records, batches: collected.batches });
     }
 
     fn end_poll_empty(&mut self, outbox: &mut Outbox<'_>) {
@@ -336,20 +348,19 @@ impl Consumer {
         }
     }
 
-    /// Ends the `poll()` with an exception. Always returns true, which callers pass on as "made progress".
-    fn fail_poll(&mut self, poll: &Poll, exception: Exception, outbox: &mut Outbox<'_>) -> bool {
+    fn fail_poll(&mut self, poll: &Poll, exception: Exception, outbox: &mut Outbox<'_>) {
         self.poll = None;
         outbox.reply(&[poll.called_by, self.network.metadata.changed_by], poll.call, Reply::Failed(exception));
-        true
     }
 
+    /// Completes the `partitionsFor()` calls that have a result or have timed out. Returns whether there were any.
     fn finish_partitions_for(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let before = self.partitions_for.len();
         let metadata = &mut self.network.metadata;
 
         self.partitions_for.retain(|waiting| {
-            let earlier = [waiting.called_by, metadata.changed_by];
+            let causes = [waiting.called_by, metadata.changed_by];
             let reply = match (metadata.partition_count(&waiting.topic), metadata.exception(&waiting.topic)) {
                 (Some(count), _) => Reply::Partitions(count),
                 (None, Some(exception)) => Reply::Failed(exception),
@@ -362,7 +373,7 @@ impl Consumer {
                     return true;
                 }
             };
-            outbox.reply(&earlier, waiting.call, reply);
+            outbox.reply(&causes, waiting.call, reply);
             false
         });
         self.partitions_for.len() < before

@@ -1,4 +1,11 @@
-//! ListOffsets lookups, for position resets and for offset queries by timestamp (Kafka's OffsetFetcher).
+//! ListOffsets lookups (Kafka's OffsetFetcher).
+//!
+//! A lookup has one of two purposes ([`Lookup`]), which share the requests but keep their progress in different places:
+//!
+//! - A *reset* gives a partition a position. Its progress is the partition's `FetchState::AwaitReset`.
+//! - A *call* of the application asks for offsets. Its progress is an [`OffsetsCall`].
+//!
+//! A partition whose lookup fails is requested again after a backoff, with fresh metadata.
 
 use super::subscription::{FetchState, LATEST_TIMESTAMP, Position};
 use super::{Consumer, Request};
@@ -17,6 +24,8 @@ use crate::wire::messages::list_offsets::{
     ListOffsetsPartition, ListOffsetsRequest, ListOffsetsResponse, ListOffsetsTopic,
 };
 
+const CONSUMER_REPLICA_ID: i32 = -1;
+
 /// The result for a partition whose offset was not looked up.
 const NO_OFFSET: OffsetAndTimestamp = OffsetAndTimestamp { offset: -1, timestamp: -1, leader_epoch: None };
 
@@ -24,14 +33,17 @@ const NO_OFFSET: OffsetAndTimestamp = OffsetAndTimestamp { offset: -1, timestamp
 #[derive(Debug, Clone)]
 pub(super) struct OffsetsCall {
     pub call: CallId,
+    /// The timestamp to look up for each partition. Negative ones stand for the earliest and the latest offset.
     pub timestamps: Vec<(TopicPartition, i64)>,
     /// The results so far. An offset is −1 if no record is at or after the timestamp.
     pub found: BTreeMap<TopicPartition, OffsetAndTimestamp>,
     pub in_flight: BTreeSet<TopicPartition>,
     /// Whether the reply includes timestamps and leader epochs.
     pub is_extended: bool,
+    /// When the call started.
     pub since_ms: i64,
     pub timeout_ms: i64,
+    /// The end of the retry backoff.
     pub not_before_ms: i64,
     pub called_by: EventId,
 }
@@ -106,6 +118,7 @@ impl Consumer {
         self.look_up(due, Lookup::Reset, outbox)
     }
 
+    /// Sends ListOffsets for the partitions that calls still need. Returns true if a request was sent.
     pub(super) fn send_offsets_calls(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let mut made_progress = false;
@@ -147,46 +160,20 @@ impl Consumer {
         lookup: Lookup,
         outbox: &mut Outbox<'_>,
     ) -> bool {
-        let mut earlier = vec![self.network.metadata.changed_by];
-        let mut topics: BTreeMap<String, Vec<ListOffsetsPartition>> = BTreeMap::new();
-        for (partition, timestamp) in &partitions {
-            earlier.extend(self.subscription.get(partition).map(|assigned| assigned.set_by));
-            let leader_epoch = self
-                .network
-                .metadata
-                .partition(partition)
-                .and_then(|known| known.leader_epoch);
-            topics
-                .entry(partition.topic.clone())
-                .or_default()
-                .push(ListOffsetsPartition {
-                    partition_index: partition.partition,
-                    current_leader_epoch: leader_epoch.unwrap_or(-1),
-                    timestamp: *timestamp,
-                    ..Default::default()
-                });
+        let mut causes = vec![self.network.metadata.changed_by];
+        for (partition, _) in &partitions {
+            causes.extend(self.subscription.get(partition).map(|assigned| assigned.set_by));
         }
 
-        let committed = self.config.isolation_level == IsolationLevel::ReadCommitted;
-        let timeout_ms = i32::try_from(self.config.connection.request_timeout_ms).unwrap_or(i32::MAX);
-        let build = |_| ListOffsetsRequest {
-            replica_id: -1,
-            isolation_level: i8::from(committed),
-            topics: topics
-                .into_iter()
-                .map(|(name, partitions)| ListOffsetsTopic { name, partitions, ..Default::default() })
-                .collect(),
-            timeout_ms,
-            ..Default::default()
-        };
-
+        let body = self.list_offsets_request(&partitions);
         let request = Request::ListOffsets { lookup: lookup.clone(), partitions: partitions.clone() };
-        let options = SendOptions { earlier: &earlier, ..SendOptions::to(node) };
-        let is_sent = self.network.send(options, request, build, outbox).is_ok();
+        let options = SendOptions { earlier: &causes, ..SendOptions::to(node) };
+        let is_sent = self.network.send(options, request, |_| body, outbox).is_ok();
 
         for (partition, timestamp) in partitions {
             match &lookup {
                 Lookup::Reset => {
+                    // If the node does not support the request, the reset is tried again after the request timeout.
                     let not_before_ms = outbox
                         .now_ms()
                         .saturating_add(self.config.connection.request_timeout_ms);
@@ -205,6 +192,37 @@ impl Consumer {
         is_sent
     }
 
+    fn list_offsets_request(&self, partitions: &[(TopicPartition, i64)]) -> ListOffsetsRequest {
+        let mut topics: BTreeMap<String, Vec<ListOffsetsPartition>> = BTreeMap::new();
+        for (partition, timestamp) in partitions {
+            let leader_epoch = self
+                .network
+                .metadata
+                .partition(partition)
+                .and_then(|known| known.leader_epoch);
+            topics
+                .entry(partition.topic.clone())
+                .or_default()
+                .push(ListOffsetsPartition {
+                    partition_index: partition.partition,
+                    current_leader_epoch: leader_epoch.unwrap_or(-1),
+                    timestamp: *timestamp,
+                    ..Default::default()
+                });
+        }
+
+        ListOffsetsRequest {
+            replica_id: CONSUMER_REPLICA_ID,
+            isolation_level: i8::from(self.config.isolation_level == IsolationLevel::ReadCommitted),
+            topics: topics
+                .into_iter()
+                .map(|(name, partitions)| ListOffsetsTopic { name, partitions, ..Default::default() })
+                .collect(),
+            timeout_ms: i32::try_from(self.config.connection.request_timeout_ms).unwrap_or(i32::MAX),
+            ..Default::default()
+        }
+    }
+
     pub(super) fn on_list_offsets_response(
         &mut self,
         lookup: Lookup,
@@ -212,27 +230,11 @@ impl Consumer {
         done: Completion,
         outbox: &mut Outbox<'_>,
     ) {
-        let mut results: BTreeMap<TopicPartition, (ErrorCode, OffsetAndTimestamp)> = BTreeMap::new();
-        if let Outcome::Response(frame) = &done.outcome {
-            match wire::decode_response::<ListOffsetsResponse>(frame, done.version) {
-                Ok((_, response)) => {
-                    self.network
-                        .throttle(done.node, response.throttle_time_ms, outbox.now_ms());
-                    for topic in response.topics {
-                        for result in topic.partitions {
-                            let at = TopicPartition { topic: topic.name.clone(), partition: result.partition_index };
-                            let error = ErrorCode(result.error_code);
-                            results.insert(at, (error, found_offset(&result)));
-                        }
-                    }
-                }
-                Err(_) => drive::close_connection(self, done.node, outbox),
-            }
-        }
-
+        let results = self.read_results(&done, outbox);
         for (partition, timestamp) in partitions {
             let result = results.get(&partition).copied();
-            if let Some((ErrorCode::TOPIC_AUTHORIZATION_FAILED, ..)) = result {
+            if let Some((ErrorCode::TOPIC_AUTHORIZATION_FAILED, _)) = result {
+                // The application gets the exception. Like any other error, this one also schedules a retry below.
                 self.lookup_failed(&lookup, topic_authorization(&partition.topic), outbox);
             }
             // A search by time may find no record, which is a result for a call. A reset needs an offset.
@@ -246,6 +248,31 @@ impl Consumer {
         }
 
         self.finish_offsets_calls(done.sent_by, outbox);
+    }
+
+    /// The error and the offset of each partition in a response. There are none if the response is lost or malformed,
+    /// and a malformed one also closes the connection.
+    fn read_results(
+        &mut self,
+        done: &Completion,
+        outbox: &mut Outbox<'_>,
+    ) -> BTreeMap<TopicPartition, (ErrorCode, OffsetAndTimestamp)> {
+        let mut results = BTreeMap::new();
+        let Outcome::Response(frame) = &done.outcome else { return results };
+        let Ok((_, response)) = wire::decode_response::<ListOffsetsResponse>(frame, done.version) else {
+            drive::close_connection(self, done.node, outbox);
+            return results;
+        };
+
+        self.network
+            .throttle(done.node, response.throttle_time_ms, outbox.now_ms());
+        for topic in response.topics {
+            for result in topic.partitions {
+                let partition = TopicPartition { topic: topic.name.clone(), partition: result.partition_index };
+                results.insert(partition, (ErrorCode(result.error_code), found_offset(&result)));
+            }
+        }
+        results
     }
 
     fn lookup_failed(&mut self, lookup: &Lookup, exception: Exception, outbox: &mut Outbox<'_>) {
@@ -274,10 +301,11 @@ impl Consumer {
                     let position = Position { offset: found.offset, offset_epoch: found.leader_epoch };
                     self.subscription
                         .set(&partition, FetchState::Fetching(position), outbox.event());
-                    let at = Position { offset_epoch: None, ..position }.describe(&partition, &self.network.metadata);
+                    let logged =
+                        Position { offset_epoch: None, ..position }.describe(&partition, &self.network.metadata);
                     let name = topics::display(&partition);
                     Logger::SUBSCRIPTION
-                        .info(outbox, format_args!("Resetting offset for partition {name} to position {at}."));
+                        .info(outbox, format_args!("Resetting offset for partition {name} to position {logged}."));
                     outbox.note(&[sent_by], Note::PositionSet { partition, offset: found.offset });
                 }
             }
@@ -319,7 +347,8 @@ impl Consumer {
         }
     }
 
-    /// Completes the calls that have all their offsets, and fails those that have timed out.
+    /// Completes the calls that have all their offsets, and fails those that have timed out. Returns whether there were
+    /// any. `sent_by` is the event that the trace names as a cause of the replies.
     pub(super) fn finish_offsets_calls(&mut self, sent_by: EventId, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let before = self.offsets_calls.len();

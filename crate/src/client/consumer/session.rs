@@ -16,10 +16,13 @@ pub(super) struct PartitionRequest {
     pub fetch: FetchPartition,
 }
 
+/// The client's copy of the session with one node. A request with `INITIAL_EPOCH` is a full fetch: it closes the
+/// session `id`, if that is valid, and asks for a new one.
 #[derive(Debug, Clone, Default)]
 pub(super) struct FetchSession {
     id: i32,
     epoch: i32,
+    /// The partitions of the last request, including those that it omitted as unchanged.
     partitions: BTreeMap<TopicPartition, PartitionRequest>,
     topic_names: BTreeMap<Uuid, String>,
 }
@@ -43,36 +46,42 @@ impl FetchSession {
 
     /// Builds the next request for exactly these partitions, in this order.
     pub fn next(&mut self, requested: Vec<(TopicPartition, PartitionRequest)>) -> NextFetch {
-        let by_name = requested.iter().any(|(_, requested)| requested.topic_id.is_zero());
-        let mut forgotten = Vec::new();
-        let mut send = requested.clone();
-
+        let by_name = requested.iter().any(|(_, request)| request.topic_id.is_zero());
         self.topic_names.clear();
-        for (partition, requested) in &requested {
+        for (partition, request) in &requested {
             self.topic_names
-                .entry(requested.topic_id)
+                .entry(request.topic_id)
                 .or_insert_with(|| partition.topic.clone());
         }
 
-        let requested: BTreeMap<TopicPartition, PartitionRequest> = requested.into_iter().collect();
+        let mut to_send = requested.clone();
+        let next_partitions: BTreeMap<TopicPartition, PartitionRequest> = requested.into_iter().collect();
+        let mut forgotten = Vec::new();
         if !self.is_full() {
-            for (partition, old) in &self.partitions {
-                // A recreated topic has a new id, so the old partition must be removed from the session.
-                let new = requested.get(partition);
-                if new.is_none_or(|new| new.topic_id != old.topic_id) {
-                    forgotten.push(ForgottenTopic {
-                        topic: partition.topic.clone(),
-                        topic_id: old.topic_id,
-                        partitions: vec![partition.partition],
-                        ..Default::default()
-                    });
-                }
-            }
-            send.retain(|(partition, requested)| self.partitions.get(partition) != Some(requested));
+            forgotten = self.removed_from(&next_partitions);
+            to_send.retain(|(partition, request)| self.partitions.get(partition) != Some(request));
         }
 
-        self.partitions = requested;
-        NextFetch { session_id: self.id, session_epoch: self.epoch, topics: by_topic(send), forgotten, by_name }
+        self.partitions = next_partitions;
+        NextFetch { session_id: self.id, session_epoch: self.epoch, topics: by_topic(to_send), forgotten, by_name }
+    }
+
+    /// The session's partitions that are not in `next_partitions`, and that the broker must therefore forget.
+    fn removed_from(&self, next_partitions: &BTreeMap<TopicPartition, PartitionRequest>) -> Vec<ForgottenTopic> {
+        let mut forgotten = Vec::new();
+        for (partition, old) in &self.partitions {
+            // A recreated topic has a new id, so the old partition must be removed from the session.
+            let new = next_partitions.get(partition);
+            if new.is_none_or(|new| new.topic_id != old.topic_id) {
+                forgotten.push(ForgottenTopic {
+                    topic: partition.topic.clone(),
+                    topic_id: old.topic_id,
+                    partitions: vec![partition.partition],
+                    ..Default::default()
+                });
+            }
+        }
+        forgotten
     }
 
     /// Resolves a partition in a response. `None` if it is not in the session.

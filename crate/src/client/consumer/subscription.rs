@@ -80,13 +80,20 @@ pub(super) struct Assigned {
     pub end_offset: Option<i64>,
 }
 
+/// A follower that the leader has named for a partition's fetches (KIP-392).
+#[derive(Debug, Clone, Copy)]
+struct ReadReplica {
+    node: i32,
+    /// When the preference expires.
+    until_ms: i64,
+}
+
 #[derive(Debug, Clone, Default)]
 pub(super) struct Subscription {
     assigned: BTreeMap<TopicPartition, Assigned>,
     /// The fetch order. Partitions that returned data move to the end, for fairness.
     order: Vec<TopicPartition>,
-    /// The preferred read replica of each partition, with its expiry time (KIP-392).
-    read_replicas: BTreeMap<TopicPartition, (i32, i64)>,
+    read_replicas: BTreeMap<TopicPartition, ReadReplica>,
     paused: BTreeSet<TopicPartition>,
 }
 
@@ -135,12 +142,13 @@ impl Subscription {
     pub fn read_replica(&self, partition: &TopicPartition, now_ms: i64) -> Option<i32> {
         self.read_replicas
             .get(partition)
-            .filter(|(_, until_ms)| now_ms <= *until_ms)
-            .map(|(replica, _)| *replica)
+            .filter(|replica| now_ms <= replica.until_ms)
+            .map(|replica| replica.node)
     }
 
-    pub fn set_read_replica(&mut self, partition: &TopicPartition, replica: i32, until_ms: i64) {
-        self.read_replicas.insert(partition.clone(), (replica, until_ms));
+    pub fn set_read_replica(&mut self, partition: &TopicPartition, node: i32, until_ms: i64) {
+        self.read_replicas
+            .insert(partition.clone(), ReadReplica { node, until_ms });
     }
 
     /// Clears the preferred read replica. Returns false if there was none.
@@ -148,9 +156,9 @@ impl Subscription {
         self.read_replicas.remove(partition).is_some()
     }
 
-    /// Stops using `replica` as a preferred read replica, after a fetch from it has failed.
-    pub fn clear_read_replicas_on(&mut self, replica: i32) {
-        self.read_replicas.retain(|_, (named, _)| *named != replica);
+    /// Stops using `node` as a preferred read replica, after a fetch from it has failed.
+    pub fn clear_read_replicas_on(&mut self, node: i32) {
+        self.read_replicas.retain(|_, replica| replica.node != node);
     }
 
     pub fn is_empty(&self) -> bool {
@@ -237,16 +245,21 @@ impl Subscription {
 
     /// The earliest time at which a reset's retry backoff ends.
     pub fn next_reset_ms(&self, now_ms: i64) -> Option<i64> {
-        let at = |assigned: &Assigned| match assigned.state {
+        let backoff_end = |assigned: &Assigned| match assigned.state {
             FetchState::AwaitReset { not_before_ms, in_flight: false, .. } => Some(not_before_ms),
             _ => None,
         };
-        self.assigned.values().filter_map(at).filter(|at| *at > now_ms).min()
+        self.assigned
+            .values()
+            .filter_map(backoff_end)
+            .filter(|end_ms| *end_ms > now_ms)
+            .min()
     }
 
+    /// Makes a partition the last in the fetch order.
     pub fn move_to_end(&mut self, partition: &TopicPartition) {
-        if let Some(at) = self.order.iter().position(|other| other == partition) {
-            let moved = self.order.remove(at);
+        if let Some(index) = self.order.iter().position(|other| other == partition) {
+            let moved = self.order.remove(index);
             self.order.push(moved);
         }
     }

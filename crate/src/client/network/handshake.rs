@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::{Completion, Network, Outcome, Purpose, SendOptions, UnsupportedVersion};
-use crate::client::connections::State;
+use crate::client::connections::{State, SupportedVersions};
 use crate::client::outbox::Outbox;
 use crate::network::peers::api_versions_request;
 use crate::node::{ConnId, ConnectToken, EffectKind, EventId};
@@ -82,7 +82,11 @@ impl Network {
         connection.versions = response
             .api_keys
             .iter()
-            .map(|api| (api.api_key, api.min_version, api.max_version))
+            .map(|api| SupportedVersions {
+                api_key: api.api_key,
+                min_version: api.min_version,
+                max_version: api.max_version,
+            })
             .collect();
         connection.changed_by = outbox.event();
         connection.ready(conn, &self.settings.backoffs, &mut self.rng);
@@ -93,12 +97,12 @@ impl Network {
     pub(super) fn version_for<M: Message>(&self, node: i32) -> Result<i16, UnsupportedVersion> {
         let connection = self.connections.get(&node).ok_or(UnsupportedVersion)?;
         let key = M::SCHEMA.kind.key();
-        let (_, lowest, highest) = connection
+        let supported = connection
             .versions
             .iter()
-            .find(|(api, _, _)| *api == key)
+            .find(|supported| supported.api_key == key)
             .ok_or(UnsupportedVersion)?;
-        let version = M::SCHEMA.last_version.min(*highest);
-        if version < M::SCHEMA.first_version.max(*lowest) { Err(UnsupportedVersion) } else { Ok(version) }
+        let version = M::SCHEMA.last_version.min(supported.max_version);
+        if version < M::SCHEMA.first_version.max(supported.min_version) { Err(UnsupportedVersion) } else { Ok(version) }
     }
 }

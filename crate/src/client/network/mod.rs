@@ -474,7 +474,7 @@ impl Network {
     fn connect_failed(&mut self, node: i32, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         self.process_disconnection(node, Outcome::Disconnected, done, outbox);
         if let Some(connection) = self.connections.get(&node) {
-            outbox.note(&[], Note::ConnectionFailed { node_id: node, attempts: connection.attempts() });
+            outbox.note(&[], Note::ConnectionFailed { node_id: node, attempts: connection.failed_attempts() });
         }
     }
 

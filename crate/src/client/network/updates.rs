@@ -118,9 +118,9 @@ impl Network {
         let nodes: Vec<i32> = self.metadata.nodes().keys().copied().collect();
         let offset = self.rng.below(nodes.len() as u64) as usize;
         let mut any_ready = false;
-        // The best candidate of each kind so far: (requests in flight, node), node, and (last attempt, node).
-        let mut least_busy = None;
-        let mut connecting = None;
+        // The best candidate of each kind so far. Two of them are paired with the value that ranks them.
+        let mut least_busy: Option<(usize, i32)> = None;
+        let mut connecting: Option<i32> = None;
         let mut connectable: Option<(i64, i32)> = None;
 
         for node in nodes.iter().cycle().skip(offset).take(nodes.len()).copied() {

@@ -14,7 +14,7 @@ use std::collections::VecDeque;
 use super::batch::{BatchId, ProducerBatch, Waiter, size_upper_bound};
 use super::buffer::BufferPool;
 use super::idempotence::Idempotence;
-use super::partitioner::{QueueLength, StickyPartitioner};
+use super::partitioner::{LastBatch, QueueLength, StickyPartitioner};
 use super::state::BatchFill;
 use crate::client::backoff::ExponentialBackoff;
 use crate::client::config::{ConnectionConfig, ProducerConfig};
@@ -253,12 +253,12 @@ impl Accumulator {
 
     /// Reports appended bytes to the topic's sticky partitioner. Returns whether it has switched partitions.
     fn count_sticky_bytes(&mut self, partition: &TopicPartition, bytes: u64, topic_metadata: &TopicMetadata) -> bool {
-        let enable_switch = self.all_batches_full(partition);
+        let last_batch = if self.all_batches_full(partition) { LastBatch::FullOrDrained } else { LastBatch::HasRoom };
         let batch_size = self.settings.batch_size;
         let topic = self.topics.entry(partition.topic.clone()).or_default();
         topic
             .sticky
-            .produced(bytes, batch_size, enable_switch, topic_metadata, &mut self.rng)
+            .produced(bytes, batch_size, last_batch, topic_metadata, &mut self.rng)
     }
 
     /// Finds the nodes that lead a partition with a sendable batch. `urgent` overrides linger.ms. Also gives each

@@ -1,4 +1,8 @@
 //! A batch of records for one partition, with its retry state (Kafka's ProducerBatch).
+//!
+//! A batch starts *open*, and takes records until it is *closed for appends*, for example because one did not fit. It
+//! is *closed*, which means encoded and compressed, when it is first sent. A retry sends the same bytes, unless the
+//! producer has rewritten the sequence in their header.
 
 use bytes::Bytes;
 
@@ -34,7 +38,9 @@ pub(super) struct ProducerBatch {
     pub created_by: EventId,
     /// The event that last enqueued the batch: its creation, or the failure that caused a retry.
     pub moved_by: EventId,
+    /// One callback for each record, in the order of the records.
     pub waiters: Vec<Waiter>,
+    /// The number of attempts that have failed so far.
     pub attempts: u32,
     /// The correlation id of the last request that carried the batch.
     pub correlation_id: i32,
@@ -42,7 +48,7 @@ pub(super) struct ProducerBatch {
     pub retry_backoff_ms: i64,
     /// Whether the batch is a part of a larger one that the broker rejected as too large.
     pub is_split: bool,
-    /// The callbacks have fired, so a late response is ignored.
+    /// Whether the callbacks have fired. A late response is then ignored.
     pub done: bool,
     pub in_flight: bool,
     /// Bytes allocated from buffer.memory.
@@ -51,7 +57,7 @@ pub(super) struct ProducerBatch {
     /// The observed compression ratio. Set when the batch is closed.
     pub compression_ratio: CompressionRatio,
     pub producer: ProducerIdentity,
-    /// The sequence was reassigned after the batch was last sent.
+    /// Whether the sequence was reassigned after the batch was last sent.
     pub sequence_was_reset: bool,
     content: Content,
     /// The size in bytes up to which records are appended.
@@ -159,8 +165,8 @@ impl ProducerBatch {
     }
 
     pub fn last_sequence(&self) -> i32 {
-        let last = i32::try_from(self.waiters.len()).unwrap_or(i32::MAX) - 1;
-        crate::record::add_to_sequence(self.producer.base_sequence, last)
+        let last_index = i32::try_from(self.waiters.len()).unwrap_or(i32::MAX) - 1;
+        crate::record::add_to_sequence(self.producer.base_sequence, last_index)
     }
 
     /// Sets the producer id, epoch and base sequence. Rewrites the header if the batch is already closed.
@@ -175,19 +181,20 @@ impl ProducerBatch {
         }
     }
 
-    /// Closes the batch to appends and returns its encoded bytes.
+    /// Returns the bytes to send. The first call closes and encodes the batch. Every call is for a new attempt, and so
+    /// clears `sequence_was_reset`.
     pub fn close(&mut self) -> Bytes {
         self.closed_for_appends = true;
         self.sequence_was_reset = false;
-        if let Content::Open(builder) = &mut self.content {
-            let uncompressed_size = builder.unpacked_size();
-            let bytes = std::mem::take(builder).build(self.producer);
-            self.compression_ratio = CompressionRatio::of(bytes.len() - RECORD_BATCH_OVERHEAD, uncompressed_size);
-            self.content = Content::Closed(bytes);
-        }
-        match &self.content {
+        match &mut self.content {
             Content::Closed(bytes) => bytes.clone(),
-            Content::Open(_) => Bytes::new(),
+            Content::Open(builder) => {
+                let uncompressed_size = builder.unpacked_size();
+                let bytes = std::mem::take(builder).build(self.producer);
+                self.compression_ratio = CompressionRatio::of(bytes.len() - RECORD_BATCH_OVERHEAD, uncompressed_size);
+                self.content = Content::Closed(bytes.clone());
+                bytes
+            }
         }
     }
 

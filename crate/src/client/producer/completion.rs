@@ -8,7 +8,7 @@
 //! replies. A batch that expires or is aborted in flight is done, but keeps its memory until its request completes.
 
 use super::batch::BatchId;
-use super::idempotence::{ProducerIdAndEpoch, State};
+use super::idempotence::{FailedSequences, ProducerIdAndEpoch, State};
 use super::{Producer, Request};
 use crate::client::logger::Logger;
 use crate::client::metadata::{NewLeader, node_address};
@@ -389,7 +389,8 @@ impl Producer {
         let partition = batch.partition.clone();
         // As in Kafka, the batch's sequences count as a gap only if it has retries left. After the last retry, it is
         // unknown whether the broker has written the batch.
-        let adjust_sequences = i64::from(batch.attempts) < i64::from(self.config.retries);
+        let has_retries_left = i64::from(batch.attempts) < i64::from(self.config.retries);
+        let sequences = if has_retries_left { FailedSequences::Gap } else { FailedSequences::Unknown };
         let error = result.error;
         outbox.note(&[batch.created_by, batch.moved_by], Note::BatchFailed { batch: id, error_code: error.0 });
 
@@ -401,7 +402,7 @@ impl Producer {
             ),
             _ => exceptions::exception_with(error, result.message.as_deref()),
         };
-        self.fail_batch(id, &failure, |index| result.record_exception(index, &failure), adjust_sequences, outbox);
+        self.fail_batch(id, &failure, |index| result.record_exception(index, &failure), sequences, outbox);
         self.fail_transaction(&failure, outbox);
         self.accumulator.remove(id);
     }
@@ -413,14 +414,13 @@ impl Producer {
     }
 
     /// Fires each record's callback with the exception that `of_record` gives for its index. `failure` is that of the
-    /// whole batch. With `adjust_sequences`, the batch's sequences count as a gap, so an idempotent producer bumps its
-    /// epoch. The batch keeps its memory until `Accumulator::remove`.
+    /// whole batch. The batch keeps its memory until `Accumulator::remove`.
     pub(super) fn fail_batch(
         &mut self,
         id: BatchId,
         failure: &Exception,
         of_record: impl Fn(i32) -> Exception,
-        adjust_sequences: bool,
+        sequences: FailedSequences,
         outbox: &mut Outbox<'_>,
     ) {
         let Some(batch) = self.accumulator.batch_mut(id) else { return };
@@ -443,7 +443,7 @@ impl Producer {
         }
 
         if let (Some(idempotence), Some(batch)) = (&mut self.idempotence, self.accumulator.batch(id)) {
-            idempotence.failed(batch, failure, adjust_sequences);
+            idempotence.failed(batch, failure, sequences);
         }
         self.finish(id, &partition, outbox);
     }
@@ -470,8 +470,7 @@ impl Producer {
         for id in ids {
             self.accumulator.unqueue(*id);
             let in_flight = self.accumulator.batch(*id).is_some_and(|batch| batch.in_flight);
-            let adjust_sequences = false;
-            self.fail_batch(*id, reason, |_| reason.clone(), adjust_sequences, outbox);
+            self.fail_batch(*id, reason, |_| reason.clone(), FailedSequences::Unknown, outbox);
             if !in_flight {
                 self.accumulator.remove(*id);
             }

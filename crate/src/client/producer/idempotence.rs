@@ -27,6 +27,15 @@ impl ProducerIdAndEpoch {
     pub const NONE: ProducerIdAndEpoch = ProducerIdAndEpoch { producer_id: NO_PRODUCER_ID, epoch: NO_PRODUCER_EPOCH };
 }
 
+/// What the producer assumes about the sequences of a batch that has failed permanently.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum FailedSequences {
+    /// The broker has not written them, so an epoch bump is required.
+    Gap,
+    /// The broker may have written them. An epoch bump follows only if the exception itself shows a gap.
+    Unknown,
+}
+
 /// The progress of acquiring a producer id.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum State {
@@ -195,9 +204,8 @@ impl Idempotence {
         entry.in_flight.remove(&key(batch));
     }
 
-    /// Handles a batch that has failed permanently. With `adjust_sequences`, the batch's sequences are treated as a
-    /// gap, which requires an epoch bump.
-    pub fn failed(&mut self, batch: &ProducerBatch, exception: &Exception, adjust_sequences: bool) {
+    /// Handles a batch that has failed permanently.
+    pub fn failed(&mut self, batch: &ProducerBatch, exception: &Exception, sequences: FailedSequences) {
         if is_fatal(exception) {
             self.state = State::Fatal(exception.clone());
         }
@@ -208,7 +216,7 @@ impl Idempotence {
 
         // In Kafka the second exception is a subclass of the first, so the same rule applies.
         let is_out_of_order = matches!(exception.class, "OutOfOrderSequenceException" | "UnknownProducerIdException");
-        if is_out_of_order || adjust_sequences {
+        if is_out_of_order || sequences == FailedSequences::Gap {
             self.request_bump(&batch.partition);
         }
     }

@@ -3,6 +3,10 @@
 //! It owns each record from `send()` until its callback. It handles the Send, Flush, Close, PartitionsFor and
 //! Transaction commands, sends Produce and coordinator requests, and replies with `Returned`, `Acked` and `Failed`. As
 //! in Kafka, `send()` blocks on metadata and on buffer memory, which delays its `Returned` reply.
+//!
+//! `send` adds a record to a batch of the `accumulator`. `sender` drains the batches into Produce requests, and
+//! `completion` handles the responses: it retries a batch or fires its callbacks. This file routes the commands, and
+//! implements `flush()` and `close()`.
 
 mod accumulator;
 mod batch;
@@ -26,14 +30,14 @@ use self::idempotence::Idempotence;
 pub(crate) use self::partitioner::key_hash;
 pub use self::partitioner::{murmur2, partition_for_key};
 pub use self::round_robin::RoundRobinPartitioner;
-use self::send::{Blocked, BlockedCall, Waiting};
+use self::send::{BlockedCall, CallKind, Waiting};
 pub(crate) use self::stall::Stall;
 pub(crate) use self::state::ProducerState;
 use self::transaction::Transactions;
 use super::config::{ProducerConfig, ProducerSettings};
 use super::drive::Driven;
 use super::exceptions::illegal_state;
-use super::metadata::Metadata;
+use super::metadata::{Metadata, TopicPolicy};
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ProducerPlugins;
@@ -56,6 +60,7 @@ struct Flush {
     called_by: EventId,
 }
 
+/// A `close()` that has not returned.
 #[derive(Debug, Clone)]
 struct Closing {
     call: CallId,
@@ -75,9 +80,9 @@ pub(super) struct Producer {
     in_flight: BTreeMap<TopicPartition, Vec<BatchId>>,
     /// The calls that wait for metadata or for buffer memory, oldest first.
     blocked: VecDeque<BlockedCall>,
-    /// `PrepareSend` is the first half of a send: it waits for metadata, and a `Send` follows it. This map holds how
-    /// many milliseconds each topic's `PrepareSend` waited, which counts towards the `max.block.ms` of that `Send`.
-    /// It is `None` if the application has never used `PrepareSend`.
+    /// How long each topic's last `PrepareSend` waited, in milliseconds. That command is the first half of a send: it
+    /// waits for metadata, and its wait counts towards the `max.block.ms` of the `Send` that follows. This is `None` if
+    /// the application has never used `PrepareSend`.
     prepared: Option<BTreeMap<String, i64>>,
     flushes: Vec<Flush>,
     closing: Option<Closing>,
@@ -104,7 +109,7 @@ impl Driven for Producer {
     fn command(&mut self, call: CallId, command: Command, outbox: &mut Outbox<'_>) {
         match command {
             Command::Send(record) => self.send(call, record, outbox),
-            Command::PartitionsFor { topic } => self.call(call, Blocked::PartitionsFor { topic }, outbox),
+            Command::PartitionsFor { topic } => self.start_call(call, CallKind::PartitionsFor { topic }, outbox),
             Command::Flush => {
                 let batches = self.accumulator.incomplete().into_iter().collect();
                 self.flushes.push(Flush { call, batches, called_by: outbox.event() });
@@ -116,8 +121,8 @@ impl Driven for Producer {
             Command::Transaction(command) => {
                 let max_block_ms = self.config.max_block_ms;
                 let result = self
-                    .transactions()
-                    .and_then(|transactions| transactions.call(call, command, max_block_ms, outbox));
+                    .usable_transactions()
+                    .and_then(|transactions| transactions.start_call(call, command, max_block_ms, outbox));
                 if let Err(failure) = result {
                     outbox.reply(&[], call, Reply::Failed(failure));
                 }
@@ -125,17 +130,17 @@ impl Driven for Producer {
             Command::Extended(ExtendedCommand::SendOffsets { offsets, group }) => {
                 let max_block_ms = self.config.max_block_ms;
                 let result = self
-                    .transactions()
+                    .usable_transactions()
                     .and_then(|transactions| transactions.send_offsets(call, offsets, group, max_block_ms, outbox));
                 if let Err(failure) = result {
                     outbox.reply(&[], call, Reply::Failed(failure));
                 }
             }
             Command::Extended(ExtendedCommand::TopicMetadata { topic: Some(topic) }) => {
-                self.call(call, Blocked::TopicMetadata { topic }, outbox);
+                self.start_call(call, CallKind::TopicMetadata { topic }, outbox);
             }
             Command::Extended(ExtendedCommand::PrepareSend { topic, partition, known_version }) => {
-                self.call(call, Blocked::PrepareSend { topic, partition, known_version }, outbox);
+                self.start_call(call, CallKind::PrepareSend { topic, partition, known_version }, outbox);
             }
             Command::Extended(ExtendedCommand::SuspendNetwork(suspends)) => self.network.is_suspended = suspends,
             _ => outbox.reply(&[], call, Reply::Failed(illegal_state("Not a command for a producer"))),
@@ -145,6 +150,7 @@ impl Driven for Producer {
     fn complete(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
         match (&mut self.transactions, &done.request) {
             (Some(transactions), Request::Transaction | Request::FindCoordinator(_)) => {
+                // With a new producer id or epoch, all sequences restart at 0.
                 if let Some(id) = transactions.on_response(&done, &mut self.network, outbox) {
                     self.idempotence = Some(Idempotence::with_id(id));
                 }
@@ -170,9 +176,8 @@ impl Producer {
             plugins.partitioner = Some(Box::new(RoundRobinPartitioner::default()));
         }
 
-        let allow_auto_topic_creation = true;
-        let max_idle_ms = Some(config.metadata_max_idle_ms);
-        let metadata = Metadata::new(&config.connection, max_idle_ms, allow_auto_topic_creation, rng.fork("metadata"));
+        let policy = TopicPolicy { max_idle_ms: Some(config.metadata_max_idle_ms), allow_auto_creation: true };
+        let metadata = Metadata::new(&config.connection, policy, rng.fork("metadata"));
         let network = Network::new(client_id, &config.connection, config.max_in_flight, metadata, rng.fork("network"));
         Producer {
             plugins,
@@ -196,8 +201,11 @@ impl Producer {
     pub fn configure(&mut self, config: ProducerConfig) {
         self.network.configure(&config.connection, config.max_in_flight);
         self.accumulator.configure(&config);
-        let before = self.idempotence.take();
-        self.idempotence = config.idempotence.then(|| before.unwrap_or_else(Idempotence::new));
+        if !config.idempotence {
+            self.idempotence = None;
+        } else if self.idempotence.is_none() {
+            self.idempotence = Some(Idempotence::new());
+        }
         self.config = Arc::new(config);
     }
 
@@ -213,7 +221,8 @@ impl Producer {
         earliest(&[self.network.next_timeout_ms(), self.sender_wakeup_ms, blocked.min(), closing.min()])
     }
 
-    fn transactions(&mut self) -> Result<&mut Transactions, Exception> {
+    /// The transaction state, or the exception that a transactional method throws if it cannot be used.
+    fn usable_transactions(&mut self) -> Result<&mut Transactions, Exception> {
         if self.is_closing() {
             return Err(illegal_state(CLOSED));
         }
@@ -267,12 +276,13 @@ impl Producer {
         let in_transaction = self.transactions.as_ref().is_some_and(Transactions::is_ongoing);
         let is_sending = self.accumulator.has_undrained() || self.network.has_in_flight();
         // `incomplete` also covers a batch whose request has just timed out, and that is not queued again yet.
-        let idle = !in_transaction && !is_sending && self.accumulator.incomplete().is_empty();
-        let late = outbox.now_ms() >= closing.deadline_ms;
-        if !idle && !late {
+        let is_idle = !in_transaction && !is_sending && self.accumulator.incomplete().is_empty();
+        let has_timed_out = outbox.now_ms() >= closing.deadline_ms;
+        if !is_idle && !has_timed_out {
             return;
         }
 
+        // An idle producer has no batches left to fail.
         let reason = Exception::new("KafkaException", "Producer is closed forcefully.".to_owned());
         self.abort_batches(&reason, outbox);
         if let Some(transactions) = &mut self.transactions {

@@ -4,6 +4,13 @@
 use crate::client::metadata::TopicMetadata;
 use crate::node::Rng;
 
+/// The state of the newest batch of the sticky partition.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum LastBatch {
+    HasRoom,
+    FullOrDrained,
+}
+
 /// The partition for a key. Partitions without a leader count too.
 pub fn partition_for_key(key: &[u8], partition_count: i32) -> i32 {
     key_hash(key) % partition_count.max(1)
@@ -109,18 +116,18 @@ impl StickyPartitioner {
             .unwrap_or(0)
     }
 
-    /// Counts bytes appended to the current partition. Switches after `batch_size` bytes if `enable_switch` is set (the
-    /// last batch is full or drained), and always after twice as many. Returns true if it switched.
+    /// Counts bytes appended to the current partition. Switches after `batch_size` bytes unless the partition's last
+    /// batch has room, and always after twice as many. Returns true if it switched.
     pub fn produced(
         &mut self,
         bytes: u64,
         batch_size: u64,
-        enable_switch: bool,
+        last_batch: LastBatch,
         topic: &TopicMetadata,
         rng: &mut Rng,
     ) -> bool {
         self.produced_bytes += bytes;
-        let is_due = enable_switch && self.produced_bytes >= batch_size;
+        let is_due = last_batch == LastBatch::FullOrDrained && self.produced_bytes >= batch_size;
         let is_overdue = self.produced_bytes >= batch_size.saturating_mul(2);
         let switches = is_due || is_overdue;
         if switches {
@@ -177,9 +184,12 @@ mod tests {
         let mut sticky = StickyPartitioner::default();
         for _ in 0..20 {
             assert_eq!(sticky.peek(&topic, &mut rng), 1);
-            assert!(!sticky.produced(99, 100, true, &topic, &mut rng));
-            assert!(!sticky.produced(50, 100, false, &topic, &mut rng), "the last batch has room");
-            assert!(sticky.produced(51, 100, false, &topic, &mut rng), "twice the size switches in any case");
+            assert!(!sticky.produced(99, 100, LastBatch::FullOrDrained, &topic, &mut rng));
+            assert!(!sticky.produced(50, 100, LastBatch::HasRoom, &topic, &mut rng), "the last batch has room");
+            assert!(
+                sticky.produced(51, 100, LastBatch::HasRoom, &topic, &mut rng),
+                "twice the size switches in any case"
+            );
         }
     }
 

@@ -1,5 +1,12 @@
-//! The synchronous part of `send()`: waits for metadata, chooses a partition, and waits for buffer memory
-//! (KafkaProducer.doSend).
+//! The synchronous part of `send()` (KafkaProducer.doSend), and the other calls that wait for metadata.
+//!
+//! A send takes three steps, which together may block for `max.block.ms`:
+//!
+//! 1. `start_call` waits until the metadata has the topic. The other kinds of call end after this step.
+//! 2. `choose_partition` selects the partition, and checks the record's size.
+//! 3. `append` adds the record to a batch. If it needs a new batch, it waits for buffer memory.
+//!
+//! A call that has to wait joins the producer's `blocked` queue, and `unblock` resumes it or times it out.
 
 use super::accumulator::Appended;
 use super::batch::{Waiter, size_upper_bound};
@@ -22,7 +29,7 @@ pub(super) enum Waiting {
 
 /// The kinds of call that can block, with their arguments.
 #[derive(Debug, Clone)]
-pub(super) enum Blocked {
+pub(super) enum CallKind {
     Send(ProducerRecord),
     PartitionsFor {
         topic: String,
@@ -39,21 +46,21 @@ pub(super) enum Blocked {
     },
 }
 
-impl Blocked {
+impl CallKind {
     pub(super) fn topic(&self) -> &str {
         match self {
-            Blocked::Send(record) => &record.topic,
-            Blocked::PartitionsFor { topic }
-            | Blocked::TopicMetadata { topic }
-            | Blocked::PrepareSend { topic, .. } => topic,
+            CallKind::Send(record) => &record.topic,
+            CallKind::PartitionsFor { topic }
+            | CallKind::TopicMetadata { topic }
+            | CallKind::PrepareSend { topic, .. } => topic,
         }
     }
 
     pub(super) fn partition(&self) -> Option<i32> {
         match self {
-            Blocked::Send(record) => record.partition,
-            Blocked::PrepareSend { partition, .. } => *partition,
-            Blocked::PartitionsFor { .. } | Blocked::TopicMetadata { .. } => None,
+            CallKind::Send(record) => record.partition,
+            CallKind::PrepareSend { partition, .. } => *partition,
+            CallKind::PartitionsFor { .. } | CallKind::TopicMetadata { .. } => None,
         }
     }
 }
@@ -62,10 +69,11 @@ impl Blocked {
 #[derive(Debug, Clone)]
 pub(super) struct BlockedCall {
     pub(super) call: CallId,
-    pub(super) what: Blocked,
+    pub(super) kind: CallKind,
     /// The partition chosen for a record. If `None`, the accumulator uses the sticky partition.
     partition: Option<i32>,
     pub(super) waiting: Waiting,
+    /// The time from which `max.block.ms` counts.
     pub(super) since_ms: i64,
     called_by: EventId,
 }
@@ -78,26 +86,26 @@ impl Producer {
             return outbox.reply(&[], call, Reply::Threw(exception));
         }
 
-        let what = Blocked::Send(self.plugins.on_send(record, call, outbox));
-        if !self.is_closing() {
-            return self.call(call, what, outbox);
+        let kind = CallKind::Send(self.plugins.on_send(record, call, outbox));
+        if self.is_closing() {
+            let exception = exceptions::illegal_state(super::CLOSED);
+            return self.fail_call(&self.blocked_call(call, kind, outbox), exception, outbox);
         }
-        let exception = exceptions::illegal_state(super::CLOSED);
-        self.fail_call(&self.blocked_call(call, what, outbox), exception, outbox);
+        self.start_call(call, kind, outbox);
     }
 
-    fn blocked_call(&self, call: CallId, what: Blocked, outbox: &Outbox<'_>) -> BlockedCall {
+    fn blocked_call(&self, call: CallId, kind: CallKind, outbox: &Outbox<'_>) -> BlockedCall {
         let waiting = Waiting::Metadata { version: self.network.metadata.update_version() };
         let since_ms = outbox.now_ms();
         let called_by = outbox.event();
-        BlockedCall { call, what, partition: None, waiting, since_ms, called_by }
+        BlockedCall { call, kind, partition: None, waiting, since_ms, called_by }
     }
 
     /// Starts a call that may block on metadata (KafkaProducer.waitOnMetadata).
-    pub(super) fn call(&mut self, call: CallId, what: Blocked, outbox: &mut Outbox<'_>) {
+    pub(super) fn start_call(&mut self, call: CallId, kind: CallKind, outbox: &mut Outbox<'_>) {
         let now_ms = outbox.now_ms();
-        let mut blocked = self.blocked_call(call, what, outbox);
-        let topic = blocked.what.topic().to_owned();
+        let mut blocked = self.blocked_call(call, kind, outbox);
+        let topic = blocked.kind.topic().to_owned();
 
         if let Some(exception) = self.network.metadata.exception(&topic)
             && exception.class == "InvalidTopicException"
@@ -108,43 +116,48 @@ impl Producer {
 
         self.network.metadata.add(&topic, now_ms);
         // The time that a preceding `PrepareSend` has waited counts towards this send's max.block.ms.
-        let waited_ms = match (&blocked.what, &mut self.prepared) {
-            (Blocked::Send(_), Some(prepared)) => prepared.remove(&topic),
+        let waited_ms = match (&blocked.kind, &mut self.prepared) {
+            (CallKind::Send(_), Some(prepared)) => prepared.remove(&topic),
             _ => None,
         };
         blocked.since_ms -= waited_ms.unwrap_or(0);
+        // That `PrepareSend` has already waited for the partition, so only the topic must still be known.
         let is_prepared = waited_ms.is_some() && self.network.metadata.partition_count(&topic).is_some();
 
-        if is_prepared || self.is_known(&blocked.what) {
+        if is_prepared || self.is_known(&blocked.kind) {
             return self.proceed(blocked, outbox);
         }
         self.wait_for_metadata(blocked, outbox);
     }
 
     /// Whether the metadata has the call's topic and, if the call names one, its partition.
-    fn is_known(&self, what: &Blocked) -> bool {
-        let count = self.network.metadata.partition_count(what.topic());
-        count.is_some_and(|count| what.partition().is_none_or(|partition| partition < count))
+    fn is_known(&self, kind: &CallKind) -> bool {
+        let count = self.network.metadata.partition_count(kind.topic());
+        count.is_some_and(|count| kind.partition().is_none_or(|partition| partition < count))
     }
 
     fn wait_for_metadata(&mut self, mut blocked: BlockedCall, outbox: &mut Outbox<'_>) {
-        let topic = blocked.what.topic().to_owned();
+        let topic = blocked.kind.topic().to_owned();
         self.network.metadata.add(&topic, outbox.now_ms());
         let version = self.network.metadata.request_update_for_topic(&topic);
         blocked.waiting = Waiting::Metadata { version };
 
-        if self.config.max_block_ms <= outbox.now_ms() - blocked.since_ms {
-            let exception = self.metadata_timeout(&blocked.what);
+        if self.has_timed_out(&blocked, outbox.now_ms()) {
+            let exception = self.metadata_timeout(&blocked.kind);
             return self.fail_call(&blocked, exception, outbox);
         }
         outbox.note(&[blocked.called_by], Note::WaitingForMetadata { call: blocked.call, topic });
         self.blocked.push_back(blocked);
     }
 
-    fn metadata_timeout(&self, what: &Blocked) -> Exception {
-        let topic = what.topic();
+    fn has_timed_out(&self, blocked: &BlockedCall, now_ms: i64) -> bool {
+        now_ms - blocked.since_ms >= self.config.max_block_ms
+    }
+
+    fn metadata_timeout(&self, kind: &CallKind) -> Exception {
+        let topic = kind.topic();
         let max_ms = self.config.max_block_ms;
-        let message = match (self.network.metadata.partition_count(topic), what.partition()) {
+        let message = match (self.network.metadata.partition_count(topic), kind.partition()) {
             (Some(count), Some(partition)) => format!(
                 "Partition {partition} of topic {topic} with partition count {count} is not present in metadata after \
                  {max_ms} ms."
@@ -154,7 +167,7 @@ impl Producer {
 
         // The topic's error becomes the exception's cause only for the extended commands. The exceptions of the other
         // commands appear in the traces of scripts, where they have no cause.
-        let is_extended = matches!(what, Blocked::TopicMetadata { .. } | Blocked::PrepareSend { .. });
+        let is_extended = matches!(kind, CallKind::TopicMetadata { .. } | CallKind::PrepareSend { .. });
         let failure = exceptions::timeout(message);
         match self.network.metadata.error(topic) {
             Some(error) if is_extended => failure.caused_by(exceptions::exception(error)),
@@ -166,9 +179,9 @@ impl Producer {
     /// run and `send()` returns. Any other exception is thrown.
     pub(super) fn fail_call(&mut self, blocked: &BlockedCall, exception: Exception, outbox: &mut Outbox<'_>) {
         let earlier = [blocked.called_by, self.network.metadata.changed_by];
-        let Blocked::Send(record) = &blocked.what else {
+        let CallKind::Send(record) = &blocked.kind else {
             // The call has no callback. `PrepareSend` is part of a send, though, so its failure fails the transaction.
-            if let (Blocked::PrepareSend { .. }, Some(transactions)) = (&blocked.what, &mut self.transactions)
+            if let (CallKind::PrepareSend { .. }, Some(transactions)) = (&blocked.kind, &mut self.transactions)
                 && exceptions::is_api_exception(&exception)
             {
                 transactions.on_record_rejected(&exception, outbox);
@@ -188,77 +201,96 @@ impl Producer {
 
         self.plugins
             .on_acknowledgement(&metadata, Some(&exception), blocked.call, outbox);
-        let last = if use_callback { Reply::Returned } else { Reply::Threw(exception) };
-        outbox.reply(&earlier, blocked.call, last);
+        let end_of_send = if use_callback { Reply::Returned } else { Reply::Threw(exception) };
+        outbox.reply(&earlier, blocked.call, end_of_send);
     }
 
     /// Resumes or times out blocked calls, in call order. Returns true if any call made progress.
     pub(super) fn unblock(&mut self, outbox: &mut Outbox<'_>) -> bool {
-        let now_ms = outbox.now_ms();
         let mut made_progress = false;
+        // Calls that still wait return to the queue in the same order, so that earlier callers get memory first.
         for blocked in std::mem::take(&mut self.blocked) {
-            let expired = now_ms - blocked.since_ms >= self.config.max_block_ms;
-            match blocked.waiting {
-                Waiting::Metadata { version } => {
-                    let updated = self.network.metadata.update_version() > version;
-                    if expired {
-                        let exception = self.metadata_timeout(&blocked.what);
-                        self.fail_call(&blocked, exception, outbox);
-                    } else if !updated {
-                        self.blocked.push_back(blocked);
-                        continue;
-                    } else if let Some(exception) = self.network.metadata.exception(blocked.what.topic()) {
-                        self.fail_call(&blocked, exception, outbox);
-                    } else if self.is_known(&blocked.what) {
-                        self.proceed(blocked, outbox);
-                    } else {
-                        self.wait_again(blocked);
-                        continue;
-                    }
-                }
-                Waiting::Memory { size, since_ms } => {
-                    if self.accumulator.memory.allocate(size) {
-                        self.append(blocked, Some(size), outbox);
-                    } else if expired {
-                        // Kafka's message reports the part of max.block.ms that was left after the wait for metadata.
-                        let waited_ms = self.config.max_block_ms - (since_ms - blocked.since_ms);
-                        let memory = &self.accumulator.memory;
-                        let exception = memory.exhausted(size, waited_ms, self.config.batch_size);
-                        self.fail_call(&blocked, exception, outbox);
-                    } else {
-                        // Keep the queue order, so that earlier callers try to allocate first.
-                        self.blocked.push_back(blocked);
-                        continue;
-                    }
-                }
-            }
-            made_progress = true;
+            made_progress |= match blocked.waiting {
+                Waiting::Metadata { version } => self.resume_metadata_wait(blocked, version, outbox),
+                Waiting::Memory { size, since_ms } => self.resume_memory_wait(blocked, size, since_ms, outbox),
+            };
         }
         made_progress
     }
 
-    fn wait_again(&mut self, mut blocked: BlockedCall) {
-        let version = self.network.metadata.request_update_for_topic(blocked.what.topic());
-        blocked.waiting = Waiting::Metadata { version };
+    /// Continues a call that waits for metadata newer than `version`. Returns false if it still waits for metadata.
+    fn resume_metadata_wait(&mut self, mut blocked: BlockedCall, version: u32, outbox: &mut Outbox<'_>) -> bool {
+        if self.has_timed_out(&blocked, outbox.now_ms()) {
+            let exception = self.metadata_timeout(&blocked.kind);
+            self.fail_call(&blocked, exception, outbox);
+            return true;
+        }
+
+        let is_updated = self.network.metadata.update_version() > version;
+        if is_updated {
+            if let Some(exception) = self.network.metadata.exception(blocked.kind.topic()) {
+                self.fail_call(&blocked, exception, outbox);
+                return true;
+            }
+            if self.is_known(&blocked.kind) {
+                self.proceed(blocked, outbox);
+                return true;
+            }
+
+            // The update lacks the topic or the partition, so the call waits for another one.
+            let version = self.network.metadata.request_update_for_topic(blocked.kind.topic());
+            blocked.waiting = Waiting::Metadata { version };
+        }
+
         self.blocked.push_back(blocked);
+        false
+    }
+
+    /// Continues a call that has waited for `size` bytes since `waiting_since_ms`. Returns false if it still waits.
+    fn resume_memory_wait(
+        &mut self,
+        blocked: BlockedCall,
+        size: u64,
+        waiting_since_ms: i64,
+        outbox: &mut Outbox<'_>,
+    ) -> bool {
+        if self.accumulator.memory.allocate(size) {
+            self.append(blocked, Some(size), outbox);
+            return true;
+        }
+
+        if self.has_timed_out(&blocked, outbox.now_ms()) {
+            // Kafka's message reports the part of max.block.ms that was left after the wait for metadata.
+            let metadata_wait_ms = waiting_since_ms - blocked.since_ms;
+            let left_ms = self.config.max_block_ms - metadata_wait_ms;
+            let exception = self
+                .accumulator
+                .memory
+                .exhausted(size, left_ms, self.config.batch_size);
+            self.fail_call(&blocked, exception, outbox);
+            return true;
+        }
+
+        self.blocked.push_back(blocked);
+        false
     }
 
     /// Continues a call once its topic's metadata is available.
     fn proceed(&mut self, mut blocked: BlockedCall, outbox: &mut Outbox<'_>) {
-        match &blocked.what {
-            Blocked::PartitionsFor { topic } => {
+        match &blocked.kind {
+            CallKind::PartitionsFor { topic } => {
                 let count = self.network.metadata.partition_count(topic).unwrap_or(0);
                 let earlier = [blocked.called_by, self.network.metadata.changed_by];
                 outbox.reply(&earlier, blocked.call, Reply::Partitions(count));
             }
-            Blocked::TopicMetadata { .. } => self.reply_with_metadata(&blocked, None, outbox),
-            Blocked::PrepareSend { topic, known_version, .. } => {
+            CallKind::TopicMetadata { .. } => self.reply_with_metadata(&blocked, None, outbox),
+            CallKind::PrepareSend { topic, known_version, .. } => {
                 self.prepared
                     .get_or_insert_default()
                     .insert(topic.clone(), outbox.now_ms() - blocked.since_ms);
                 self.reply_with_metadata(&blocked, *known_version, outbox);
             }
-            Blocked::Send(record) => match self.choose_partition(record) {
+            CallKind::Send(record) => match self.choose_partition(record) {
                 Err(exception) => self.fail_call(&blocked, exception, outbox),
                 Ok(partition) => {
                     blocked.partition = partition;
@@ -270,8 +302,8 @@ impl Producer {
 
     fn reply_with_metadata(&self, blocked: &BlockedCall, known_version: Option<u32>, outbox: &mut Outbox<'_>) {
         let metadata = &self.network.metadata;
-        let is_known = known_version == Some(metadata.update_version());
-        let reply = if is_known { Reply::Done } else { ExtendedReply::Metadata(metadata.describe()).into() };
+        let is_unchanged = known_version == Some(metadata.update_version());
+        let reply = if is_unchanged { Reply::Done } else { ExtendedReply::Metadata(metadata.describe()).into() };
         outbox.reply(&[blocked.called_by, metadata.changed_by], blocked.call, reply);
     }
 
@@ -319,7 +351,7 @@ impl Producer {
     /// Appends the record of a `Send` to the accumulator, or blocks the call until there is memory. `granted` is the
     /// memory that has already been allocated for it.
     fn append(&mut self, mut blocked: BlockedCall, granted: Option<u64>, outbox: &mut Outbox<'_>) {
-        let Blocked::Send(record) = &blocked.what else { return };
+        let CallKind::Send(record) = &blocked.kind else { return };
         if let Some(transactions) = &self.transactions
             && let Err(failure) = transactions.check_send(&record.topic, blocked.partition)
         {
@@ -328,16 +360,16 @@ impl Producer {
         }
 
         let topics = self.network.metadata.topics();
-        let known = topics
+        let topic_metadata = topics
             .get(&record.topic)
             .cloned()
             .unwrap_or_else(TopicMetadata::unknown);
         let timestamp = record.timestamp.unwrap_or(outbox.at.now.wall_ms);
         let waiter = Waiter { call: blocked.call, timestamp, sent_by: blocked.called_by };
 
-        let appended = self
-            .accumulator
-            .append(record, blocked.partition, &known, waiter, granted, outbox.now_ms());
+        let appended =
+            self.accumulator
+                .append(record, blocked.partition, &topic_metadata, waiter, granted, outbox.now_ms());
         match appended {
             Appended::In { batch, partition, is_new } => {
                 let earlier = [blocked.called_by];
@@ -353,8 +385,12 @@ impl Producer {
             }
             Appended::NeedsMemory(size) => match self.accumulator.memory.check_limit(size) {
                 Some(exception) => self.fail_call(&blocked, exception, outbox),
-                None if self.config.max_block_ms <= outbox.now_ms() - blocked.since_ms => {
-                    let exception = self.accumulator.memory.exhausted(size, 0, self.config.batch_size);
+                None if self.has_timed_out(&blocked, outbox.now_ms()) => {
+                    let left_ms = 0;
+                    let exception = self
+                        .accumulator
+                        .memory
+                        .exhausted(size, left_ms, self.config.batch_size);
                     self.fail_call(&blocked, exception, outbox);
                 }
                 None => {
@@ -374,11 +410,11 @@ impl Producer {
 
 /// The exception that ProducerRecord's constructor would throw, if any.
 fn validate_record(record: &ProducerRecord) -> Option<Exception> {
-    let (what, number, title) = match (record.timestamp, record.partition) {
+    let (field, number, title) = match (record.timestamp, record.partition) {
         (Some(timestamp), _) if timestamp < 0 => ("timestamp", timestamp, "Timestamp"),
         (_, Some(partition)) if partition < 0 => ("partition", partition.into(), "Partition number"),
         _ => return None,
     };
-    let message = format!("Invalid {what}: {number}. {title} should always be non-negative or null.");
+    let message = format!("Invalid {field}: {number}. {title} should always be non-negative or null.");
     Some(exceptions::illegal_argument(message))
 }

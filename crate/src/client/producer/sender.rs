@@ -1,9 +1,13 @@
 //! Requests a producer id, drains batches into Produce requests, and expires batches (Kafka's Sender and the
 //! InitProducerId part of TransactionManager).
+//!
+//! Each iteration first does what must precede any batch. An idempotent producer gets a producer id, and a
+//! transactional one finishes its coordinator requests. `send_producer_data` then *drains* the batches that are ready,
+//! which takes them out of the accumulator's queues, and sends one request to each leader.
 
 use super::batch::BatchId;
 use super::completion::PartitionResponse;
-use super::idempotence::State;
+use super::idempotence::{FailedSequences, State};
 use super::transaction::Transactions;
 use super::{Producer, Request};
 use crate::client::exceptions;
@@ -38,6 +42,7 @@ impl Producer {
         }
 
         if let Some(idempotence) = &mut self.idempotence {
+            // Batches that expired without a response may have left a gap in the sequences, which needs an epoch bump.
             idempotence.resolve();
             if let State::Fatal(exception) = &idempotence.state {
                 let exception = exception.clone();
@@ -67,16 +72,17 @@ impl Producer {
         transactions.send_request(has_batches, &mut self.network, outbox);
         transactions.reply(&mut self.network, outbox);
 
-        if !transactions.holds_batches() {
-            return self.send_producer_data(outbox) || discarded;
+        if transactions.holds_batches() {
+            // No batch may be sent now, but batches can still expire.
+            let expired = self.expire(outbox.now_ms(), outbox);
+            self.sender_wakeup_ms = self.next_expiry_ms();
+            return expired || discarded;
         }
-        // No batch may be sent now, but batches can still expire.
-        let expired = self.expire(outbox.now_ms(), outbox);
-        self.sender_wakeup_ms = self.next_expiry_ms();
-        expired || discarded
+        self.send_producer_data(outbox) || discarded
     }
 
-    /// Fails the unsent batches of a failed or aborting transaction, or all of them after a fatal error.
+    /// Fails the unsent batches of a failed or aborting transaction, or all of them after a fatal error. Returns true
+    /// if there were any.
     fn discard_batches(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let Some(transactions) = &self.transactions else { return false };
         let Some(reason) = transactions.discard_reason() else { return false };
@@ -88,6 +94,8 @@ impl Producer {
         self.abort(&ids, &reason, outbox)
     }
 
+    /// Sends InitProducerId to any node, once the backoff has ended. Returns true if it has sent the request, or has
+    /// found that the node does not support it.
     fn request_producer_id(&mut self, not_before_ms: i64, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         if now_ms < not_before_ms {
@@ -96,10 +104,10 @@ impl Producer {
         }
 
         let retry_at_ms = now_ms.saturating_add(self.config.connection.retry_backoff_ms.max(1));
-        let node = self.network.least_loaded_node(now_ms);
-        let Some(node) = node.filter(|node| self.network.ready(*node, outbox)) else {
+        let candidate = self.network.least_loaded_node(now_ms);
+        let Some(node) = candidate.filter(|node| self.network.ready(*node, outbox)) else {
             // If no node is even connecting, back off and refresh the metadata.
-            if node.is_none_or(|node| self.network.is_unavailable(node, now_ms)) {
+            if candidate.is_none_or(|node| self.network.is_unavailable(node, now_ms)) {
                 self.set_needs_id(retry_at_ms);
                 self.network.metadata.request_update();
             }
@@ -138,8 +146,9 @@ impl Producer {
     /// done either.
     fn send_producer_data(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
-        let urgent = self.waits_for_memory() || self.transactions.as_ref().is_some_and(Transactions::is_ending);
-        let ready = self.accumulator.ready(&self.network.metadata, urgent, now_ms);
+        // Lingering would only delay a send that waits for memory, or the end of a transaction.
+        let is_urgent = self.waits_for_memory() || self.transactions.as_ref().is_some_and(Transactions::is_ending);
+        let ready = self.accumulator.ready(&self.network.metadata, is_urgent, now_ms);
         let mut wakeup_ms = ready.next_check_ms;
         if !ready.unknown_leader_topics.is_empty() {
             for topic in &ready.unknown_leader_topics {
@@ -167,11 +176,7 @@ impl Producer {
         }
 
         for id in drained.iter().flat_map(|(_, batches)| batches) {
-            let Some(partition) = self.accumulator.batch(*id).map(|batch| batch.partition.clone()) else { continue };
-            self.in_flight.entry(partition.clone()).or_default().push(*id);
-            if self.guarantees_order() {
-                self.accumulator.mute(partition);
-            }
+            self.add_in_flight(*id);
         }
 
         let made_progress = self.expire(now_ms, outbox) || !drained.is_empty();
@@ -182,24 +187,33 @@ impl Producer {
         made_progress
     }
 
+    fn add_in_flight(&mut self, id: BatchId) {
+        let Some(partition) = self.accumulator.batch(id).map(|batch| batch.partition.clone()) else { return };
+        self.in_flight.entry(partition.clone()).or_default().push(id);
+        if self.guarantees_order() {
+            self.accumulator.mute(partition);
+        }
+    }
+
     /// Whether max.in.flight.requests.per.connection is 1. A partition is then muted while it has a batch in flight, so
     /// retries cannot reorder records.
     pub(super) fn guarantees_order(&self) -> bool {
         self.config.max_in_flight == 1
     }
 
+    /// When the next batch reaches delivery.timeout.ms, whether it is queued or in flight.
     fn next_expiry_ms(&self) -> Option<i64> {
-        let in_flight = self
+        let oldest_in_flight = self
             .in_flight
             .values()
             .filter_map(|ids| self.accumulator.batch(*ids.first()?));
-        let in_flight = in_flight
+        let in_flight_expiry_ms = oldest_in_flight
             .map(|batch| batch.created_ms.saturating_add(self.config.delivery_timeout_ms))
             .min();
-        earliest(&[in_flight, self.accumulator.next_expiry_ms()])
+        earliest(&[in_flight_expiry_ms, self.accumulator.next_expiry_ms()])
     }
 
-    /// Fails batches that are older than delivery.timeout.ms, queued or in flight.
+    /// Fails batches that are older than delivery.timeout.ms, queued or in flight. Returns true if there were any.
     fn expire(&mut self, now_ms: i64, outbox: &mut Outbox<'_>) -> bool {
         let delivery_timeout_ms = self.config.delivery_timeout_ms;
         let mut sent = Vec::new();
@@ -241,8 +255,7 @@ impl Producer {
         outbox.note(&[batch.created_by, batch.moved_by], Note::BatchExpired { batch: id, records, age_ms });
 
         let expired = exceptions::timeout(message);
-        let adjust_sequences = false;
-        self.fail_batch(id, &expired, |_| expired.clone(), adjust_sequences, outbox);
+        self.fail_batch(id, &expired, |_| expired.clone(), FailedSequences::Unknown, outbox);
         self.fail_transaction(&expired, outbox);
 
         // An earlier attempt may have been written, so the broker's next expected sequence is unknown.
@@ -259,7 +272,7 @@ impl Producer {
         let mut earlier = vec![self.network.metadata.changed_by];
         for id in &ids {
             let Some(batch) = self.accumulator.batch_mut(*id) else { continue };
-            // Expired between being drained and being sent.
+            // The batch has expired between being drained and being sent.
             if batch.done {
                 continue;
             }
@@ -289,9 +302,9 @@ impl Producer {
 
         // If a topic id is unknown, use a version that identifies topics by name.
         let has_ids = topic_data.iter().all(|topic| !topic.topic_id.is_zero());
-        let latest = if has_ids { i16::MAX } else { PRODUCE_TOPIC_IDS - 1 };
+        let latest_for_topics = if has_ids { i16::MAX } else { PRODUCE_TOPIC_IDS - 1 };
         let transactions = self.transactions.as_ref();
-        let latest = latest.min(transactions.map_or(i16::MAX, Transactions::latest_produce_version));
+        let latest_version = latest_for_topics.min(transactions.map_or(i16::MAX, Transactions::latest_produce_version));
 
         let acks = self.config.acks;
         let timeout_ms = self.config.connection.request_timeout_ms;
@@ -304,7 +317,7 @@ impl Producer {
         };
         let options = SendOptions {
             expects_response: acks != 0,
-            latest,
+            latest: latest_version,
             earlier: &earlier,
             batches: &ids,
             ..SendOptions::to(node)

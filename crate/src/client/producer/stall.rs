@@ -51,7 +51,7 @@ impl Producer {
             .front()
             .filter(|call| now_ms - call.since_ms >= STALL_MS_MIN)?;
 
-        let topic = call.what.topic();
+        let topic = call.kind.topic();
         let metadata = &self.network.metadata;
         let limit_ms = self.config.max_block_ms;
         if matches!(call.waiting, Waiting::Memory { .. }) {
@@ -59,7 +59,7 @@ impl Producer {
         }
 
         // The call waits for metadata. If the topic is known, only the requested partition can be missing.
-        if let (Some(partition), Some(count)) = (call.what.partition(), metadata.partition_count(topic)) {
+        if let (Some(partition), Some(count)) = (call.kind.partition(), metadata.partition_count(topic)) {
             return Some(Stall::UnknownPartition { topic, partition, count, limit_ms });
         }
         if metadata.error(topic).is_some() {

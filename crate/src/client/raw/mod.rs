@@ -38,11 +38,18 @@ enum CallKind {
 #[derive(Debug, Clone)]
 struct Call {
     call: CallId,
-    what: CallKind,
+    kind: CallKind,
     called_by: EventId,
     deadline_ms: i64,
     /// The correlation id of the response that completes the call, once the request is sent.
     pending_id: Option<i32>,
+}
+
+/// The header fields of a request that the trace records.
+struct TracedHeader {
+    api_key: i16,
+    api_version: i16,
+    correlation_id: i32,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -118,7 +125,7 @@ impl Raw {
     }
 
     fn command(&mut self, call: CallId, command: Command, outbox: &mut Outbox<'_>) {
-        let what = match command {
+        let kind = match command {
             Command::Close { .. } | Command::Shutdown => {
                 if let State::Up(conn) = self.state {
                     outbox.emit(&[], EffectKind::Close(conn));
@@ -139,7 +146,7 @@ impl Raw {
 
         let deadline_ms = outbox.now_ms().saturating_add(self.request_timeout_ms);
         self.calls
-            .push_back(Call { call, what, called_by: outbox.event(), deadline_ms, pending_id: None });
+            .push_back(Call { call, kind, called_by: outbox.event(), deadline_ms, pending_id: None });
     }
 
     /// Times out the active call, connects, or sends the next request.
@@ -171,7 +178,7 @@ impl Raw {
         let Some(first) = self.calls.front().filter(|first| first.pending_id.is_none()) else { return };
         let earlier = [first.called_by];
 
-        match first.what.clone() {
+        match first.kind.clone() {
             CallKind::Partitions(topic) => {
                 let topic = MetadataRequestTopic { name: Some(topic), ..Default::default() };
                 let topics = Some(vec![topic]);
@@ -179,10 +186,14 @@ impl Raw {
                 self.send_message(conn, METADATA_VERSION, &body, &earlier, outbox);
             }
             CallKind::Produce(produce) => {
-                let id = self.new_correlation_id();
-                let frame = request::frame(&produce, &self.client_id, id, wall_ms);
-                let version = request::version(&produce);
-                self.send(conn, (ApiKey::PRODUCE, version, id), vec![Slice::Bytes(frame)], &earlier, outbox);
+                let correlation_id = self.new_correlation_id();
+                let frame = request::frame(&produce, &self.client_id, correlation_id, wall_ms);
+                let header = TracedHeader {
+                    api_key: ApiKey::PRODUCE.0,
+                    api_version: request::version(&produce),
+                    correlation_id,
+                };
+                self.send(conn, header, vec![Slice::Bytes(frame)], &earlier, outbox);
                 // With acks=0 the broker signals an error only by closing the connection. A response to this
                 // ApiVersions request shows that it stayed open.
                 if request::acks(&produce) == 0 {
@@ -218,17 +229,18 @@ impl Raw {
         let header = RequestHeader::new(key, version, correlation_id, self.client_id.clone());
         // Encoding cannot fail: these bodies are valid for their versions.
         let chunks = encode_request(&header, body).unwrap_or_default();
-        self.send(conn, (ApiKey(key), version, correlation_id), chunks, earlier, outbox);
+        self.send(conn, TracedHeader { api_key: key, api_version: version, correlation_id }, chunks, earlier, outbox);
     }
 
     fn send(
         &self,
         conn: ConnId,
-        (ApiKey(api_key), api_version, correlation_id): (ApiKey, i16, i32),
+        header: TracedHeader,
         chunks: Vec<Slice>,
         earlier: &[EventId],
         outbox: &mut Outbox<'_>,
     ) {
+        let TracedHeader { api_key, api_version, correlation_id } = header;
         let batches = Vec::new();
         outbox.note(earlier, Note::RequestSent { conn, api_key, api_version, correlation_id, batches });
         outbox.emit(earlier, EffectKind::Send { conn, chunks });
@@ -237,13 +249,13 @@ impl Raw {
     fn receive(&mut self, bytes: Bytes, outbox: &mut Outbox<'_>) {
         self.received.push(bytes);
         while let Ok(Some(frame)) = self.received.next_frame() {
-            let id = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
+            let correlation_id = frame.first_chunk().map(|bytes| i32::from_be_bytes(*bytes));
             let Some(first) = self.calls.front() else { continue };
-            if first.pending_id.is_none() || first.pending_id != id {
+            if first.pending_id.is_none() || first.pending_id != correlation_id {
                 continue;
             }
 
-            match &first.what {
+            match &first.kind {
                 CallKind::Partitions(_) => match partitions(&frame) {
                     Some(count) => self.finish(Reply::Partitions(count), outbox),
                     None => self.retry_later(outbox),
@@ -282,7 +294,7 @@ impl Raw {
     fn on_disconnect(&mut self, result: RawResponse, outbox: &mut Outbox<'_>) {
         self.state = State::Down;
         match self.calls.front() {
-            Some(Call { what: CallKind::Produce(_), pending_id: Some(_), .. }) => {
+            Some(Call { kind: CallKind::Produce(_), pending_id: Some(_), .. }) => {
                 self.finish(Reply::Produced(result), outbox);
             }
             Some(_) => self.retry_later(outbox),

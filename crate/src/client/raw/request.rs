@@ -1,5 +1,7 @@
 //! Encodes a raw Produce request: builds a valid batch, then overwrites the specified fields.
 
+use std::ops::Range;
+
 use bytes::Bytes;
 
 use crate::checksum::crc32c;
@@ -24,25 +26,25 @@ const TIMEOUT_MS: i32 = 3000;
 const NO_TOPIC_ID: Uuid = Uuid([0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 7]);
 
 /// The API version's position in a frame, after the size and the API key.
-const API_VERSION: std::ops::Range<usize> = 6..8;
+const API_VERSION: Range<usize> = 6..8;
 
-/// The offset and width in bytes of each batch header field.
-const HEADER: [(RawField, usize, usize); 10] = [
-    (RawField::BaseOffset, 0, 8),
-    (RawField::LeaderEpoch, 12, 4),
-    (RawField::Magic, 16, 1),
-    (RawField::Attributes, 21, 2),
-    (RawField::LastOffsetDelta, 23, 4),
-    (RawField::MaxTimestamp, 35, 8),
-    (RawField::Pid, 43, 8),
-    (RawField::Epoch, 51, 2),
-    (RawField::Sequence, 53, 4),
-    (RawField::RecordsCount, 57, 4),
+/// The position of each batch header field that can be overwritten.
+const HEADER: [(RawField, Range<usize>); 10] = [
+    (RawField::BaseOffset, 0..8),
+    (RawField::LeaderEpoch, 12..16),
+    (RawField::Magic, 16..17),
+    (RawField::Attributes, 21..23),
+    (RawField::LastOffsetDelta, 23..27),
+    (RawField::MaxTimestamp, 35..43),
+    (RawField::Pid, 43..51),
+    (RawField::Epoch, 51..53),
+    (RawField::Sequence, 53..57),
+    (RawField::RecordsCount, 57..61),
 ];
 /// The position of the batch's length field, which counts the bytes after it.
-const LENGTH: std::ops::Range<usize> = 8..12;
+const LENGTH: Range<usize> = 8..12;
 /// The position of the batch's checksum, which covers the bytes after it.
-const CRC: std::ops::Range<usize> = 17..21;
+const CRC: Range<usize> = 17..21;
 
 pub(super) fn version(produce: &RawProduce) -> i16 {
     produce
@@ -88,7 +90,7 @@ pub(super) fn frame(produce: &RawProduce, client_id: &str, correlation_id: i32, 
     for chunk in chunks.iter().filter_map(|chunk| chunk.to_bytes().ok()) {
         frame.extend_from_slice(&chunk);
     }
-    put(&mut frame, API_VERSION.start, API_VERSION.len(), version.into());
+    put(&mut frame, API_VERSION, version.into());
     frame.into()
 }
 
@@ -130,23 +132,23 @@ fn batch(produce: &RawProduce, wall_ms: i64) -> Vec<u8> {
 
     let mut batch = builder.build(ProducerIdentity::NONE).to_vec();
     let has_producer_id = get(RawField::Pid).is_some();
-    for (field, at, width) in HEADER {
+    for (field, position) in HEADER {
         // If a producer id is given, the epoch and the sequence default to 0.
         let defaults_to_zero = has_producer_id && matches!(field, RawField::Epoch | RawField::Sequence);
         let default = defaults_to_zero.then_some(0);
         if let Some(value) = get(field).or(default) {
-            put(&mut batch, at, width, value);
+            put(&mut batch, position, value);
         }
     }
 
     if let Some(more) = get(RawField::LengthPlus) {
         let length = batch.len() as i64 - LENGTH.end as i64;
-        put(&mut batch, LENGTH.start, LENGTH.len(), length.wrapping_add(more));
+        put(&mut batch, LENGTH, length.wrapping_add(more));
     }
 
     let crc = crc32c(batch.get(CRC.end..).unwrap_or_default());
     let flipped_bits = get(RawField::Crc).unwrap_or(0);
-    put(&mut batch, CRC.start, CRC.len(), i64::from(crc) ^ flipped_bits);
+    put(&mut batch, CRC, i64::from(crc) ^ flipped_bits);
     batch
 }
 
@@ -160,10 +162,11 @@ fn pad_value(value: &mut Vec<u8>, key: Option<&[u8]>, size: usize) {
     }
 }
 
-/// Writes the low `width` bytes of `value` at `at`, big-endian. Does nothing if the range is out of bounds.
-fn put(bytes: &mut [u8], at: usize, width: usize, value: i64) {
+/// Fills `position` with the low bytes of `value`, big-endian. Does nothing if the position is out of bounds.
+fn put(bytes: &mut [u8], position: Range<usize>, value: i64) {
     let value = value.to_be_bytes();
-    if let (Some(into), Some(from)) = (bytes.get_mut(at..at + width), value.get(8 - width..)) {
+    let width = position.len();
+    if let (Some(into), Some(from)) = (bytes.get_mut(position), value.get(8 - width..)) {
         into.copy_from_slice(from);
     }
 }

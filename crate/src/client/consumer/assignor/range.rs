@@ -37,14 +37,15 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
             .push(topic);
     }
 
-    let rack_aware = groups.values().flatten().any(|topic| topic.rack_aware);
+    let any_topic_is_rack_aware = groups.values().flatten().any(|topic| topic.rack_aware);
     let mut owners = Owners::new();
-    for ((subscribers, count), mut topics) in groups {
-        // If racks matter for any topic, Kafka runs the rack pass for all co-partitioned topics, but for a single topic
-        // only if racks matter for that one.
+    for ((subscribers, partition_count), mut topics) in groups {
+        // Kafka runs the rack pass for co-partitioned topics if racks matter for any topic at all. For a topic that is
+        // alone in its group, racks must matter for that topic.
         let is_co_partitioned = topics.len() > 1;
-        if rack_aware && (is_co_partitioned || topics[0].rack_aware) {
-            assign_by_rack(&mut topics, &subscribers, count, members);
+        let needs_rack_pass = if is_co_partitioned { any_topic_is_rack_aware } else { topics[0].rack_aware };
+        if needs_rack_pass {
+            assign_by_rack(&mut topics, &subscribers, partition_count, members);
         }
         for mut topic in topics {
             topic.assign_ranges(|_, _| true);

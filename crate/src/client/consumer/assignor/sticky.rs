@@ -1,8 +1,11 @@
 //! Kafka's StickyAssignor (KIP-54) and CooperativeStickyAssignor (KIP-429): balance first, then move as few partitions
 //! as possible. This file handles groups whose members all subscribe to the same topics; `sticky_general` the others.
 //!
-//! Members first keep the partitions that they owned, up to their quota. The rest are then assigned round-robin. A
-//! member is identified by its index in `members`.
+//! A member's quota is the number of partitions divided by the number of members. The remainder is the number of
+//! *extras*: that many members get one partition more. Members first keep the partitions that they owned, up to those
+//! limits. The rest are then assigned round-robin. A member is identified by its index in `members`.
+//!
+//! For example, A owns partitions 0-4 when B joins. The quota is 2, with one extra. A keeps 0-2, and B gets 3 and 4.
 
 use std::collections::VecDeque;
 
@@ -18,7 +21,7 @@ const INITIAL_MASK: u32 = 15;
 pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a> {
     let Some(first) = members.first() else { return Owners::new() };
 
-    let claims = claims(members);
+    let claims = newest_claims(members);
     let previous = partitions
         .keys()
         .filter_map(|partition| Some((partition, claims.get(&partition)?.owner?)));
@@ -53,12 +56,15 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
 /// The sticky assignment without the partitions that change owner. Those stay unassigned for one generation, in which
 /// their previous owners revoke them.
 pub(super) fn assign_cooperatively<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a> {
-    let claims = claims(members);
-    let is_free_for = |(partition, owner): &(&'a TopicPartition, usize)| {
+    let claims = newest_claims(members);
+    let is_unclaimed_or_kept = |(partition, owner): &(&'a TopicPartition, usize)| {
         claims.get(*partition).is_none_or(|claim| claim.owner == Some(*owner))
     };
 
-    assign(members, partitions).into_iter().filter(is_free_for).collect()
+    assign(members, partitions)
+        .into_iter()
+        .filter(is_unclaimed_or_kept)
+        .collect()
 }
 
 /// A member's statement, in its subscription, that it owned a partition in `generation`.
@@ -69,7 +75,7 @@ struct Claim {
 }
 
 /// The newest claim on each partition.
-fn claims(members: &[Member]) -> BTreeMap<&TopicPartition, Claim> {
+fn newest_claims(members: &[Member]) -> BTreeMap<&TopicPartition, Claim> {
     let mut claims = BTreeMap::new();
     for (index, member) in members.iter().enumerate() {
         for partition in &member.owned {
@@ -153,31 +159,49 @@ impl<'a> Quotas<'a> {
         unassigned: &mut Vec<(&'a TopicPartition, &Racks)>,
         allowed: impl Fn(usize, &Racks) -> bool,
     ) {
-        // The index in `below_quota` of the member whose turn is next.
-        let mut next = 0;
+        let mut cursor = 0;
         unassigned.retain(|(partition, racks)| {
-            let candidate_count = self.below_quota.len();
-            let mut indexes = (next..next + candidate_count).map(|index| index % candidate_count);
-            if let Some(index) = indexes.find(|index| allowed(self.below_quota[*index], racks)) {
-                let member = self.below_quota[index];
-                self.assign(partition, member);
-                if self.counts[member] == self.quota {
-                    // The removal moves the following member to this index.
-                    self.at_quota.push_back(self.below_quota.remove(index));
-                    next = index;
-                } else {
-                    next = index + 1;
-                }
-                return false;
-            }
-
-            let index = self
-                .at_quota
-                .iter()
-                .position(|member| self.extras > 0 && allowed(*member, racks));
-            let Some(member) = index.and_then(|index| self.at_quota.remove(index)) else { return true };
-            self.assign(partition, member);
-            false
+            let accepts = |member| allowed(member, racks);
+            let is_assigned =
+                self.assign_below_quota(partition, &mut cursor, &accepts) || self.assign_as_extra(partition, &accepts);
+            !is_assigned
         });
+    }
+
+    /// Gives the partition to the first member below the quota that `accepts` it. The search starts at the index
+    /// `cursor` of `below_quota` and wraps around, and `cursor` then moves past that member. Returns false if there is
+    /// no such member.
+    fn assign_below_quota(
+        &mut self,
+        partition: &'a TopicPartition,
+        cursor: &mut usize,
+        accepts: &dyn Fn(usize) -> bool,
+    ) -> bool {
+        let candidate_count = self.below_quota.len();
+        let mut indexes = (*cursor..*cursor + candidate_count).map(|index| index % candidate_count);
+        let Some(index) = indexes.find(|index| accepts(self.below_quota[*index])) else { return false };
+
+        let member = self.below_quota[index];
+        self.assign(partition, member);
+        if self.counts[member] == self.quota {
+            // The removal moves the following member to this index.
+            self.at_quota.push_back(self.below_quota.remove(index));
+            *cursor = index;
+        } else {
+            *cursor = index + 1;
+        }
+        true
+    }
+
+    /// Gives the partition to the first member at the quota that `accepts` it. Returns false if there is no such
+    /// member, or no extra is left.
+    fn assign_as_extra(&mut self, partition: &'a TopicPartition, accepts: &dyn Fn(usize) -> bool) -> bool {
+        if self.extras == 0 {
+            return false;
+        }
+        let index = self.at_quota.iter().position(|member| accepts(*member));
+        let Some(member) = index.and_then(|index| self.at_quota.remove(index)) else { return false };
+        self.assign(partition, member);
+        true
     }
 }

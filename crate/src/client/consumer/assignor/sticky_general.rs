@@ -1,5 +1,7 @@
-//! Sticky assignment for members with different subscriptions: unowned partitions go to the least loaded subscriber,
-//! then partitions move while their owner has at least two more than another subscriber.
+//! Sticky assignment for members with different subscriptions. A member is identified by its index in `members`.
+//!
+//! Members first keep their previous partitions. Each partition without an owner then goes to its least loaded
+//! subscriber. Finally, partitions move while their owner has at least two more than another subscriber.
 
 use std::cmp::Reverse;
 
@@ -50,8 +52,8 @@ pub(super) fn assign<'a>(
         .collect();
 
     // Prefer a subscriber in a matching rack, then take any.
-    balancer.place(&unowned, in_rack);
-    balancer.place(&unowned, |_, _| true);
+    balancer.assign_unowned(&unowned, in_rack);
+    balancer.assign_unowned(&unowned, |_, _| true);
 
     if all_kept {
         // Moving only unowned partitions may be enough, and revokes nothing.
@@ -79,7 +81,7 @@ impl<'a> Balancer<'a, '_> {
     }
 
     /// Assigns each partition that has no owner to the least loaded subscriber that is `allowed` to take it.
-    fn place(&mut self, partitions: &[&'a TopicPartition], allowed: impl Fn(&TopicPartition, usize) -> bool) {
+    fn assign_unowned(&mut self, partitions: &[&'a TopicPartition], allowed: impl Fn(&TopicPartition, usize) -> bool) {
         for partition in partitions {
             if self.owners.contains_key(partition) {
                 continue;

@@ -3,6 +3,19 @@
 //!
 //! Two things advance side by side. `State` tracks the requests to the coordinator, which are sent at any time. `Phase`
 //! tracks the steps of a rebalance that involve the application, which run only inside `poll()`.
+//!
+//! A rebalance without errors goes through them in this order:
+//!
+//! | Step                                                     | `Phase` afterwards | `State` afterwards |
+//! | -------------------------------------------------------- | ------------------ | ------------------ |
+//! | `poll()` finds a reason to rejoin, and auto-commits      | `Revoke`           | unchanged          |
+//! | `poll()` gives up partitions                             | `Join`             | unchanged          |
+//! | `poll()` sends JoinGroup                                 | `Join`             | `Joining`          |
+//! | The JoinGroup response arrives                           | `Join`             | `Joined`           |
+//! | SyncGroup is sent, by the leader with all assignments    | `Join`             | `Syncing`          |
+//! | The SyncGroup response arrives                           | `RevokeMoved`      | `Stable`           |
+//! | `poll()` revokes the partitions that went to others      | `Assign`           | `Stable`           |
+//! | `poll()` takes the new assignment                        | `Idle`             | `Stable`           |
 
 use super::membership::{LeaveRequest, Membership, Step};
 use super::protocol::{self, LastAssignment};
@@ -56,7 +69,7 @@ enum State {
     Syncing {
         assignor: Assignor,
     },
-    /// JoinGroup or SyncGroup failed.
+    /// JoinGroup or SyncGroup failed. The phase is still `Join`, so `poll()` sends another JoinGroup.
     Retrying,
     Stable {
         heartbeat_in_flight: bool,
@@ -82,13 +95,14 @@ enum Phase {
 pub(super) struct ClassicMember {
     state: State,
     phase: Phase,
-    /// Increases with each join and reset. Responses of earlier rounds are ignored.
+    /// Increases with each JoinGroup and each reset. A request carries the round in which it was sent, so that a
+    /// response from an earlier round can be ignored.
     round: u64,
     member_id: String,
     generation: i32,
     /// What `groupMetadata()` returns: the generation and member id of the last completed rebalance.
-    metadata: GroupMetadata,
-    /// Set while the member has to join.
+    group_metadata: GroupMetadata,
+    /// Why the member has to join, as JoinGroup reports it. It is `None` while the member need not join.
     rejoin_reason: Option<String>,
     /// The reason to rejoin, until it has been logged. Some reasons are longer in the log than in the request.
     unlogged_reason: Option<String>,
@@ -104,18 +118,20 @@ pub(super) struct ClassicMember {
 
 impl Membership for ClassicMember {
     fn next_step(&mut self, subscribed: &Subscribed, cx: &mut Context<'_, '_>) -> Result<Option<Step>, Exception> {
-        let (phase, step) = match std::mem::replace(&mut self.phase, Phase::Idle) {
+        let (next_phase, step) = match std::mem::replace(&mut self.phase, Phase::Idle) {
             Phase::Idle if self.needs_rejoin(subscribed, &cx.network.metadata) => (Phase::Revoke, Step::AutoCommit),
             Phase::Idle => return Ok(None),
             Phase::Revoke => (Phase::Join, self.release_before_join(subscribed, cx)),
             Phase::Join => {
+                // Only a response or a reset ends this phase.
                 self.phase = Phase::Join;
-                return self.send_join(subscribed, cx).map(|()| None).map_err(malformed);
+                self.send_join(subscribed, cx).map_err(malformed)?;
+                return Ok(None);
             }
-            Phase::RevokeMoved(assignment) => self.accept(assignment, subscribed, cx),
+            Phase::RevokeMoved(assignment) => self.accept_assignment(assignment, subscribed, cx),
             Phase::Assign(partitions) => (Phase::Idle, Step::Assign(partitions)),
         };
-        self.phase = phase;
+        self.phase = next_phase;
         Ok(Some(step))
     }
 
@@ -163,7 +179,7 @@ impl Membership for ClassicMember {
     }
 
     fn metadata(&self) -> &GroupMetadata {
-        &self.metadata
+        &self.group_metadata
     }
 
     fn committer(&self) -> Result<GroupMetadata, Exception> {
@@ -181,6 +197,7 @@ impl Membership for ClassicMember {
                 Some(exception_with(error, Some(GROUP_REBALANCING)))
             }
             ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION => {
+                // An error about an earlier generation says nothing about the current membership.
                 if sent_generation == self.generation {
                     self.reset_after(error, "OFFSET_COMMIT");
                 }
@@ -196,14 +213,14 @@ impl Membership for ClassicMember {
 }
 
 impl ClassicMember {
-    pub fn new(metadata: GroupMetadata) -> ClassicMember {
+    pub fn new(group_metadata: GroupMetadata) -> ClassicMember {
         ClassicMember {
             state: State::Unjoined,
             phase: Phase::Idle,
             round: 0,
             member_id: String::new(),
             generation: NO_GENERATION,
-            metadata,
+            group_metadata,
             // A new member has to join, and has no particular reason to report.
             rejoin_reason: Some(String::new()),
             unlogged_reason: None,
@@ -216,8 +233,13 @@ impl ClassicMember {
         }
     }
 
+    /// The group metadata with the present generation and member id, which change during a rebalance.
     fn current_metadata(&self) -> GroupMetadata {
-        GroupMetadata { generation_id: self.generation, member_id: self.member_id.clone(), ..self.metadata.clone() }
+        GroupMetadata {
+            generation_id: self.generation,
+            member_id: self.member_id.clone(),
+            ..self.group_metadata.clone()
+        }
     }
 
     fn request_rejoin(&mut self, reason: &str) {
@@ -242,6 +264,8 @@ impl ClassicMember {
         self.reset(&format!("encountered {} from {api} response", error.name()));
     }
 
+    /// Whether the member has to join. It first requests a rejoin if the subscription has changed, or on the leader if
+    /// the partition count of an assigned topic has changed.
     fn needs_rejoin(&mut self, subscribed: &Subscribed, metadata: &Metadata) -> bool {
         if self.rejoin_reason.is_none() {
             let changed = |(topic, count): (&String, &Option<i32>)| metadata.partition_count(topic) != *count;
@@ -271,8 +295,13 @@ impl ClassicMember {
     }
 
     /// Takes an assignment from SyncGroup. Returns the next phase, and the step that revokes the partitions that moved.
-    fn accept(&mut self, assignment: LastAssignment, subscribed: &Subscribed, cx: &Context<'_, '_>) -> (Phase, Step) {
-        self.metadata = self.current_metadata();
+    fn accept_assignment(
+        &mut self,
+        assignment: LastAssignment,
+        subscribed: &Subscribed,
+        cx: &Context<'_, '_>,
+    ) -> (Phase, Step) {
+        self.group_metadata = self.current_metadata();
         let partitions = assignment.partitions.clone();
 
         if partitions
@@ -285,6 +314,7 @@ impl ClassicMember {
 
         self.last_assignment = Some(assignment);
         let revoked = cx.subscription.partitions_except(&partitions);
+        // The revoked partitions get their new owners in a second rebalance (KIP-429).
         if !revoked.is_empty() {
             self.request_rejoin("need to revoke partitions and re-join");
             let names = topics::display_all(&revoked);
@@ -300,7 +330,7 @@ impl ClassicMember {
         if in_progress || topics_unknown {
             return Ok(());
         }
-        let Some(node) = cx.coordinator_from(self.next_join_ms) else { return Ok(()) };
+        let Some(node) = cx.ready_coordinator_not_before(self.next_join_ms) else { return Ok(()) };
 
         let member = Member {
             rack: cx.rack(),
@@ -338,6 +368,7 @@ impl ClassicMember {
     }
 
     fn on_join(&mut self, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        // This state remains unless the response is a valid success.
         self.state = State::Retrying;
         let response = done
             .response()
@@ -371,6 +402,7 @@ impl ClassicMember {
             .into_iter()
             .map(|member| protocol::decode_subscription(assignor, member));
         let members: Vec<Member> = members.collect::<Result<_, _>>().map_err(malformed)?;
+        // Only the leader receives the members. It needs metadata for all their topics to assign the partitions.
         for topic in members.iter().flat_map(|member| &member.topics) {
             cx.network.metadata.add(topic, cx.outbox.now_ms());
         }
@@ -380,8 +412,9 @@ impl ClassicMember {
 
     fn send_sync(&mut self, cx: &mut Context<'_, '_>) -> Result<(), WireError> {
         let State::Joined { assignor, members, skip_assignment } = &self.state else { return Ok(()) };
+        let is_leader = !members.is_empty();
         // The leader needs current metadata to assign the partitions.
-        if !members.is_empty() && !cx.network.metadata.is_current() {
+        if is_leader && !cx.network.metadata.is_current() {
             return Ok(());
         }
         let Some(node) = cx.ready_coordinator() else { return Ok(()) };
@@ -428,6 +461,7 @@ impl ClassicMember {
     }
 
     fn on_sync(&mut self, assignor: Assignor, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        // This state remains unless the response is a valid success.
         self.state = State::Retrying;
         let result = done
             .response()
@@ -445,6 +479,7 @@ impl ClassicMember {
         Ok(())
     }
 
+    /// Handles an error of JoinGroup or SyncGroup, whose name is `api`. Fails if joining again cannot help.
     fn on_rebalance_error(
         &mut self,
         error: ErrorCode,
@@ -483,7 +518,7 @@ impl ClassicMember {
         if heartbeat_in_flight {
             return;
         }
-        let Some(node) = cx.coordinator_from(self.next_heartbeat_ms) else { return };
+        let Some(node) = cx.ready_coordinator_not_before(self.next_heartbeat_ms) else { return };
 
         let body = HeartbeatRequest {
             group_id: cx.config.group_id.clone(),
@@ -520,6 +555,7 @@ impl ClassicMember {
             }
         }
 
+        // The coordinator has handled the heartbeat, so its time to respond starts again.
         self.session_deadline_ms = cx.after(cx.config.session_timeout_ms);
         Ok(())
     }

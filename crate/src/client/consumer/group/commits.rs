@@ -1,4 +1,8 @@
-//! Offset commits: `commitSync()`, `commitAsync()` and auto-commit. They are sent in the order in which they were made.
+//! Offset commits: `commitSync()`, `commitAsync()` and auto-commit.
+//!
+//! Every commit joins one queue, and is sent in the order in which it was made. It stays there until it has succeeded,
+//! has failed without a retry, or has timed out. Its [`CommitKind`] decides whether it is retried, and who learns the
+//! result.
 
 use super::membership::Membership;
 use super::{Context, GroupRequest};
@@ -15,9 +19,9 @@ use crate::wire::ErrorCode;
 pub(in crate::client::consumer) enum CommitKind {
     Sync(CallId),
     Async(CallId),
-    /// Every `auto.commit.interval.ms`.
+    /// The auto-commit after every `auto.commit.interval.ms`.
     Periodic,
-    /// The auto-commit that a rebalance or `close()` waits for.
+    /// The auto-commit that a rebalance or `close()` waits for before it gives up partitions.
     BeforeRelease,
 }
 
@@ -27,6 +31,7 @@ struct Commit {
     offsets: Offsets,
     /// The generation in which the request was sent. It is set while the request is in flight.
     sent_generation: Option<i32>,
+    /// The end of the retry backoff.
     not_before_ms: i64,
     /// The timeout to name in the exception if a `commitSync()` times out.
     timeout_ms: i64,
@@ -34,15 +39,25 @@ struct Commit {
     called_by: EventId,
 }
 
+/// The result of a `commitAsync()`. As in Kafka, its callback runs only during the application's next call.
+#[derive(Debug, Clone)]
+struct Callback {
+    call: CallId,
+    reply: Reply,
+    /// The event in which the commit finished.
+    cause: EventId,
+}
+
 #[derive(Debug, Clone, Default)]
 pub(super) struct Commits {
+    /// The unfinished commits by id. Ids increase, so the oldest commit is first.
     pending: BTreeMap<u64, Commit>,
     next_id: u64,
-    /// Results of `commitAsync()` that wait for the application's next call, each with the event that decided it.
-    callbacks: Vec<(CallId, Reply, EventId)>,
+    callbacks: Vec<Callback>,
     /// When the next periodic auto-commit is due.
     pub next_periodic_ms: i64,
-    /// The call to which each successful commit is reported.
+    /// The `WatchCommits` call, which gets a reply for each successful commit, so that a program can call its
+    /// interceptors.
     pub watcher: Option<CallId>,
 }
 
@@ -102,7 +117,7 @@ impl Commits {
     }
 
     pub fn run_callbacks(&mut self, outbox: &mut Outbox<'_>) {
-        for (call, reply, cause) in self.callbacks.drain(..) {
+        for Callback { call, reply, cause } in self.callbacks.drain(..) {
             outbox.reply(&[cause], call, reply);
         }
     }
@@ -119,7 +134,7 @@ impl Commits {
             if commit.offsets.is_empty() && is_oldest {
                 self.finish(id, Ok(()), cx.outbox);
             } else if cx.reached(commit.deadline_ms) {
-                let expired = commit.timeout();
+                let expired = commit.timeout_exception();
                 self.finish(id, Err(expired), cx.outbox);
             } else if needs_sending && !blocked {
                 let committer = match member {
@@ -140,19 +155,12 @@ impl Commits {
 
         let Some(commit) = self.pending.get_mut(&id) else { return };
         let sent_generation = commit.sent_generation.take().unwrap_or(-1);
-        let retry = match (commit.kind, error) {
-            // A deleted topic must not hold up a rebalance.
-            (CommitKind::BeforeRelease, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION) => false,
-            (CommitKind::BeforeRelease, ErrorCode::STALE_MEMBER_EPOCH) => member.is_active(),
-            (CommitKind::BeforeRelease | CommitKind::Sync(_), _) => error.is_retriable(),
-            // A retry could overwrite a later commit.
-            (CommitKind::Async(_) | CommitKind::Periodic, _) => false,
-        };
-        if retry {
+        if commit.kind.is_retried_after(error, member) {
             commit.not_before_ms = cx.retry_at_ms();
             return;
         }
 
+        // A periodic commit is not retried, but the next one follows after only the backoff.
         if commit.kind == CommitKind::Periodic && error.is_retriable() {
             self.next_periodic_ms = cx.retry_at_ms();
         }
@@ -174,7 +182,7 @@ impl Commits {
     fn finish(&mut self, id: u64, result: Result<(), Exception>, outbox: &mut Outbox<'_>) {
         let Some(commit) = self.pending.remove(&id) else { return };
 
-        // The watcher calls the interceptors. Kafka's `commitSync()` without offsets returns before it calls them.
+        // Kafka's `commitSync()` without offsets returns before it calls the interceptors.
         let is_skipped = commit.offsets.is_empty() && matches!(commit.kind, CommitKind::Sync(_));
         if result.is_ok()
             && !is_skipped
@@ -190,9 +198,22 @@ impl Commits {
                 self.run_callbacks(outbox);
                 outbox.reply(&[commit.called_by], call, reply);
             }
-            CommitKind::Async(call) => self.callbacks.push((call, reply, outbox.event())),
+            CommitKind::Async(call) => self.callbacks.push(Callback { call, reply, cause: outbox.event() }),
             // Kafka only logs a failed auto-commit.
             CommitKind::Periodic | CommitKind::BeforeRelease => {}
+        }
+    }
+}
+
+impl CommitKind {
+    fn is_retried_after(self, error: ErrorCode, member: &dyn Membership) -> bool {
+        match (self, error) {
+            // A deleted topic must not hold up a rebalance.
+            (CommitKind::BeforeRelease, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION) => false,
+            (CommitKind::BeforeRelease, ErrorCode::STALE_MEMBER_EPOCH) => member.is_active(),
+            (CommitKind::BeforeRelease | CommitKind::Sync(_), _) => error.is_retriable(),
+            // A retry could overwrite a later commit.
+            (CommitKind::Async(_) | CommitKind::Periodic, _) => false,
         }
     }
 }
@@ -200,14 +221,14 @@ impl Commits {
 impl Commit {
     /// Returns whether the request was sent.
     fn send(&mut self, id: u64, committer: GroupMetadata, cx: &mut Context<'_, '_>) -> bool {
-        let Some(node) = cx.coordinator_from(self.not_before_ms) else { return false };
+        let Some(node) = cx.ready_coordinator_not_before(self.not_before_ms) else { return false };
         self.sent_generation = Some(committer.generation_id);
         let options = SendOptions { latest: LAST_VERSION_BY_NAME, earlier: &[self.called_by], ..SendOptions::to(node) };
         cx.send(options, GroupRequest::Commit(id), group_offsets::commit_request(committer, &self.offsets));
         true
     }
 
-    fn timeout(&self) -> Exception {
+    fn timeout_exception(&self) -> Exception {
         if !matches!(self.kind, CommitKind::Sync(_)) {
             return retriable(exception(ErrorCode::REQUEST_TIMED_OUT));
         }

@@ -91,7 +91,7 @@ impl OffsetFetches {
             }
 
             if !fetch.in_flight
-                && let Some(node) = cx.coordinator_from(fetch.not_before_ms)
+                && let Some(node) = cx.ready_coordinator_not_before(fetch.not_before_ms)
             {
                 fetch.in_flight = true;
                 let require_stable = true;
@@ -149,9 +149,11 @@ fn set_positions(partitions: Vec<TopicPartition>, committed: &Offsets, sent_by: 
         cx.subscription.set(&partition, state, cx.outbox.event());
         let name = topics::display(&partition);
         if let Some(position) = position {
-            let at = position.describe(&partition, &cx.network.metadata);
-            Logger::CONSUMER_UTILS
-                .info(cx.outbox, format_args!("Setting offset for partition {name} to the committed offset {at}"));
+            let described = position.describe(&partition, &cx.network.metadata);
+            Logger::CONSUMER_UTILS.info(
+                cx.outbox,
+                format_args!("Setting offset for partition {name} to the committed offset {described}"),
+            );
             cx.outbox
                 .note(&[sent_by], Note::PositionSet { partition, offset: position.offset });
         } else {

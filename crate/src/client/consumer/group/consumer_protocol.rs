@@ -2,6 +2,9 @@
 //!
 //! A heartbeat response carries the target assignment. `poll()` reconciles it: commit, revoke, assign. The next
 //! heartbeat acknowledges it, which lets the coordinator give the revoked partitions to other members.
+//!
+//! A *full* heartbeat has all fields. Other heartbeats have only the member's identity and the fields that have
+//! changed. A *session* lasts from joining until the member leaves, is fenced, or gets a fatal error.
 
 use super::membership::{LeaveRequest, Membership, Step};
 use super::subscribed::Subscribed;
@@ -36,7 +39,7 @@ enum State {
     Fatal,
 }
 
-/// The next step towards an assignment.
+/// The next step of a reconciliation. The steps run in this order, after the auto-commit.
 #[derive(Debug, Clone, Copy)]
 enum Phase {
     Revoke,
@@ -50,16 +53,16 @@ struct Session {
     epoch: i32,
     /// The latest assignment from the coordinator: the partitions of each topic id.
     target: Option<BTreeMap<Uuid, Vec<i32>>>,
-    /// The target has changed since the last reconciliation began.
+    /// Whether the target has changed since the last reconciliation began.
     target_pending: bool,
     /// The assignment that is being reconciled, and the next step.
     reconciling: Option<(Phase, Assignment)>,
     /// The last assignment that was fully reconciled.
     current: Option<Assignment>,
-    /// The next heartbeat is due at once, and reports `current` to the coordinator.
+    /// Whether the next heartbeat is due at once, and reports `current` to the coordinator.
     must_acknowledge: bool,
-    /// The last heartbeat with all its fields. The next one omits those that are unchanged.
-    sent: Option<ConsumerGroupHeartbeatRequest>,
+    /// The full form of the last heartbeat, to find the fields that change. With `None`, the next heartbeat is full.
+    last_sent: Option<ConsumerGroupHeartbeatRequest>,
     in_flight: bool,
     next_heartbeat_ms: i64,
 }
@@ -67,13 +70,15 @@ struct Session {
 #[derive(Debug, Clone)]
 pub(super) struct ConsumerMember {
     state: State,
-    /// Increases with each session. Responses of earlier rounds are ignored.
+    /// Increases with each session. A heartbeat carries the round in which it was sent, so that a response from an
+    /// earlier session can be ignored.
     round: u64,
     /// The member id, which the client chooses and keeps for its lifetime (KIP-1082).
     member_id: String,
     metadata: GroupMetadata,
     session: Session,
-    /// A heartbeat got no response, so the coordinator may still handle it at any time.
+    /// Whether any heartbeat has ever gone without a response. The coordinator may still handle that heartbeat at any
+    /// time, so this is never cleared.
     has_abandoned_heartbeat: bool,
 }
 
@@ -95,7 +100,7 @@ impl Membership for ConsumerMember {
         let due_ms = if self.session.must_acknowledge { i64::MIN } else { self.session.next_heartbeat_ms };
         if self.is_active()
             && !self.session.in_flight
-            && let Some(node) = cx.coordinator_from(due_ms)
+            && let Some(node) = cx.ready_coordinator_not_before(due_ms)
         {
             let body = self.next_heartbeat(subscribed, cx);
             self.session.in_flight = true;
@@ -121,7 +126,7 @@ impl Membership for ConsumerMember {
             error if error.is_retriable() => {
                 cx.coordinator.on_error(done.node, error);
                 // A full request makes the coordinator repeat an assignment whose response was lost.
-                self.session.sent = None;
+                self.session.last_sent = None;
                 self.session.next_heartbeat_ms = cx.retry_at_ms();
             }
             error => {
@@ -153,7 +158,7 @@ impl Membership for ConsumerMember {
 
         self.end_session(State::Unjoined);
         let epoch = if cx.config.instance_id.is_some() { STATIC_LEAVE_EPOCH } else { LEAVE_EPOCH };
-        Some(LeaveRequest::Consumer(self.bare_heartbeat(epoch)))
+        Some(LeaveRequest::Consumer(self.identity_heartbeat(epoch)))
     }
 
     fn metadata(&self) -> &GroupMetadata {
@@ -183,6 +188,7 @@ impl Membership for ConsumerMember {
 
 impl ConsumerMember {
     pub fn new(metadata: GroupMetadata, mut rng: Rng) -> ConsumerMember {
+        // Some random values are not valid ids, and are drawn again.
         let member_id = loop {
             if let Some(id) = Uuid::from_random(rng.bytes16()) {
                 break id.to_string();
@@ -206,7 +212,7 @@ impl ConsumerMember {
     }
 
     /// A heartbeat with only the fields that identify the member.
-    fn bare_heartbeat(&self, member_epoch: i32) -> ConsumerGroupHeartbeatRequest {
+    fn identity_heartbeat(&self, member_epoch: i32) -> ConsumerGroupHeartbeatRequest {
         ConsumerGroupHeartbeatRequest {
             group_id: self.metadata.group_id.clone(),
             member_id: self.member_id.clone(),
@@ -216,41 +222,44 @@ impl ConsumerMember {
         }
     }
 
-    fn next_heartbeat(&mut self, subscribed: &Subscribed, cx: &Context<'_, '_>) -> ConsumerGroupHeartbeatRequest {
-        let bare = self.bare_heartbeat(self.session.epoch);
+    fn full_heartbeat(&self, subscribed: &Subscribed, cx: &Context<'_, '_>) -> ConsumerGroupHeartbeatRequest {
         let current = self.session.current.iter().flatten();
         let owned = current.map(|(topic_id, (_, partitions))| TopicPartitions {
             topic_id: *topic_id,
             partitions: partitions.clone(),
             ..Default::default()
         });
-        let full = ConsumerGroupHeartbeatRequest {
+        ConsumerGroupHeartbeatRequest {
             rack_id: cx.rack(),
             rebalance_timeout_ms: cx.config.max_poll_interval_ms,
             subscribed_topic_names: Some(subscribed.topics.iter().cloned().collect()),
             subscribed_topic_regex: subscribed.pattern_for_coordinator(),
             server_assignor: cx.config.remote_assignor.clone(),
             topic_partitions: Some(owned.collect()),
-            ..bare.clone()
-        };
+            ..self.identity_heartbeat(self.session.epoch)
+        }
+    }
 
+    /// Builds the heartbeat to send now, and records it as sent.
+    fn next_heartbeat(&mut self, subscribed: &Subscribed, cx: &Context<'_, '_>) -> ConsumerGroupHeartbeatRequest {
+        let full = self.full_heartbeat(subscribed, cx);
         let acknowledges = std::mem::take(&mut self.session.must_acknowledge);
-        // The first heartbeat of a session, and the first after an error, has all fields.
-        let Some(sent) = self.session.sent.replace(full.clone()) else { return full };
+        // The first heartbeat of a session, and the first after an error, is full.
+        let Some(previous) = self.session.last_sent.replace(full.clone()) else { return full };
 
         // The coordinator sends a new assignment only once, and may have sent it in response to an abandoned heartbeat.
         // A full request makes it repeat the assignment. A full request also reports the owned partitions, though, so
         // it must wait while those are changing.
-        let is_settled = self.session.reconciling.is_none() && !self.session.target_pending;
-        if self.has_abandoned_heartbeat && is_settled {
+        let is_reconciled = self.session.reconciling.is_none() && !self.session.target_pending;
+        if self.has_abandoned_heartbeat && is_reconciled {
             return full;
         }
 
         ConsumerGroupHeartbeatRequest {
-            subscribed_topic_names: if_changed(full.subscribed_topic_names, sent.subscribed_topic_names),
-            subscribed_topic_regex: if_changed(full.subscribed_topic_regex, sent.subscribed_topic_regex),
+            subscribed_topic_names: if_changed(full.subscribed_topic_names, previous.subscribed_topic_names),
+            subscribed_topic_regex: if_changed(full.subscribed_topic_regex, previous.subscribed_topic_regex),
             topic_partitions: if acknowledges { full.topic_partitions } else { None },
-            ..bare
+            ..self.identity_heartbeat(self.session.epoch)
         }
     }
 
@@ -272,6 +281,7 @@ impl ConsumerMember {
 }
 
 impl Session {
+    /// The next step towards the target assignment, or `None` if there is nothing to do now.
     fn reconcile(&mut self, cx: &mut Context<'_, '_>) -> Option<Step> {
         let Some((phase, assignment)) = self.reconciling.take() else { return self.begin_reconciliation(cx) };
 
@@ -329,6 +339,6 @@ impl Session {
     }
 }
 
-fn if_changed<T: PartialEq>(now: Option<T>, sent: Option<T>) -> Option<T> {
-    if now == sent { None } else { now }
+fn if_changed<T: PartialEq>(current: Option<T>, previous: Option<T>) -> Option<T> {
+    if current == previous { None } else { current }
 }

@@ -41,7 +41,7 @@ impl Context<'_, '_> {
     }
 
     /// Like `ready_coordinator`, for a request that must not be sent before `at_ms`.
-    pub fn coordinator_from(&mut self, at_ms: i64) -> Option<i32> {
+    pub fn ready_coordinator_not_before(&mut self, at_ms: i64) -> Option<i32> {
         if self.reached(at_ms) { self.ready_coordinator() } else { None }
     }
 

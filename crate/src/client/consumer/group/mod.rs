@@ -3,6 +3,10 @@
 //! Kafka's consumer has two threads, and the split is kept here. Heartbeats and queued requests are sent at any time.
 //! The assignment changes, listeners run and positions are auto-committed only inside `poll()`, `unsubscribe()` and
 //! `close()`.
+//!
+//! [`Group::advance`] does both. The protocol's [`Membership`] decides the next [`Step`] of a rebalance, and `Group`
+//! performs it. To call the rebalance listener, `Group` sends `Reply::Rebalance` to the application's running call. It
+//! then takes no further step until the application reports that the listener has returned.
 
 mod classic;
 mod commits;
@@ -28,12 +32,13 @@ use crate::client::config::{GroupConfig, GroupProtocol};
 use crate::client::exceptions::{exception, illegal_state};
 use crate::client::group_offsets::Offsets;
 use crate::client::logger::Logger;
+use crate::client::metadata::TopicScope;
 use crate::client::network::{Completion, Request, SendOptions};
 use crate::client::{POLL_TIMEOUT_REASON, topics};
 use crate::node::{CallId, EventId, Exception, GroupMetadata, RebalanceEvent, Reply, Rng, SubscribeTo, TopicPartition};
 use crate::wire::ErrorCode;
 
-const EXCLUSIVE: &str = "Subscription to topics, partitions and pattern are mutually exclusive";
+const MUTUALLY_EXCLUSIVE: &str = "Subscription to topics, partitions and pattern are mutually exclusive";
 
 /// Matches a response from the coordinator with its request.
 #[derive(Debug, Clone, Copy)]
@@ -63,15 +68,22 @@ pub(super) struct Leaving {
     deadline_ms: i64,
 }
 
+/// A call of the rebalance listener that has not returned.
+#[derive(Debug, Clone)]
+struct ListenerCall {
+    /// The partitions to remove from the assignment when the listener returns.
+    released: Vec<TopicPartition>,
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Group {
     member: Box<dyn Membership>,
     subscribed: Option<Subscribed>,
     commits: Commits,
-    fetches: OffsetFetches,
-    /// Set while the rebalance listener runs: the partitions to drop when it returns.
-    listener: Option<Vec<TopicPartition>>,
+    offset_fetches: OffsetFetches,
+    listener_call: Option<ListenerCall>,
     leaving: Option<Leaving>,
+    /// The request to leave the group, while it waits for the connection to the coordinator.
     unsent_leave: Option<LeaveRequest>,
     leaves_in_flight: u32,
     /// When `max.poll.interval.ms` expires.
@@ -95,8 +107,8 @@ impl Group {
             },
             subscribed: None,
             commits: Commits::default(),
-            fetches: OffsetFetches::default(),
-            listener: None,
+            offset_fetches: OffsetFetches::default(),
+            listener_call: None,
             leaving: None,
             unsent_leave: None,
             leaves_in_flight: 0,
@@ -132,11 +144,11 @@ impl Group {
 
     /// Whether a call other than `poll()` needs the coordinator.
     pub fn is_in_call(&self) -> bool {
-        self.is_leaving() || !self.commits.is_empty() || !self.fetches.is_empty()
+        self.is_leaving() || !self.commits.is_empty() || !self.offset_fetches.is_empty()
     }
 
     pub fn in_listener(&self) -> bool {
-        self.listener.is_some()
+        self.listener_call.is_some()
     }
 
     /// Whether `poll()` must return no records: positions must not advance between the commit before a rebalance and
@@ -162,15 +174,20 @@ impl Group {
         self.member.metadata().clone()
     }
 
-    pub fn subscribe(&mut self, to: SubscribeTo, listener: bool, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
-        let mut new = Subscribed::new(to, listener, cx.config)?;
+    pub fn subscribe(
+        &mut self,
+        to: SubscribeTo,
+        has_listener: bool,
+        cx: &mut Context<'_, '_>,
+    ) -> Result<(), Exception> {
+        let mut new = Subscribed::new(to, has_listener, cx.config)?;
         let changes_kind = match &self.subscribed {
             // Without a subscription, any partitions were assigned manually.
             None => !cx.subscription.is_empty(),
             Some(old) => old.pattern.is_some() != new.pattern.is_some(),
         };
         if changes_kind {
-            return Err(illegal_state(EXCLUSIVE));
+            return Err(illegal_state(MUTUALLY_EXCLUSIVE));
         }
 
         if self.subscribed.as_ref().is_none_or(|old| old.topics != new.topics) {
@@ -181,7 +198,9 @@ impl Group {
             cx.network.metadata.add(topic, cx.outbox.now_ms());
         }
         new.refresh(&cx.network.metadata, cx.config.exclude_internal_topics);
-        cx.network.metadata.set_all_topics(new.pattern.is_some());
+        cx.network
+            .metadata
+            .set_scope(if new.pattern.is_some() { TopicScope::All } else { TopicScope::InUse });
 
         self.subscribed = Some(new);
         self.changed_by = cx.outbox.event();
@@ -191,10 +210,10 @@ impl Group {
     /// Called before `assign()` replaces the assignment.
     pub fn before_manual_assignment(&mut self, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
         if self.is_subscribed() {
-            return Err(illegal_state(EXCLUSIVE));
+            return Err(illegal_state(MUTUALLY_EXCLUSIVE));
         }
         self.commits.auto_commit_if_due(cx);
-        self.fetches.on_assignment_changed();
+        self.offset_fetches.on_assignment_changed();
         Ok(())
     }
 
@@ -216,24 +235,25 @@ impl Group {
 
     /// Forgets a `commitSync()` or `committed()`. Returns whether it was pending.
     pub fn cancel(&mut self, call: CallId) -> bool {
-        self.commits.cancel(call) || self.fetches.cancel(call)
+        self.commits.cancel(call) || self.offset_fetches.cancel(call)
     }
 
     pub fn committed(&mut self, call: CommittedCall, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
-        self.fetches.add(Some(call), partitions, cx);
+        self.offset_fetches.add(Some(call), partitions, cx);
     }
 
     pub fn initialize_positions(&mut self, cx: &mut Context<'_, '_>) {
-        self.fetches.initialize_positions(cx);
-        self.fetches.send(cx);
+        self.offset_fetches.initialize_positions(cx);
+        self.offset_fetches.send(cx);
     }
 
-    /// Ends a call of the rebalance listener, and drops the partitions that it was told to release.
+    /// Ends the call of the rebalance listener, if there is one, and unassigns the partitions that it has released.
     pub fn listener_returned(&mut self, cx: &mut Context<'_, '_>) {
-        if let Some(released) = self.listener.take().filter(|released| !released.is_empty()) {
+        let Some(ListenerCall { released }) = self.listener_call.take() else { return };
+        if !released.is_empty() {
             cx.subscription
                 .assign(cx.subscription.partitions_except(&released), cx.outbox.event());
-            self.fetches.on_assignment_changed();
+            self.offset_fetches.on_assignment_changed();
         }
     }
 
@@ -247,6 +267,7 @@ impl Group {
     /// Starts an `unsubscribe()` or `close()`. Only `close()` auto-commits first.
     pub fn begin_leave(&mut self, call: CallId, kind: LeaveKind, timeout_ms: i64, cx: &mut Context<'_, '_>) {
         let deadline_ms = cx.after(timeout_ms.min(cx.consumer.connection.request_timeout_ms));
+        // Leaving does not wait for a listener that is still running.
         self.listener_returned(cx);
         if kind == LeaveKind::Close {
             self.commits.auto_commit(CommitKind::BeforeRelease, deadline_ms, cx);
@@ -262,7 +283,7 @@ impl Group {
                 self.changed_by = cx.outbox.event();
                 self.member.on_response(round, done, cx)
             }
-            Request::Group(GroupRequest::FetchOffsets(id)) => self.fetches.on_response(id, done, cx),
+            Request::Group(GroupRequest::FetchOffsets(id)) => self.offset_fetches.on_response(id, done, cx),
             Request::Group(GroupRequest::Commit(id)) => {
                 return self.commits.on_response(id, done, &mut *self.member, cx);
             }
@@ -283,13 +304,13 @@ impl Group {
         let result = cx.coordinator.on_lookup(done, cx.network, cx.outbox);
         if let Err(failure) = &result {
             self.commits.fail_all(failure, cx.outbox);
-            self.fetches.fail_all(failure, cx.outbox);
+            self.offset_fetches.fail_all(failure, cx.outbox);
         }
         result
     }
 
-    /// Does all that is possible now. `poll` is the running `poll()`. Returns an `unsubscribe()` or `close()` that has
-    /// finished.
+    /// Sends requests and takes steps until none is possible. `poll` is the running `poll()`, if there is one. Returns
+    /// the `unsubscribe()` or `close()` in progress once it has finished.
     pub fn advance(&mut self, poll: Option<CallId>, cx: &mut Context<'_, '_>) -> Option<Leaving> {
         if poll.is_some() && !self.in_listener() {
             self.poll_deadline_ms = cx.after(cx.config.max_poll_interval_ms);
@@ -329,7 +350,7 @@ impl Group {
             self.failure = Some(failure);
         }
 
-        self.fetches.send(cx);
+        self.offset_fetches.send(cx);
     }
 
     /// Sends the pending request to leave the group. Without a known coordinator, the request is dropped.
@@ -369,23 +390,25 @@ impl Group {
             None => Ok(None),
         };
         match step {
-            Ok(Some(step)) => self.run(step, call, cx),
+            Ok(Some(step)) => self.run_step(step, call, cx),
             Ok(None) => return self.commits.auto_commit_if_due(cx),
             Err(failure) => self.failure = Some(failure),
         }
         true
     }
 
-    /// Performs a step of a rebalance. The listener is invoked through a reply to `call`.
-    fn run(&mut self, step: Step, call: CallId, cx: &mut Context<'_, '_>) {
-        // The listener receives `event` and `partitions`. When it returns, the `released` partitions are dropped.
-        let (event, partitions, released) = match step {
-            Step::Continue => return,
+    /// Performs a step of a rebalance inside the application's `call`.
+    fn run_step(&mut self, step: Step, call: CallId, cx: &mut Context<'_, '_>) {
+        match step {
+            Step::Continue => {}
             Step::AutoCommit => {
                 let deadline_ms = cx.after(cx.config.max_poll_interval_ms);
-                return self.commits.auto_commit(CommitKind::BeforeRelease, deadline_ms, cx);
+                self.commits.auto_commit(CommitKind::BeforeRelease, deadline_ms, cx);
             }
-            Step::Release(event, partitions) => (event, partitions.clone(), partitions),
+            Step::Release(event, partitions) => {
+                self.listener_call = Some(ListenerCall { released: partitions.clone() });
+                self.invoke_listener(event, partitions, call, cx);
+            }
             Step::Assign(partitions) => {
                 let added = partitions
                     .iter()
@@ -394,11 +417,20 @@ impl Group {
                     .collect();
                 cx.subscription.assign(partitions, cx.outbox.event());
                 self.commits.restart_interval(cx);
-                (RebalanceEvent::Assigned, added, Vec::new())
+                self.listener_call = Some(ListenerCall { released: Vec::new() });
+                self.invoke_listener(RebalanceEvent::Assigned, added, call, cx);
             }
-        };
+        }
+    }
 
-        self.listener = Some(released);
+    /// Invokes the listener through a reply to `call`. Without a listener, `listener_call` ends at once.
+    fn invoke_listener(
+        &mut self,
+        event: RebalanceEvent,
+        partitions: Vec<TopicPartition>,
+        call: CallId,
+        cx: &mut Context<'_, '_>,
+    ) {
         let has_listener = self
             .subscribed
             .as_ref()
@@ -415,7 +447,8 @@ impl Group {
         }
     }
 
-    /// Waits for commits, releases the partitions, then leaves. Returns whether it made progress.
+    /// Takes the next step of `unsubscribe()` or `close()`, and returns whether there was one. The steps are: wait for
+    /// the commits, release the partitions, then end the subscription and the membership.
     fn leave_step(&mut self, leaving: Leaving, cx: &mut Context<'_, '_>) -> bool {
         if !self.is_subscribed() {
             return false;
@@ -425,22 +458,27 @@ impl Group {
             return false;
         }
 
-        if cx.subscription.is_empty() {
-            self.abandon_commits(cx);
-            let reason = if leaving.kind == LeaveKind::Close {
-                "the consumer is being closed"
-            } else {
-                "the consumer unsubscribed from all topics"
-            };
-            self.unsent_leave = self.member.leave(reason, cx).or(self.unsent_leave.take());
-            self.subscribed = None;
-        } else {
+        if !cx.subscription.is_empty() {
             let event = if self.member.is_active() { RebalanceEvent::Revoked } else { RebalanceEvent::Lost };
-            self.run(Step::Release(event, cx.subscription.partitions()), leaving.call, cx);
+            self.run_step(Step::Release(event, cx.subscription.partitions()), leaving.call, cx);
+            return true;
         }
+
+        self.abandon_commits(cx);
+        let reason = match leaving.kind {
+            LeaveKind::Close => "the consumer is being closed",
+            LeaveKind::Unsubscribe => "the consumer unsubscribed from all topics",
+        };
+        // A member that has already left returns no request, but its earlier request may still be unsent.
+        if let Some(request) = self.member.leave(reason, cx) {
+            self.unsent_leave = Some(request);
+        }
+        self.subscribed = None;
         true
     }
 
+    /// Whether the `unsubscribe()` or `close()` can return: the subscription has ended, and its requests have finished
+    /// or timed out.
     fn has_left(&self, leaving: Leaving, cx: &mut Context<'_, '_>) -> bool {
         // A classic `unsubscribe()` does not wait for the response.
         let awaits_response = self.leaves_in_flight > 0
@@ -451,7 +489,7 @@ impl Group {
 
     fn finish_leave(&mut self, cx: &mut Context<'_, '_>) -> Option<Leaving> {
         self.abandon_commits(cx);
-        self.fetches.on_assignment_changed();
+        self.offset_fetches.on_assignment_changed();
         self.failure = None;
         self.leaving.take()
     }

@@ -1,5 +1,15 @@
 //! The queue of acknowledgements that the leaders have not confirmed, and the ShareAcknowledge requests that carry them
 //! (part of Kafka's ShareConsumeRequestManager).
+//!
+//! Acknowledgements can go only to the node that delivered their records, within the share session with that node. Each
+//! entry of the consumer's `pending` queue takes these steps:
+//!
+//! 1. `queue_acknowledged` creates it from the records of the last `poll()` that the application has acknowledged.
+//! 2. `take_unsent` puts it into a ShareFetch or a ShareAcknowledge. If it can no longer be sent, `fail_unsendable`
+//!    finishes it instead.
+//! 3. `on_result` either returns it to step 2 for a retry, or finishes it.
+//!
+//! The outcome of every finished entry goes to the [`Watcher`].
 
 use super::ShareConsumer;
 use super::acquisition::Acquisition;
@@ -19,8 +29,18 @@ const DISCONNECTED: ErrorCode = ErrorCode::UNKNOWN_SERVER_ERROR;
 pub(super) enum CommitKind {
     /// They go in the next ShareFetch, and are not retried.
     WithFetch,
+    /// They go in a ShareAcknowledge, and no call waits for the result.
     Async,
+    /// They go in a ShareAcknowledge, and this `commitSync()` waits for the result.
     Sync(CallId),
+}
+
+/// The `WatchCommits` call, which gets the outcome of all acknowledgements as its replies.
+#[derive(Debug, Clone)]
+pub(super) struct Watcher {
+    pub call: CallId,
+    /// The outcomes that have not been sent as replies yet.
+    pub unreported: Vec<Reply>,
 }
 
 /// The unconfirmed acknowledgements of one partition.
@@ -29,6 +49,7 @@ pub(super) struct Pending {
     pub acquisition: Acquisition,
     pub kind: CommitKind,
     in_flight: bool,
+    /// When the entry times out, unless its kind is `WithFetch`.
     deadline_ms: i64,
     queued_by: EventId,
 }
@@ -141,10 +162,11 @@ impl ShareConsumer {
         }
     }
 
+    /// Sends the watcher the outcomes that have been queued for it.
     pub(super) fn report_acknowledgements(&mut self, outbox: &mut Outbox<'_>) {
-        if let Some((watcher, results)) = &mut self.watcher {
-            for result in results.drain(..) {
-                outbox.reply(&[], *watcher, result);
+        if let Some(watcher) = &mut self.watcher {
+            for result in watcher.unreported.drain(..) {
+                outbox.reply(&[], watcher.call, result);
             }
         }
     }
@@ -152,8 +174,8 @@ impl ShareConsumer {
     /// Handles the outcome of acknowledgements: queues it for the watcher, and keeps renewed records for the next
     /// `poll()`, or records the failure of a `commitSync()`.
     fn finish(&mut self, pending: Pending, error: ErrorCode, outbox: &Outbox<'_>) {
-        if let Some((_, results)) = &mut self.watcher {
-            results.push(pending.result(error));
+        if let Some(watcher) = &mut self.watcher {
+            watcher.unreported.push(pending.result(error));
         }
 
         if !error.is_error() {
@@ -165,12 +187,15 @@ impl ShareConsumer {
         }
     }
 
-    /// Marks the oldest unsent acknowledgements of each partition at a node as in flight.
+    /// Collects the unsent acknowledgements for a node's next request, and marks them as in flight. A request names a
+    /// partition only once, so it takes only the oldest entry of each.
     pub(super) fn take_unsent(&mut self, node: i32) -> Outgoing {
         let mut outgoing = Outgoing::default();
         for pending in self.pending.iter_mut().filter(|pending| pending.is_unsent_to(node)) {
             let acquisition = &pending.acquisition;
-            if add_partition(&mut outgoing.topics, &acquisition.source, acquisition.acknowledgement_batches()) {
+            let is_added =
+                add_partition(&mut outgoing.topics, &acquisition.source, acquisition.acknowledgement_batches());
+            if is_added {
                 pending.in_flight = true;
                 outgoing.has_renewals |= acquisition.has_renewals();
                 outgoing.causes.push(pending.queued_by);
@@ -179,15 +204,16 @@ impl ShareConsumer {
         outgoing
     }
 
-    /// Sends the commits. During `close()`, the last request to each node ends the session.
+    /// Sends a ShareAcknowledge to each node with acknowledgements that need their own request. During `close()`, it
+    /// sends one to every node with an open session.
     pub(super) fn send_acknowledgements(&mut self, outbox: &mut Outbox<'_>) {
         let open = self.sessions.iter().filter(|session| session.is_open());
         for node in open.map(|session| session.node).collect::<Vec<_>>() {
-            let has_commit = self
+            let has_own_request = self
                 .pending
                 .iter()
                 .any(|pending| pending.is_unsent_to(node) && pending.needs_own_request());
-            if (has_commit || self.close.is_some()) && self.is_ready(node, outbox) {
+            if (has_own_request || self.close.is_some()) && self.is_ready(node, outbox) {
                 self.send_acknowledge(node, outbox);
             }
         }
@@ -195,7 +221,7 @@ impl ShareConsumer {
 
     fn send_acknowledge(&mut self, node: i32, outbox: &mut Outbox<'_>) {
         let Outgoing { topics, has_renewals, mut causes } = self.take_unsent(node);
-        // Only the last request to the node ends the session.
+        // During `close()`, the last request to the node ends the session.
         let close = if self.has_unsent(node) { None } else { self.close.as_ref() };
         let (group_id, member_id) = self.identity();
 
@@ -245,17 +271,23 @@ impl ShareConsumer {
         session_with(&mut self.sessions, node).on_response(error);
 
         // Whatever is still in flight got no result of its own. Without a top-level error, that is a failure too.
-        let error = match error {
+        let reported_error = match error {
             ErrorCode::NONE => ErrorCode::INVALID_RECORD_STATE,
             ErrorCode::NETWORK_EXCEPTION => DISCONNECTED,
             error => error,
         };
-        self.on_result(node, None, error, outbox);
+        self.on_result(node, None, reported_error, outbox);
     }
 
-    /// Completes or retries the acknowledgements in flight to a node. `only` restricts this to one partition, given by
-    /// its topic id and index.
-    pub(super) fn on_result(&mut self, node: i32, only: Option<(Uuid, i32)>, error: ErrorCode, outbox: &Outbox<'_>) {
+    /// Finishes or retries the acknowledgements in flight to a node: those of `partition`, which is a topic id and an
+    /// index, or with `None` those of all partitions.
+    pub(super) fn on_result(
+        &mut self,
+        node: i32,
+        partition: Option<(Uuid, i32)>,
+        error: ErrorCode,
+        outbox: &Outbox<'_>,
+    ) {
         // The locks of a former leader are gone, so another attempt cannot succeed.
         let is_retriable = error.is_retriable()
             && !matches!(
@@ -268,8 +300,10 @@ impl ShareConsumer {
 
         for pending in std::mem::take(&mut self.pending) {
             let source = &pending.acquisition.source;
-            let matches = source.node == node && only.is_none_or(|(id, index)| source.is_partition(id, index));
-            if !(pending.in_flight && matches) {
+            let is_affected = pending.in_flight
+                && source.node == node
+                && partition.is_none_or(|(topic_id, index)| source.is_partition(topic_id, index));
+            if !is_affected {
                 self.pending.push(pending);
             } else if is_retriable && pending.needs_own_request() {
                 self.pending.push(Pending { in_flight: false, ..pending });

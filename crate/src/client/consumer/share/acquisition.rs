@@ -4,6 +4,9 @@
 //! A response has whole record batches, and the ranges of offsets in them that this member has acquired. Reading walks
 //! through both in offset order; `unread` holds the ranges that it has not reached. An acquired offset without a record
 //! is acknowledged as a gap.
+//!
+//! For example, the member has acquired offsets 11-13 of a compacted batch with the records 10, 11 and 13. Record 10 is
+//! dropped, 11 and 13 are delivered to the application, and 12 is a gap.
 
 use std::collections::VecDeque;
 
@@ -89,7 +92,7 @@ impl Acquisition {
 
         // Acquired offsets after the last batch have no records.
         let mut rest = Acquisition::new(source, event);
-        rest.skip(&mut unread, i64::MAX, GAP);
+        rest.acknowledge_unread(&mut unread, i64::MAX, GAP);
         all.push(rest);
         all.retain(|acquisition| !acquisition.is_empty());
         all
@@ -103,13 +106,14 @@ impl Acquisition {
         unread: &mut VecDeque<AcquiredRecords>,
         config: &ConsumerConfig,
     ) {
-        self.skip(unread, batch.base_offset(), GAP);
+        self.acknowledge_unread(unread, batch.base_offset(), GAP);
 
         if let Err(message) = check_crc(batch, partition, config) {
-            self.skip(unread, batch.next_offset(), AcknowledgeType::Reject as i8);
+            self.acknowledge_unread(unread, batch.next_offset(), AcknowledgeType::Reject as i8);
             self.failure = Some(Exception::new("CorruptRecordException", message));
             return;
         }
+        // A marker's offset stays in `unread`, and becomes a gap when reading passes it.
         if batch.is_control_batch() {
             return;
         }
@@ -127,15 +131,16 @@ impl Acquisition {
     }
 
     /// Takes the unread offsets below `end`, and adds them as acknowledged with this type, without a delivery.
-    fn skip(&mut self, unread: &mut VecDeque<AcquiredRecords>, end: i64, acknowledge_type: i8) {
+    fn acknowledge_unread(&mut self, unread: &mut VecDeque<AcquiredRecords>, end: i64, acknowledge_type: i8) {
         while let Some(range) = take_below(unread, end) {
             self.push(&range, None, Some(acknowledge_type));
         }
     }
 
-    /// Adds a record if this member has acquired it. The broker returns whole batches, so another member may have.
+    /// Adds a record if this member has acquired it. The broker returns whole batches, so some records may belong to
+    /// other members.
     fn add(&mut self, unread: &mut VecDeque<AcquiredRecords>, record: ConsumerRecord) {
-        self.skip(unread, record.offset, GAP);
+        self.acknowledge_unread(unread, record.offset, GAP);
         if let Some(range) = take_below(unread, record.offset.saturating_add(1)) {
             self.push(&range, Some((record, range.delivery_count)), None);
         }
@@ -150,7 +155,7 @@ impl Acquisition {
     /// Releases the unread offsets below `end`. Another member may be able to read them, for example with a higher
     /// limit for decompression.
     fn release_unreadable(&mut self, unread: &mut VecDeque<AcquiredRecords>, end: i64) {
-        self.skip(unread, end, AcknowledgeType::Release as i8);
+        self.acknowledge_unread(unread, end, AcknowledgeType::Release as i8);
         let partition = topics::display(&self.source.partition);
         let message = format!("Could not read a record batch of {partition}. Its records have been released.");
         self.failure = Some(Exception::new("KafkaException", message));
@@ -210,7 +215,8 @@ impl Acquisition {
         self.entries.iter().any(|entry| entry.acknowledge_type == Some(RENEW))
     }
 
-    /// The records that the member still holds after the leader has confirmed these acknowledgements.
+    /// The records that the member still holds after the leader has confirmed these acknowledgements. Their type is
+    /// cleared, because the application must acknowledge them again.
     pub fn into_renewed(mut self, event: EventId) -> Option<Acquisition> {
         self.entries
             .retain_mut(|entry| entry.acknowledge_type.take() == Some(RENEW));

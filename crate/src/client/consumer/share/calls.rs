@@ -1,7 +1,11 @@
 //! The methods of KafkaShareConsumer: how each call starts, and when it returns.
+//!
+//! `poll()` moves records from `buffer`, or from `renewed` if their locks were renewed, to `polled`. The application
+//! acknowledges them there. The next `poll()`, commit or `close()` moves them to `pending`, from which they are sent.
+//! Calls that concern only the group go to the inner `consumer`.
 
 use super::ShareConsumer;
-use super::acknowledgements::CommitKind;
+use super::acknowledgements::{CommitKind, Watcher};
 use super::acquisition::Acquisition;
 use crate::client::consumer::commands::{Started, millis};
 use crate::client::consumer::group::{Group, LeaveKind};
@@ -56,7 +60,7 @@ impl ShareConsumer {
             | Command::Unsubscribe
             | Command::Extended(ExtendedCommand::Subscription) => self.consumer.start_call(call, command, outbox),
             Command::Extended(ExtendedCommand::WatchCommits) => {
-                self.watcher = Some((call, Vec::new()));
+                self.watcher = Some(Watcher { call, unreported: Vec::new() });
                 Ok(None)
             }
             Command::Poll { timeout } => self.start_poll(call, timeout, outbox),
@@ -118,23 +122,25 @@ impl ShareConsumer {
         self.consumer.start_poll(call, timeout, outbox)
     }
 
+    /// Ends the running `poll()`, if there is one, once it has records, has failed or has timed out.
     pub(super) fn advance_poll(&mut self, outbox: &mut Outbox<'_>) {
         let Some(poll) = self.consumer.poll.clone() else { return };
-        let collected = self.consumer.check_failures().and_then(|()| self.collect());
-        if collected == Ok(true) {
+        let has_records = self.consumer.check_failures().and_then(|()| self.collect());
+        if has_records == Ok(true) {
             return self.end_poll(outbox);
         }
 
         // There is no record to return, but there may be gaps or an unreadable batch to acknowledge.
         self.queue_acknowledged(CommitKind::Async, outbox);
         self.needs_records |= self.buffer.is_empty() && !self.is_renewing();
-        if let Some(failure) = collected.err().or_else(|| self.fetch_failure.take()) {
+        if let Some(failure) = has_records.err().or_else(|| self.fetch_failure.take()) {
             self.consumer.fail_poll(&poll, failure, outbox);
         } else if self.consumer.network.reached(poll.deadline_ms, outbox) {
             self.end_poll(outbox);
         }
     }
 
+    /// Whether any record's renewal is unconfirmed, or is confirmed and waits for `poll()` to return the record again.
     fn is_renewing(&self) -> bool {
         !self.renewed.is_empty() || self.pending.iter().any(|pending| pending.acquisition.has_renewals())
     }
@@ -148,12 +154,12 @@ impl ShareConsumer {
             (&mut self.buffer, usize::try_from(self.consumer.config.max_poll_records).unwrap_or(1))
         };
 
-        let mut count = 0;
+        let mut collected_count = 0;
         while let Some(mut next) = queue.pop_front() {
-            let records = next.deliveries().count();
-            let exceeds_limit = count >= max && records > 0;
+            let next_count = next.deliveries().count();
+            let exceeds_limit = collected_count >= max && next_count > 0;
             // An exception must not discard the records that have been collected, so it waits for the next poll.
-            let defers_failure = count > 0 && next.failure.is_some();
+            let defers_failure = collected_count > 0 && next.failure.is_some();
             let is_for_next_poll = exceeds_limit || defers_failure;
             if is_for_next_poll {
                 queue.push_front(next);
@@ -161,21 +167,23 @@ impl ShareConsumer {
             }
 
             // Merge with what this poll already has of the partition. That fails if the offsets are out of order or
-            // from another leader, as after an expired lock or a leader change. They then wait for the next poll.
+            // from another leader, as after an expired lock or a leader change. They then wait for the next poll,
+            // unless this poll has no record yet.
             let same_partition = self
                 .polled
                 .iter_mut()
                 .rfind(|polled| polled.source.partition == next.source.partition);
             if let Some(polled) = same_partition {
                 let is_merged = polled.try_append(&mut next);
-                if !is_merged && count > 0 {
+                if !is_merged && collected_count > 0 {
                     queue.push_front(next);
                     break;
                 }
             }
 
-            count += records;
+            collected_count += next_count;
             let failure = next.failure.take();
+            // A merge has left `next` empty.
             if !next.is_empty() {
                 self.polled.push(next);
             }
@@ -183,7 +191,7 @@ impl ShareConsumer {
                 return Err(failure);
             }
         }
-        Ok(count > 0)
+        Ok(collected_count > 0)
     }
 
     fn end_poll(&mut self, outbox: &mut Outbox<'_>) {
@@ -219,9 +227,9 @@ impl ShareConsumer {
             commit
                 .failure
                 .get_or_insert_with(|| exception(ErrorCode::REQUEST_TIMED_OUT));
-            if let Some((watcher, _)) = self.watcher {
+            if let Some(watcher) = &self.watcher {
                 for pending in self.pending.iter().filter(|pending| pending.kind == kind) {
-                    outbox.reply(&[commit.called_by], watcher, pending.result(ErrorCode::REQUEST_TIMED_OUT));
+                    outbox.reply(&[commit.called_by], watcher.call, pending.result(ErrorCode::REQUEST_TIMED_OUT));
                 }
             }
         }

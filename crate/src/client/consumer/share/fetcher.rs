@@ -1,4 +1,7 @@
 //! Sends ShareFetch requests and buffers the records that they acquire (part of Kafka's ShareConsumeRequestManager).
+//!
+//! A ShareFetch has up to three jobs: it acquires records, carries acknowledgements, and updates the partitions of the
+//! share session. A request may therefore be sent even though it must not acquire records.
 
 use bytes::Bytes;
 
@@ -25,6 +28,7 @@ impl ShareConsumer {
             return;
         }
 
+        // A node that has no partition to fetch may still have acknowledgements to receive.
         let sources = self.fetchable_partitions();
         let mut nodes = Vec::new();
         let acknowledged = self.pending.iter().map(|pending| &pending.acquisition.source);
@@ -58,10 +62,12 @@ impl ShareConsumer {
         sources
     }
 
-    /// Whether a fetch of these partitions may acquire records. With `record_limit` only one node at a time may, so
-    /// that the member never holds more than `max.poll.records`. This then reserves the turn for the partitions' node,
-    /// and rotates the fetch order so that other nodes get a turn too.
-    fn take_turn(&mut self, partitions: &[Source]) -> bool {
+    /// Returns whether the next fetch of these partitions may acquire records.
+    ///
+    /// With `record_limit`, only one node at a time may acquire, so that the member never holds more than
+    /// `max.poll.records`. This method then reserves that right for the partitions' node, and rotates the fetch order
+    /// so that the other nodes are not starved.
+    fn try_reserve_acquisition(&mut self, partitions: &[Source]) -> bool {
         if self.acquiring_node.is_some() {
             return false;
         }
@@ -75,7 +81,7 @@ impl ShareConsumer {
     }
 
     fn send_fetch(&mut self, node: i32, partitions: Vec<Source>, outbox: &mut Outbox<'_>) {
-        let acquires = self.take_turn(&partitions);
+        let acquires = self.try_reserve_acquisition(&partitions);
         let Outgoing { mut topics, has_renewals, mut causes } = self.take_unsent(node);
         let (group_id, member_id) = self.identity();
         let session = session_with(&mut self.sessions, node);
@@ -85,8 +91,8 @@ impl ShareConsumer {
         }
 
         session.in_flight = true;
-        // A request that only acknowledges has all limits at 0. So has a renewal: it must not wait for records, and
-        // the broker rejects one with limits (KIP-1222).
+        // All limits are 0 in a request that must not acquire records. They are also 0 in a request with renewals,
+        // which must not wait for records, and which the broker rejects if it has limits (KIP-1222).
         let limit = |value: i32| if acquires && !has_renewals { value } else { 0 };
         let config = &self.consumer.config;
         let body = ShareFetchRequest {
@@ -126,7 +132,7 @@ impl ShareConsumer {
         let error = ErrorCode(response.error_code);
 
         let mut has_error = error.is_error();
-        let buffered = self.buffer.len();
+        let buffered_before = self.buffer.len();
         for topic in response.responses {
             for data in topic.partitions {
                 let partition = (topic.topic_id, data.partition_index);
@@ -145,7 +151,7 @@ impl ShareConsumer {
             _ => {}
         }
 
-        if self.buffer.len() > buffered {
+        if self.buffer.len() > buffered_before {
             self.needs_records = false;
         } else if has_error {
             // The broker returns an error at once, so without a pause the client would spin.

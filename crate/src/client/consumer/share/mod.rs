@@ -18,7 +18,7 @@ mod session;
 
 use std::collections::VecDeque;
 
-use self::acknowledgements::Pending;
+use self::acknowledgements::{Pending, Watcher};
 use self::acquisition::Acquisition;
 use self::calls::BlockingCall;
 use self::session::{Session, session_with};
@@ -40,7 +40,7 @@ pub(in crate::client) struct ShareConsumer {
     /// Whether share.acquire.mode is `record_limit`.
     is_record_limit: bool,
     sessions: Vec<Session>,
-    /// Fetches are sent until one acquires records, even after the `poll()` has timed out.
+    /// Whether fetches are to be sent. It stays set until a fetch acquires records, even if the `poll()` times out.
     needs_records: bool,
     /// The only node whose fetch may acquire records. It is set only with `record_limit`.
     acquiring_node: Option<i32>,
@@ -50,9 +50,9 @@ pub(in crate::client) struct ShareConsumer {
     polled: Vec<Acquisition>,
     pending: Vec<Pending>,
     renewed: VecDeque<Acquisition>,
+    /// A `commitSync()` that has not returned.
     commit: Option<BlockingCall>,
-    /// The call to which the results of acknowledgements are reported, with those that it has not received yet.
-    watcher: Option<(CallId, Vec<Reply>)>,
+    watcher: Option<Watcher>,
     /// A `close()` that is still ending the sessions.
     close: Option<BlockingCall>,
 }

@@ -33,7 +33,7 @@ impl Waiter {
         outbox.reply(&[self.called_by], self.call, result.map_or_else(Reply::Failed, |()| Reply::Done));
     }
 
-    /// Fails and removes the waiter if its deadline has passed.
+    /// Fails and removes the waiter in `slot` if its deadline has passed. `request` and `reason` are for the message.
     pub fn expire(
         slot: &mut Option<Waiter>,
         request: &str,
@@ -68,15 +68,15 @@ impl Operation {
 /// An init, commit or abort whose result the application has not received yet. If the call times out, the application
 /// may only repeat that same call, because the operation continues: a commit that timed out may still succeed.
 #[derive(Debug, Clone)]
-pub(super) struct Transition {
+pub(super) struct PendingOperation {
     operation: Operation,
     waiter: Option<Waiter>,
     pub result: Option<Result<(), Exception>>,
 }
 
-impl Transition {
-    pub fn new(operation: Operation, waiter: Waiter) -> Transition {
-        Transition { operation, waiter: Some(waiter), result: None }
+impl PendingOperation {
+    pub fn new(operation: Operation, waiter: Waiter) -> PendingOperation {
+        PendingOperation { operation, waiter: Some(waiter), result: None }
     }
 
     /// Lets a repeated call wait for this operation, if the earlier call has timed out. Returns whether it does.
@@ -89,7 +89,7 @@ impl Transition {
     }
 
     /// The exception for a call of `method` while this operation is pending.
-    pub fn blocks(&self, method: &str) -> Exception {
+    pub fn rejection_of(&self, method: &str) -> Exception {
         illegal_state(format!(
             "Cannot attempt operation `{method}` because the previous call to `{}` timed out and must be retried",
             self.operation.method()

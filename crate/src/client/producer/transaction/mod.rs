@@ -1,15 +1,22 @@
 //! The transaction state of a producer (the transactional part of Kafka's TransactionManager).
 //!
-//! In: the transactional calls, the partitions written to, and failed sends. Out: one request at a time to a
-//! coordinator (`requests`), and the calls' replies. After an abortable error only `abortTransaction()` works; after a
-//! fatal one, only `close()`.
+//! The producer reports the transactional calls, the partitions that it writes to, and its failed sends. This module
+//! turns them into one coordinator request at a time (see `requests`), and replies to the calls.
+//!
+//! After an abortable error only `abortTransaction()` works. After a fatal error only `close()` does.
+//!
+//! The cluster's `transaction.version` selects one of two protocols (KIP-890):
+//!
+//! - In **version 1**, the producer adds each partition and group to the transaction with a request of its own, and
+//!   bumps its epoch with InitProducerId.
+//! - In **version 2**, Produce and TxnOffsetCommit add them implicitly, and every EndTxn bumps the epoch.
 
 mod calls;
 mod requests;
 
 use std::collections::VecDeque;
 
-use self::calls::{Operation, Transition, Waiter};
+use self::calls::{Operation, PendingOperation, Waiter};
 use self::requests::TxnRequest;
 use super::idempotence::{ProducerIdAndEpoch, is_fatal};
 use crate::client::config::TransactionConfig;
@@ -60,7 +67,7 @@ impl State {
 struct PendingOffsets {
     group: GroupMetadata,
     offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
-    /// AddOffsetsToTxn has succeeded, or is not needed.
+    /// Whether the group is in the transaction: AddOffsetsToTxn has succeeded, or is not needed.
     added: bool,
     /// The call, until it has timed out.
     waiter: Option<Waiter>,
@@ -71,18 +78,20 @@ pub(super) struct Transactions {
     config: TransactionConfig,
     state: State,
     id: ProducerIdAndEpoch,
-    /// transaction.version 2: brokers add partitions implicitly, and every EndTxn bumps the epoch (KIP-890).
-    v2: bool,
-    /// The coordinator may know of this transaction, so ending it takes an EndTxn.
-    started: bool,
-    /// A send has failed and may have left a gap in the sequences. A new epoch restarts them (KIP-360).
+    /// Whether the producer uses transaction version 2. This changes only between transactions.
+    uses_v2: bool,
+    /// Whether the coordinator may know of this transaction, so that ending it takes an EndTxn.
+    needs_end_txn: bool,
+    /// Whether a send has failed and may have left a gap in the sequences. A new epoch restarts them (KIP-360).
     send_failed: bool,
+    /// The partitions that this transaction has written to. Only version 1 tracks them.
     partitions: BTreeSet<TopicPartition>,
     /// The entries of `partitions` that no AddPartitionsToTxn has named yet.
     new_partitions: Vec<TopicPartition>,
     offsets: VecDeque<PendingOffsets>,
-    transition: Option<Transition>,
+    pending_operation: Option<PendingOperation>,
     coordinator: Coordinator,
+    /// The coordinator of the group whose offsets were sent last.
     group_coordinator: Option<Coordinator>,
     /// The current coordinator request. It is retried until it succeeds or the transaction fails.
     request: Option<TxnRequest>,
@@ -101,13 +110,13 @@ impl Transactions {
             config,
             state: State::Uninitialized,
             id: ProducerIdAndEpoch::NONE,
-            v2: false,
-            started: false,
+            uses_v2: false,
+            needs_end_txn: false,
             send_failed: false,
             partitions: BTreeSet::new(),
             new_partitions: Vec::new(),
             offsets: VecDeque::new(),
-            transition: None,
+            pending_operation: None,
             group_coordinator: None,
             request: None,
             in_flight: false,
@@ -121,7 +130,7 @@ impl Transactions {
     }
 
     pub fn latest_produce_version(&self) -> i16 {
-        if self.v2 { i16::MAX } else { LAST_PRODUCE_VERSION_V1 }
+        if self.uses_v2 { i16::MAX } else { LAST_PRODUCE_VERSION_V1 }
     }
 
     pub fn is_ending(&self) -> bool {
@@ -165,7 +174,7 @@ impl Transactions {
     }
 
     /// Starts a call. Unless it fails here, it replies within `max_block_ms`.
-    pub fn call(
+    pub fn start_call(
         &mut self,
         call: CallId,
         command: TransactionCommand,
@@ -175,9 +184,9 @@ impl Transactions {
         let waiter = Waiter::new(call, max_block_ms, outbox);
         self.called_by = outbox.event();
         match command {
-            TransactionCommand::Init => self.start_transition(Operation::Init, waiter),
-            TransactionCommand::Commit => self.start_transition(Operation::Commit, waiter),
-            TransactionCommand::Abort => self.start_transition(Operation::Abort, waiter),
+            TransactionCommand::Init => self.start_operation(Operation::Init, waiter),
+            TransactionCommand::Commit => self.start_operation(Operation::Commit, waiter),
+            TransactionCommand::Abort => self.start_operation(Operation::Abort, waiter),
             TransactionCommand::Begin => self.begin().map(|()| outbox.reply(&[], call, Reply::Done)),
             TransactionCommand::SendOffsets { offsets, group } => {
                 exceptions::check_offsets(&offsets)?;
@@ -187,7 +196,7 @@ impl Transactions {
     }
 
     fn begin(&mut self) -> Result<(), Exception> {
-        self.check_no_transition("beginTransaction")?;
+        self.check_no_pending_operation("beginTransaction")?;
         self.check_no_error()?;
         self.enter(State::InTransaction)
     }
@@ -210,7 +219,7 @@ impl Transactions {
         if group.generation_id > 0 && group.member_id.is_empty() {
             return Err(illegal_argument("Passed in group metadata has generationId > 0 but the member.id is unknown"));
         }
-        self.check_no_transition("sendOffsetsToTransaction")?;
+        self.check_no_pending_operation("sendOffsetsToTransaction")?;
         self.check_no_error()?;
         if self.state != State::InTransaction {
             let state = self.state.name();
@@ -220,20 +229,21 @@ impl Transactions {
         }
 
         // With version 2, TxnOffsetCommit itself adds the group to the transaction, so AddOffsetsToTxn is skipped.
-        self.started |= self.v2;
+        self.needs_end_txn |= self.uses_v2;
         self.offsets
-            .push_back(PendingOffsets { group, offsets, added: self.v2, waiter: Some(waiter) });
+            .push_back(PendingOffsets { group, offsets, added: self.uses_v2, waiter: Some(waiter) });
         Ok(())
     }
 
-    fn start_transition(&mut self, operation: Operation, waiter: Waiter) -> Result<(), Exception> {
-        if let Some(transition) = &mut self.transition
-            && transition.resume(operation, waiter)
+    fn start_operation(&mut self, operation: Operation, waiter: Waiter) -> Result<(), Exception> {
+        // The application may be repeating a call that has timed out.
+        if let Some(pending) = &mut self.pending_operation
+            && pending.resume(operation, waiter)
         {
             return Ok(());
         }
 
-        self.check_no_transition(operation.method())?;
+        self.check_no_pending_operation(operation.method())?;
         // An abort is the way out of an abortable error, so only a fatal error prevents it.
         if operation != Operation::Abort || self.is_fatal() {
             self.check_no_error()?;
@@ -244,11 +254,11 @@ impl Transactions {
             Operation::Commit => State::Committing,
             Operation::Abort => State::Aborting,
         })?;
-        self.transition = Some(Transition::new(operation, waiter));
+        self.pending_operation = Some(PendingOperation::new(operation, waiter));
         Ok(())
     }
 
-    /// A state change that the application requests.
+    /// Makes a state change that the application has requested, or fails if the current state does not allow it.
     fn enter(&mut self, target: State) -> Result<(), Exception> {
         match (&self.state, &target) {
             (State::Uninitialized, State::Initializing)
@@ -267,9 +277,9 @@ impl Transactions {
         }
     }
 
-    fn check_no_transition(&self, method: &str) -> Result<(), Exception> {
-        match &self.transition {
-            Some(transition) => Err(transition.blocks(method)),
+    fn check_no_pending_operation(&self, method: &str) -> Result<(), Exception> {
+        match &self.pending_operation {
+            Some(pending) => Err(pending.rejection_of(method)),
             None => Ok(()),
         }
     }
@@ -295,7 +305,7 @@ impl Transactions {
     /// Whether `send()` may append a record now. `partition` is absent if the accumulator has yet to choose it.
     pub fn check_send(&self, topic: &str, partition: Option<i32>) -> Result<(), Exception> {
         self.check_no_error()?;
-        self.check_no_transition("send")?;
+        self.check_no_pending_operation("send")?;
         let when = match &self.state {
             State::InTransaction => return Ok(()),
             State::Uninitialized => "before completing a call to initTransactions".to_owned(),
@@ -307,16 +317,16 @@ impl Transactions {
     }
 
     pub fn add_partition(&mut self, partition: &TopicPartition, sent_by: EventId) {
-        if self.v2 {
+        if self.uses_v2 {
             // The Produce request itself adds the partition.
-            self.started = true;
+            self.needs_end_txn = true;
         } else if self.partitions.insert(partition.clone()) {
             self.new_partitions.push(partition.clone());
             self.called_by = sent_by;
         }
     }
 
-    /// `send()` failed with an ApiException before its record reached a batch.
+    /// Handles a `send()` that has failed with an ApiException before its record reached a batch.
     pub fn on_record_rejected(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
         if self.state == State::InTransaction {
             self.on_batch_failed(failure, outbox);
@@ -340,14 +350,14 @@ impl Transactions {
     fn fail_abortably(&mut self, error: Exception, outbox: &mut Outbox<'_>) {
         self.fail_offsets(&error, outbox);
         if matches!(self.state, State::InTransaction | State::Committing) {
-            self.finish_transition(Err(error.clone()));
+            self.finish_operation(Err(error.clone()));
             self.state = State::AbortableError(error);
         }
     }
 
     pub fn fail_fatally(&mut self, error: Exception, outbox: &mut Outbox<'_>) {
         self.fail_offsets(&error, outbox);
-        self.finish_transition(Err(error.clone()));
+        self.finish_operation(Err(error.clone()));
         self.state = State::FatalError(error);
     }
 
@@ -357,30 +367,32 @@ impl Transactions {
         }
     }
 
-    fn finish_transition(&mut self, result: Result<(), Exception>) {
-        if let Some(transition) = &mut self.transition {
-            transition.result.get_or_insert(result);
+    /// Stores the result of the pending operation, unless it already has one. `reply` delivers it.
+    fn finish_operation(&mut self, result: Result<(), Exception>) {
+        if let Some(pending) = &mut self.pending_operation {
+            pending.result.get_or_insert(result);
         }
     }
 
-    /// `close()` aborts an open transaction.
+    /// Starts to abort an open transaction, because the producer is closing.
     pub fn abort_on_close(&mut self) {
         if self.is_ongoing() && !self.is_ending() {
             self.state = State::Aborting;
         }
     }
 
+    /// Resets the state after a commit or abort. If the epoch must be bumped first, the call returns only after that.
     fn end_transaction(&mut self, network: &Network) {
         // Before version 2, the epoch is bumped only by another InitProducerId. That is needed after a failed send,
         // and to upgrade to version 2 once the cluster supports it.
-        let needs_epoch_bump = !self.v2 && (self.send_failed || network.has_transactions_v2());
+        let needs_epoch_bump = !self.uses_v2 && (self.send_failed || network.has_transactions_v2());
         if needs_epoch_bump {
             self.state = State::Initializing;
         } else {
             self.become_ready(network);
         }
 
-        self.started = false;
+        self.needs_end_txn = false;
         self.send_failed = false;
         self.partitions.clear();
         self.new_partitions.clear();
@@ -388,19 +400,19 @@ impl Transactions {
 
     fn become_ready(&mut self, network: &Network) {
         self.state = State::Ready;
-        self.v2 = network.has_transactions_v2();
-        self.finish_transition(Ok(()));
+        self.uses_v2 = network.has_transactions_v2();
+        self.finish_operation(Ok(()));
     }
 
     /// Replies to the calls that have finished or timed out.
     pub fn reply(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
-        if let Some(transition) = &mut self.transition
-            && transition.reply(network, outbox)
+        if let Some(pending) = &mut self.pending_operation
+            && pending.reply(network, outbox)
         {
-            self.transition = None;
+            self.pending_operation = None;
         }
 
-        let request = if self.v2 { "TxnOffsetCommitHandler" } else { "AddOffsetsToTxn" };
+        let request = if self.uses_v2 { "TxnOffsetCommitHandler" } else { "AddOffsetsToTxn" };
         for pending in &mut self.offsets {
             Waiter::expire(&mut pending.waiter, request, calls::SEND_OFFSETS_TIMEOUT, network, outbox);
         }

@@ -1,4 +1,8 @@
 //! The requests of a transactional producer to its coordinators, and which errors are retried, abortable or fatal.
+//!
+//! There is one request at a time. `next_request` chooses it from the transaction's state, and it stays the current
+//! request through all its retries. TxnOffsetCommit goes to the group's coordinator, and every other request to the
+//! transaction coordinator.
 
 use super::{State, Transactions};
 use crate::client::coordinator::{Coordinator, CoordinatorKey};
@@ -45,6 +49,7 @@ impl Transactions {
             return;
         }
 
+        // A failed transaction sends nothing until the application aborts it.
         if self.error().is_some() {
             self.request = None;
         } else if self.request.is_none() {
@@ -63,6 +68,7 @@ impl Transactions {
 
     /// Chooses the next request, in order of priority: new partitions, offsets, EndTxn, InitProducerId.
     fn next_request(&mut self, has_batches: bool, network: &Network) -> Option<TxnRequest> {
+        // An aborting transaction discards its unsent batches, so their partitions need not be added.
         if !self.new_partitions.is_empty() && self.state != State::Aborting {
             return Some(TxnRequest::AddPartitions(std::mem::take(&mut self.new_partitions)));
         }
@@ -76,7 +82,7 @@ impl Transactions {
         }
 
         if self.is_ending() && !has_batches {
-            if self.started {
+            if self.needs_end_txn {
                 return Some(TxnRequest::End { commit: self.state == State::Committing });
             }
             // The coordinator does not know of this transaction, so it ends without a request.
@@ -99,7 +105,7 @@ impl Transactions {
         let latest = match request {
             TxnRequest::Init => INIT_PRODUCER_ID_LATEST,
             TxnRequest::AddPartitions(_) => LAST_ADD_PARTITIONS_VERSION,
-            _ if self.v2 => i16::MAX,
+            _ if self.uses_v2 => i16::MAX,
             _ => LAST_VERSION_V1,
         };
         let options = SendOptions { latest, earlier: &[self.called_by], ..SendOptions::to(node) };
@@ -188,13 +194,7 @@ impl Transactions {
         outbox: &mut Outbox<'_>,
     ) -> Option<ProducerIdAndEpoch> {
         if let Request::FindCoordinator(key) = &done.request {
-            let coordinator = match key {
-                CoordinatorKey::Group(_) => self.group_coordinator.as_mut().filter(|known| known.key == *key)?,
-                CoordinatorKey::Transaction(_) => &mut self.coordinator,
-            };
-            if let Err(failure) = coordinator.on_lookup(done, network, outbox) {
-                self.fail_fatally(failure, outbox);
-            }
+            self.on_coordinator_lookup(key, done, network, outbox);
             return None;
         }
 
@@ -204,44 +204,76 @@ impl Transactions {
             return None;
         }
 
-        match request.result(done) {
-            Ok(new_id) => {
-                self.on_success(&request, network, outbox);
-
-                let id = new_id?;
-                self.id = id;
-                let note = Note::ProducerIdAssigned { producer_id: id.producer_id, producer_epoch: id.epoch };
-                outbox.note(&[done.sent_by], note);
-                return Some(id);
-            }
-            Err(error) if error.is_retriable() => {
-                self.coordinator_for(&request).on_error(done.node, error);
-                self.not_before_ms = network.retry_at_ms(outbox);
-                if matches!((&request, error), (TxnRequest::AddPartitions(_), ErrorCode::CONCURRENT_TRANSACTIONS)) {
-                    self.not_before_ms = self
-                        .not_before_ms
-                        .min(outbox.now_ms() + CONCURRENT_TRANSACTIONS_BACKOFF_MS);
-                }
-
-                self.request = Some(request);
-            }
+        let new_id = match request.result(done) {
+            Ok(new_id) => new_id,
             Err(error) => {
-                self.send_failed |= error == ErrorCode::UNKNOWN_PRODUCER_ID;
-                match request.abortable_exception(error) {
-                    Some(failure) => self.fail_abortably(failure, outbox),
-                    None => self.fail_fatally(request.fatal_exception(error), outbox),
-                }
+                self.on_error(request, error, done.node, network, outbox);
+                return None;
             }
+        };
+
+        self.on_success(&request, network, outbox);
+        if let Some(id) = new_id {
+            self.id = id;
+            let note = Note::ProducerIdAssigned { producer_id: id.producer_id, producer_epoch: id.epoch };
+            outbox.note(&[done.sent_by], note);
         }
-        None
+        new_id
+    }
+
+    fn on_coordinator_lookup(
+        &mut self,
+        key: &CoordinatorKey,
+        done: &Completion,
+        network: &mut Network,
+        outbox: &mut Outbox<'_>,
+    ) {
+        let coordinator = match (key, &mut self.group_coordinator) {
+            (CoordinatorKey::Transaction(_), _) => &mut self.coordinator,
+            (CoordinatorKey::Group(_), Some(coordinator)) if coordinator.key == *key => coordinator,
+            // The producer has moved on to another group since the lookup.
+            (CoordinatorKey::Group(_), _) => return,
+        };
+        if let Err(failure) = coordinator.on_lookup(done, network, outbox) {
+            self.fail_fatally(failure, outbox);
+        }
+    }
+
+    /// Schedules a retry of a request that has failed on `node`, or fails the transaction.
+    fn on_error(
+        &mut self,
+        request: TxnRequest,
+        error: ErrorCode,
+        node: i32,
+        network: &Network,
+        outbox: &mut Outbox<'_>,
+    ) {
+        if error.is_retriable() {
+            self.coordinator_for(&request).on_error(node, error);
+            self.not_before_ms = network.retry_at_ms(outbox);
+            if matches!((&request, error), (TxnRequest::AddPartitions(_), ErrorCode::CONCURRENT_TRANSACTIONS)) {
+                self.not_before_ms = self
+                    .not_before_ms
+                    .min(outbox.now_ms() + CONCURRENT_TRANSACTIONS_BACKOFF_MS);
+            }
+            self.request = Some(request);
+            return;
+        }
+
+        // UNKNOWN_PRODUCER_ID needs an epoch bump after the abort, just as a failed send does.
+        self.send_failed |= error == ErrorCode::UNKNOWN_PRODUCER_ID;
+        match request.abortable_exception(error) {
+            Some(failure) => self.fail_abortably(failure, outbox),
+            None => self.fail_fatally(request.fatal_exception(error), outbox),
+        }
     }
 
     fn on_success(&mut self, request: &TxnRequest, network: &Network, outbox: &mut Outbox<'_>) {
         match request {
             TxnRequest::Init => self.become_ready(network),
-            TxnRequest::AddPartitions(_) => self.started = true,
+            TxnRequest::AddPartitions(_) => self.needs_end_txn = true,
             TxnRequest::AddOffsets { .. } => {
-                self.started = true;
+                self.needs_end_txn = true;
                 if let Some(pending) = self.offsets.front_mut() {
                     pending.added = true;
                 }
@@ -259,16 +291,16 @@ impl Transactions {
 impl TxnRequest {
     /// Decodes the response to this request. A success includes the new producer id and epoch, if it assigns any.
     fn result(&self, done: &Completion) -> Result<Option<ProducerIdAndEpoch>, ErrorCode> {
-        let id =
+        let assigned_id =
             |producer_id, epoch| (producer_id != NO_PRODUCER_ID).then_some(ProducerIdAndEpoch { producer_id, epoch });
         match self {
             TxnRequest::Init => {
                 let response: InitProducerIdResponse = done.response()?;
-                check(response.error_code).map(|()| id(response.producer_id, response.producer_epoch))
+                check(response.error_code).map(|()| assigned_id(response.producer_id, response.producer_epoch))
             }
             TxnRequest::End { .. } => {
                 let response: EndTxnResponse = done.response()?;
-                check(response.error_code).map(|()| id(response.producer_id, response.producer_epoch))
+                check(response.error_code).map(|()| assigned_id(response.producer_id, response.producer_epoch))
             }
             TxnRequest::AddOffsets { .. } => {
                 check(done.response::<AddOffsetsToTxnResponse>()?.error_code).map(|()| None)
