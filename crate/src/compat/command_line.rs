@@ -70,12 +70,12 @@ pub fn parse(line: &str) -> Result<CommandLine, String> {
         Ok(line) => line.script,
     };
 
-    // The words of each command of the only pipeline. An entry is `None` if `words` does not support the command.
+    // The words of each command of the only pipeline. An entry is `None` if its command has more than plain words.
     let mut stages = Vec::new();
     for operation in &script {
         match operation {
             Operation::Statement(_) | Operation::Jump(_) => {}
-            Operation::Pipeline(commands) if stages.is_empty() => stages = commands.iter().map(words).collect(),
+            Operation::Pipeline(commands) if stages.is_empty() => stages = commands.iter().map(plain_words).collect(),
             _ => return Err(ONE_COMMAND.to_owned()),
         }
     }
@@ -102,7 +102,7 @@ fn piped_text(source: &[String]) -> Result<String, String> {
 }
 
 /// The words of a command. `None` if it has a redirection, or a word that needs expanding.
-fn words(command: &Command) -> Option<Vec<String>> {
+fn plain_words(command: &Command) -> Option<Vec<String>> {
     if !command.redirections.is_empty() {
         return None;
     }

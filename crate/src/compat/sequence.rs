@@ -105,14 +105,14 @@ fn released(story: &Story, view: typed::MarkView) -> MarkView {
 }
 
 impl Session {
-    /// The frames and marks between `from_us` and the position. With `fold`, without background traffic.
+    /// The frames and marks between `from_us` and the session's position. `fold` leaves out background traffic.
     pub fn sequence(&self, from_us: i64, fold: bool) -> Result<SequenceView, SessionError> {
         let typed::SequenceView { us, event, frames, marks } = self.sequence_in(None, from_us, fold)?;
         let story = self.run()?.story();
         Ok(SequenceView { us, event, frames, marks: marks.into_iter().map(|mark| released(story, mark)).collect() })
     }
 
-    /// The marks of the last event since t = 0 that has any, without background ones.
+    /// The marks of the most recent event since t = 0 that has any. Marks of background traffic do not count.
     pub fn latest_marks(&self) -> Result<Vec<MarkView>, SessionError> {
         let run = self.run()?;
         Ok(typed::latest_marks(run)

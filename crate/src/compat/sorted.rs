@@ -175,8 +175,8 @@ impl<K, V> BTreeMap<K, V> {
     }
 
     pub fn last_entry(&mut self) -> Option<OccupiedEntry<'_, K, V>> {
-        let at = self.entries.len().checked_sub(1)?;
-        Some(OccupiedEntry { entries: &mut self.entries, at })
+        let index = self.entries.len().checked_sub(1)?;
+        Some(OccupiedEntry { entries: &mut self.entries, index })
     }
 
     pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
@@ -197,14 +197,14 @@ impl<K: Ord, V> BTreeMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.search(key).ok().map(|at| &self.entries[at].1)
+        self.search(key).ok().map(|index| &self.entries[index].1)
     }
 
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
     {
-        self.search(key).ok().map(|at| &mut self.entries[at].1)
+        self.search(key).ok().map(|index| &mut self.entries[index].1)
     }
 
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
@@ -217,9 +217,9 @@ impl<K: Ord, V> BTreeMap<K, V> {
     /// Returns the previous value.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.search(&key) {
-            Ok(at) => Some(std::mem::replace(&mut self.entries[at].1, value)),
-            Err(at) => {
-                self.entries.insert(at, (key, value));
+            Ok(index) => Some(std::mem::replace(&mut self.entries[index].1, value)),
+            Err(index) => {
+                self.entries.insert(index, (key, value));
                 None
             }
         }
@@ -229,12 +229,12 @@ impl<K: Ord, V> BTreeMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.search(key).ok().map(|at| self.entries.remove(at).1)
+        self.search(key).ok().map(|index| self.entries.remove(index).1)
     }
 
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        let at = self.search(&key);
-        Entry { entries: &mut self.entries, at, key }
+        let index = self.search(&key);
+        Entry { entries: &mut self.entries, index, key }
     }
 
     pub fn range<Q: Ord + ?Sized>(&self, range: impl RangeBounds<Q>) -> Iter<'_, K, V>
@@ -257,25 +257,26 @@ impl<K: Ord, V> BTreeMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let (Ok(at) | Err(at)) = self.search(key);
-        BTreeMap { entries: self.entries.split_off(at) }
+        let (Ok(index) | Err(index)) = self.search(key);
+        BTreeMap { entries: self.entries.split_off(index) }
     }
 }
 
 /// A key's entry in a map, occupied or not.
 pub struct Entry<'a, K, V> {
     entries: &'a mut Vec<(K, V)>,
-    at: Result<usize, usize>,
+    /// Where the key is, or else where it belongs.
+    index: Result<usize, usize>,
     key: K,
 }
 
 impl<'a, K, V> Entry<'a, K, V> {
     pub fn or_insert_with(self, value: impl FnOnce() -> V) -> &'a mut V {
-        let (Ok(at) | Err(at)) = self.at;
-        if self.at.is_err() {
-            self.entries.insert(at, (self.key, value()));
+        let (Ok(index) | Err(index)) = self.index;
+        if self.index.is_err() {
+            self.entries.insert(index, (self.key, value()));
         }
-        &mut self.entries[at].1
+        &mut self.entries[index].1
     }
 
     pub fn or_insert(self, value: V) -> &'a mut V {
@@ -290,8 +291,8 @@ impl<'a, K, V> Entry<'a, K, V> {
     }
 
     pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
-        if let Ok(at) = self.at {
-            change(&mut self.entries[at].1);
+        if let Ok(index) = self.index {
+            change(&mut self.entries[index].1);
         }
         self
     }
@@ -299,20 +300,20 @@ impl<'a, K, V> Entry<'a, K, V> {
 
 pub struct OccupiedEntry<'a, K, V> {
     entries: &'a mut Vec<(K, V)>,
-    at: usize,
+    index: usize,
 }
 
 impl<K, V> OccupiedEntry<'_, K, V> {
     pub fn key(&self) -> &K {
-        &self.entries[self.at].0
+        &self.entries[self.index].0
     }
 
     pub fn get(&self) -> &V {
-        &self.entries[self.at].1
+        &self.entries[self.index].1
     }
 
     pub fn get_mut(&mut self) -> &mut V {
-        &mut self.entries[self.at].1
+        &mut self.entries[self.index].1
     }
 }
 
@@ -346,8 +347,8 @@ impl<T: Ord> BTreeSet<T> {
 
     /// Adds an item, and returns whether it is new.
     pub fn insert(&mut self, item: T) -> bool {
-        let Err(at) = self.entries.binary_search(&item) else { return false };
-        self.entries.insert(at, item);
+        let Err(index) = self.entries.binary_search(&item) else { return false };
+        self.entries.insert(index, item);
         true
     }
 
@@ -356,8 +357,8 @@ impl<T: Ord> BTreeSet<T> {
     where
         T: Borrow<Q>,
     {
-        let Ok(at) = self.entries.binary_search_by(|known| known.borrow().cmp(item)) else { return false };
-        self.entries.remove(at);
+        let Ok(index) = self.entries.binary_search_by(|known| known.borrow().cmp(item)) else { return false };
+        self.entries.remove(index);
         true
     }
 

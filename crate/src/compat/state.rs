@@ -78,7 +78,7 @@ impl Viewer {
             groups: groups(self.lab()),
             transactions: transactions(self.lab()),
             logs: (0..self.story().partitions.len())
-                .map(|partition| log(self, partition))
+                .map(|partition| transactional_log(self, partition))
                 .collect(),
             applications: applications(self.lab()),
             database: database(self.lab()),
@@ -86,7 +86,8 @@ impl Viewer {
     }
 }
 
-fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
+/// The transactions in the leader's log. `partition` is an index into the story's partitions.
+fn transactional_log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
     let shown = viewer.story().partitions.get(partition)?;
     let (_, leader) = viewer.leader(partition)?;
     let server = viewer.lab().world().machine(leader)?.as_server()?;

@@ -34,19 +34,19 @@ impl Story {
 
     /// Renumbers the frames by the instant of sending. No event may be added afterwards.
     pub(super) fn sort_frames(&mut self) {
-        let order = self.in_sending_order((0..self.frames.len()).collect());
-        let mut moved_to = vec![0; order.len()];
-        for (new, old) in order.iter().enumerate() {
-            moved_to[*old] = new;
+        let old_indexes = self.in_sending_order((0..self.frames.len()).collect());
+        let mut new_indexes = vec![0; old_indexes.len()];
+        for (new, old) in old_indexes.iter().enumerate() {
+            new_indexes[*old] = new;
         }
 
-        self.frames = order.iter().map(|old| self.frames[*old]).collect();
-        for (_, index) in &mut self.writes {
-            *index = moved_to[*index];
+        self.frames = old_indexes.iter().map(|old| self.frames[*old]).collect();
+        for (_, frame_index) in &mut self.writes {
+            *frame_index = new_indexes[*frame_index];
         }
     }
 
-    /// The instants of a lane's first and last activity.
+    /// The instants of a lane's first and last activity. `fold` leaves out background traffic.
     pub fn span(&self, lane: usize, fold: bool) -> Option<(i64, i64)> {
         let [unfolded, folded] = *self.spans().get(lane)?;
         if fold { folded } else { unfolded }
@@ -88,10 +88,11 @@ impl RecordStory {
             return None;
         }
 
+        // A landing is an append of the record to a log.
         let in_log = self.landing(ordinal).is_some();
         let ok = self.ok.is_some_and(|(event, _)| happened(event));
         let failed = self.failed.is_some_and(|(event, _)| happened(event));
-        // A landing is an append of the record to a log. Without one, the record can only have been lost on its way.
+        // A record that never reaches a log can only be lost on its way. Any other is lost when a log drops it.
         let lost = if self.landings.is_empty() {
             self.lost.is_some_and(happened)
         } else {

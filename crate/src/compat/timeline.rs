@@ -1,7 +1,11 @@
 //! The released [`Timeline`]: seeking and branching in a replayable simulation. Every user action starts a new branch.
 //!
 //! An event's *ordinal* is the number of events before it. A *keyframe* is a clone of the state. A branch's *frontier*
-//! is its state after the last event that has been computed.
+//! is its state after the last event that has been computed. The *position* is the point that the user looks at.
+//!
+//! A branch begins at its *fork*, and stores only the events from there on. Earlier events are those of its ancestors.
+//! For example, an action after 100 events of branch 0 creates branch 1. On branch 1, event 99 is then stored by branch
+//! 0, which is called its *owner*, and event 100 by branch 1.
 //!
 //! A seek restores the nearest keyframe at or before the target and replays from there. The replay is checked against
 //! the state hashes of the first execution.
@@ -40,10 +44,18 @@ pub struct Journal<A> {
     pub actions: Vec<Taken<A>>,
 }
 
+/// Where a branch leaves its parent.
+#[derive(Debug, Clone)]
+struct Fork<A> {
+    parent: u32,
+    /// The action that created the branch.
+    taken: Taken<A>,
+}
+
 #[derive(Debug, Clone)]
 struct Branch<T: Replayable> {
-    /// The parent, and the action that created the branch. `None` for the root branch.
-    fork: Option<(u32, Taken<T::Action>)>,
+    /// The root branch has no fork.
+    fork: Option<Fork<T::Action>>,
     /// Clones of the state, sorted by ordinal. The first is at the fork.
     keyframes: Vec<T>,
     /// State hashes by ordinal.
@@ -55,7 +67,7 @@ struct Branch<T: Replayable> {
 }
 
 impl<T: Replayable> Branch<T> {
-    fn new(fork: Option<(u32, Taken<T::Action>)>, start: &T, store: Store) -> Branch<T> {
+    fn new(fork: Option<Fork<T::Action>>, start: &T, store: Store) -> Branch<T> {
         let keyframes = vec![start.clone()];
         let frontier = start.clone();
         Branch { fork, keyframes, checks: BTreeMap::new(), store, frontier, ended: false }
@@ -107,7 +119,7 @@ impl<T: Replayable> Timeline<T> {
 
     /// The action that created a branch; `None` for the root branch.
     pub fn taken(&self, branch: u32) -> Option<&Taken<T::Action>> {
-        self.forks(branch).next().map(|(_, taken)| taken)
+        self.forks(branch).next().map(|fork| &fork.taken)
     }
 
     pub fn branch_count(&self) -> u32 {
@@ -118,12 +130,12 @@ impl<T: Replayable> Timeline<T> {
     pub fn parent(&self, branch: u32) -> Option<EventId> {
         self.forks(branch)
             .next()
-            .map(|(parent, taken)| EventId { branch: *parent, ordinal: taken.ordinal })
+            .map(|fork| EventId { branch: fork.parent, ordinal: fork.taken.ordinal })
     }
 
     /// Every action that led to this branch.
     pub fn journal(&self, branch: u32) -> Journal<T::Action> {
-        let mut actions: Vec<_> = self.forks(branch).map(|(_, taken)| taken.clone()).collect();
+        let mut actions: Vec<_> = self.forks(branch).map(|fork| fork.taken.clone()).collect();
         actions.reverse();
         Journal { seed: self.seed, experiment: self.experiment.clone(), actions }
     }
@@ -174,16 +186,16 @@ impl<T: Replayable> Timeline<T> {
         // If the branch forked after `instant`, the target lies on an ancestor, and no later than the fork from it.
         let oldest_later_fork = self
             .forks(self.position.branch)
-            .take_while(|(_, taken)| taken.at > instant)
+            .take_while(|fork| fork.taken.at > instant)
             .last();
-        let (branch, end) = match oldest_later_fork {
-            Some((parent, taken)) => (*parent, taken.ordinal),
+        let (branch, ordinal_max) = match oldest_later_fork {
+            Some(fork) => (fork.parent, fork.taken.ordinal),
             None => (self.position.branch, u64::MAX),
         };
         let ordinal = self.branches[branch as usize].store.first_after(instant);
+        self.go_to(ordinal.min(ordinal_max))?;
 
-        self.go_to(ordinal.min(end))?;
-
+        // The position keeps the requested time, even if that lies between two events.
         self.position.at = self.position.at.max(instant);
         Ok(self.position)
     }
@@ -216,8 +228,8 @@ impl<T: Replayable> Timeline<T> {
         Ok(None)
     }
 
-    /// Moves to just after the previous event that matches `wanted`, if any. It skips the event right before the
-    /// position, since it would not move for that one.
+    /// Moves to just after the previous event that matches `wanted`, if any. The event right before the position is
+    /// skipped, because the position is already just after it.
     pub fn previous(&mut self, wanted: impl Fn(&Event) -> bool) -> Result<Option<Position>, ReplayDiverged> {
         let first_ordinal = self.branches[0].keyframes[0].next_ordinal();
         let earlier = first_ordinal..self.position.ordinal.saturating_sub(1);
@@ -234,7 +246,7 @@ impl<T: Replayable> Timeline<T> {
         self.state.set_branch(branch);
         self.state.act(at, &action);
 
-        let fork = (self.owner(current, ordinal), Taken { at, ordinal, action });
+        let fork = Fork { parent: self.owner(current, ordinal), taken: Taken { at, ordinal, action } };
         self.branches
             .push(Branch::new(Some(fork), &self.state, Store::starting_at(ordinal)));
         self.state_of = branch;
@@ -243,17 +255,17 @@ impl<T: Replayable> Timeline<T> {
     }
 
     /// The forks that led to a branch, newest first. Their ordinals never increase.
-    fn forks(&self, branch: u32) -> impl Iterator<Item = &(u32, Taken<T::Action>)> {
-        let fork = move |branch: u32| self.branches.get(branch as usize)?.fork.as_ref();
-        std::iter::successors(fork(branch), move |(parent, _)| fork(*parent))
+    fn forks(&self, branch: u32) -> impl Iterator<Item = &Fork<T::Action>> {
+        let fork_of = move |branch: u32| self.branches.get(branch as usize)?.fork.as_ref();
+        std::iter::successors(fork_of(branch), move |fork| fork_of(fork.parent))
     }
 
     /// The branch that stores this ordinal: `branch` itself or an ancestor.
     fn owner(&self, branch: u32, ordinal: u64) -> u32 {
         self.forks(branch)
-            .take_while(|(_, taken)| ordinal < taken.ordinal)
+            .take_while(|fork| ordinal < fork.taken.ordinal)
             .last()
-            .map_or(branch, |(parent, _)| *parent)
+            .map_or(branch, |fork| fork.parent)
     }
 
     /// Computes one more event of the current branch. Returns false if the branch has ended.
@@ -281,8 +293,8 @@ impl<T: Replayable> Timeline<T> {
         let owner = self.owner(self.position.branch, ordinal);
         let Branch { keyframes, checks, .. } = &self.branches[owner as usize];
         // Start from the last keyframe at or before the target.
-        let reached = keyframes.partition_point(|state| state.next_ordinal() <= ordinal);
-        let keyframe = &keyframes[reached.saturating_sub(1)];
+        let usable_keyframes = keyframes.partition_point(|state| state.next_ordinal() <= ordinal);
+        let keyframe = &keyframes[usable_keyframes.saturating_sub(1)];
 
         // If the current state lies between the keyframe and the target, replaying from it is cheaper.
         let is_on_the_way =
@@ -293,9 +305,9 @@ impl<T: Replayable> Timeline<T> {
         }
 
         while self.state.next_ordinal() < ordinal && self.state.step(&mut NoTrace) {
-            let at = self.state.next_ordinal();
-            if at.is_multiple_of(CHECK_EVERY) && checks.get(&at) != Some(&self.state.state_hash()) {
-                return Err(ReplayDiverged { branch: owner, ordinal: at });
+            let replayed = self.state.next_ordinal();
+            if replayed.is_multiple_of(CHECK_EVERY) && checks.get(&replayed) != Some(&self.state.state_hash()) {
+                return Err(ReplayDiverged { branch: owner, ordinal: replayed });
             }
         }
 

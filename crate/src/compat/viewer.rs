@@ -2,6 +2,9 @@
 //!
 //! A user's action, such as a fault or a changed setting, starts a new branch. Every method that starts a run or a
 //! branch computes it to its end at once. A `Session`, which replaces the viewer, computes it in slices.
+//!
+//! The *position* is the point of the current branch that the user looks at. A branch's *story* lists its frames, its
+//! records, and its *marks*, which are the events that a sequence diagram draws.
 
 use super::difference::Difference;
 use super::story::RecordState;
@@ -22,11 +25,11 @@ use crate::view::scene::{Scene, SceneOptions};
 pub struct BranchShown {
     /// `None` for the first branch.
     pub parent: Option<u32>,
-    /// The action that created it.
+    /// The action that created the branch.
     pub acted: Option<Acted>,
     /// Where it first differs from its parent.
     pub differs: Option<Difference>,
-    /// The report at its end.
+    /// The report at the end of the branch.
     pub ends: Option<Report>,
     /// The final state of each record.
     pub fates: Vec<Option<RecordState>>,
@@ -149,7 +152,7 @@ impl Viewer {
         self.run_mut().seek_event(event)
     }
 
-    /// Moves to the next or previous stop, if there is one.
+    /// Moves to the next or previous stop of this kind, if there is one. `fold` leaves out background traffic.
     pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), ReplayDiverged> {
         self.run_mut().step(kind, forward, fold)
     }
@@ -205,7 +208,9 @@ impl Viewer {
         client.config.insert(setting.key.clone(), setting.value.clone());
         let run = compute(experiment, Some(self.lab().seed()))?;
         let at = if self.at_end() { run.story().end } else { self.at() };
-        self.add_branch(run, 0, Some(Acted { at: 0, ordinal: 0, deed: ViewerAction::Set(setting) }));
+        let shared_events = 0;
+        let acted = Acted { at: 0, ordinal: shared_events, deed: ViewerAction::Set(setting) };
+        self.add_branch(run, shared_events, Some(acted));
         Ok(self.seek(at)?)
     }
 
@@ -214,7 +219,7 @@ impl Viewer {
         let at = self.at();
         let ordinal = self.ordinal();
 
-        let deed = match intervention.clone() {
+        let viewer_action = match intervention.clone() {
             Intervention::Reconfigure(setting) => Some(ViewerAction::Set(setting)),
             Intervention::FrameFault(write, action) => self.story().frame_of(write).map(|frame| ViewerAction::Frame {
                 write,
@@ -228,7 +233,7 @@ impl Viewer {
         run.act(intervention);
         complete(&mut run);
         run.seek_event(run.action_event().unwrap_or(ordinal))?;
-        self.add_branch(run, ordinal, deed.map(|deed| Acted { at, ordinal, deed }));
+        self.add_branch(run, ordinal, viewer_action.map(|deed| Acted { at, ordinal, deed }));
         Ok(())
     }
 
@@ -267,18 +272,16 @@ impl Viewer {
 
     /// Every branch, oldest first. The first is the unmodified experiment.
     pub fn branches(&self) -> impl Iterator<Item = BranchShown> {
-        self.branches.iter().map(|branch| BranchShown {
-            parent: branch.parent,
-            acted: branch.acted.clone(),
-            differs: branch.differs,
-            ends: Some(branch.run.frontier().report(RunMode::Page, true)),
-            fates: branch
-                .run
-                .story()
-                .records
-                .iter()
-                .map(|record| record.state(u64::MAX))
-                .collect(),
+        let judges_facts = true;
+        self.branches.iter().map(move |branch| {
+            let records = &branch.run.story().records;
+            BranchShown {
+                parent: branch.parent,
+                acted: branch.acted.clone(),
+                differs: branch.differs,
+                ends: Some(branch.run.frontier().report(RunMode::Page, judges_facts)),
+                fates: records.iter().map(|record| record.state(u64::MAX)).collect(),
+            }
         })
     }
 
@@ -286,6 +289,7 @@ impl Viewer {
     pub fn difference_text(&self, branch: u32) -> Option<&str> {
         let branch = self.branches.get(branch as usize)?;
         let differs = branch.differs?;
+        // The mark is on this branch or on its parent, and only that branch's story has its text.
         let owner = if differs.here { branch } else { self.branches.get(branch.parent? as usize)? };
         owner.run.story().text_of(&differs.mark)
     }

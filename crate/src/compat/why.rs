@@ -18,7 +18,8 @@ pub struct WhyLink {
     pub at: i64,
     pub lane: Option<usize>,
     pub kind: WhyKind,
-    /// `a` and `b` mean what they do in the mark of the same name. An unused one is −1.
+    /// `a` and `b` mean what [`WhyKind`] says, or else what they do in the `MarkKind` of the same name.
+    /// An unused one is −1.
     pub a: i64,
     pub b: i64,
     /// Index into the story's frames.
@@ -54,7 +55,7 @@ pub struct WhyStep {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lane: Option<usize>,
     pub kind: WhyKind,
-    /// `a` and `b` mean what they do in the mark of the same name.
+    /// `a` and `b` mean what [`WhyKind`] says, or else what they do in the `MarkKind` of the same name.
     pub a: i64,
     pub b: i64,
     quantities: Numbers,
@@ -120,7 +121,8 @@ impl Session {
 }
 
 impl LinkEvent {
-    /// The event's `a` and `b` in the released form.
+    /// The event's `a` and `b` in the released form. Each is a pair of its name in `quantities`, if it has one, and its
+    /// value.
     fn numbers(&self) -> Numbers {
         Numbers(match *self {
             Self::Fault { ref fault, .. } => [fault_parameter(fault), UNUSED],

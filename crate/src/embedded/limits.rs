@@ -53,7 +53,7 @@ impl Cluster {
         self.limits.sockets_max = Some(count);
     }
 
-    fn report(&mut self, limit: SocketLimit) {
+    fn report_limit(&mut self, limit: SocketLimit) {
         if !self.limits.reached.contains(&limit) {
             self.limits.reached.push(limit);
             self.events.push(Event::LimitReached(limit.warning()));
@@ -66,7 +66,7 @@ impl Cluster {
             return true;
         }
 
-        self.report(SocketLimit::Sockets);
+        self.report_limit(SocketLimit::Sockets);
         let idle = self.sockets.iter().filter(|(id, socket)| {
             // A socket gets its gateway with its first complete request.
             let is_unused = socket.gateway.is_none() && socket.frames.buffered() == 0;
@@ -104,13 +104,14 @@ impl Cluster {
         }
 
         if self.sockets.values().any(Socket::awaits_reservation) {
-            self.report(SocketLimit::Requests);
+            self.report_limit(SocketLimit::Requests);
         }
     }
 
-    /// Closes idle sockets, and sockets that stall while others wait for their reservation.
+    /// Closes idle sockets, and sockets that hold a reservation without sending while others wait for one.
     ///
-    /// A broker cannot do this, because a socket has no simulated connection until its first request is complete.
+    /// A broker cannot do this. A socket has no simulated connection until its first request is complete, and a broker
+    /// sees only complete requests.
     pub(super) fn close_silent_sockets(&mut self) {
         let now = self.now();
         if now < self.limits.next_check {
@@ -145,7 +146,7 @@ impl Cluster {
         }
 
         while let Some(reader) = self.reader_to_reset() {
-            self.report(SocketLimit::Responses);
+            self.report_limit(SocketLimit::Responses);
             self.input(HostInput::Reset(reader.gateway, reader.socket));
             self.reject(reader.socket, CloseReason::Reset);
         }

@@ -3,6 +3,9 @@
 //! It owns a lab with one controller and the brokers. The embedding program is its *host*. The host supplies the time,
 //! faults, the bytes from its sockets, and the calls of its own simulated clients, and gets [`Event`]s back. The
 //! cluster keeps no trace, but can record its inputs for a replay.
+//!
+//! *Real clients* connect to the host's sockets. Their requests enter the simulation through a *gateway*, which is a
+//! simulated process (see `sockets`). A *finding* is something that went wrong for them, such as a lost record.
 
 mod appends;
 mod limits;
@@ -26,8 +29,8 @@ use crate::sim::{self, Change, Fault, NoTrace, ProcessId, ProcessState, Stepped,
 
 use self::appends::Appends;
 use self::limits::Limits;
-use self::recorder::{Recorder, active};
-use self::sockets::Socket;
+use self::recorder::{Recorder, active_recorder};
+use self::sockets::{ClientGateway, Socket};
 
 pub(crate) use self::recorder::{Status, VERSION};
 pub use self::setup::Setup;
@@ -104,11 +107,11 @@ pub struct Cluster {
     /// Whether addresses have been advertised, so that real clients can connect.
     is_listening: bool,
     sockets: BTreeMap<SocketId, Socket>,
-    /// The sockets whose gateways the next [`Cluster::run`] resumes, unless the host pauses them first.
+    /// The sockets whose gateways may have paused because of unread responses. The next [`Cluster::run`] resumes them,
+    /// unless the host reports first that their send buffers are full.
     resumable: Vec<SocketId>,
     limits: Limits,
-    /// Each gateway's process, with the `client.id` that it observes.
-    gateways: Vec<(Option<String>, ProcessId)>,
+    gateways: Vec<ClientGateway>,
     interceptor: Interceptor,
     recorder: Option<Recorder>,
 }
@@ -156,6 +159,7 @@ impl Cluster {
         self.lab.apply_input(at, input);
     }
 
+    /// The id that the next process to be added gets.
     fn next_process(&self) -> ProcessId {
         ProcessId(self.lab.world().process_ids().count() as u32)
     }
@@ -216,15 +220,7 @@ impl Cluster {
             let trace: &mut dyn Trace = if needs_trace { &mut traced } else { &mut NoTrace };
             let Some(stepped) = self.lab.next_event(limit, trace) else { break };
             if let Some(event) = traced.pop() {
-                if let Some(recorder) = active(&mut self.recorder) {
-                    recorder.findings.observe(&event, &self.lab);
-                }
-
-                self.limit_unread_responses(&event);
-                self.collect_socket_events(event.process());
-                if self.is_listening {
-                    appends.observe(event);
-                }
+                self.observe_event(event, &mut appends);
             }
 
             self.report_step(stepped);
@@ -239,16 +235,36 @@ impl Cluster {
         self.update_recording();
 
         let mut events = std::mem::take(&mut self.events);
+        events.extend(self.append_warnings(appends));
+        events
+    }
+
+    /// Passes an event of the simulation to the findings, the sockets and `appends`.
+    fn observe_event(&mut self, event: sim::Event, appends: &mut Appends) {
+        if let Some(recorder) = active_recorder(&mut self.recorder) {
+            recorder.findings.observe(&event, &self.lab);
+        }
+
+        self.limit_unread_responses(&event);
+        self.collect_socket_events(event.process());
+        if self.is_listening {
+            appends.observe(event);
+        }
+    }
+
+    /// The warnings about the records that brokers have rejected or appended.
+    fn append_warnings(&self, appends: Appends) -> Vec<Event> {
+        let mut warnings = Vec::new();
         for broker in appends.rejected_by {
             let reason = self
                 .server(broker)
                 .and_then(|server| server.disk().reason_to_reject_records());
-            events.extend(reason.map(Event::MemoryFull));
+            warnings.extend(reason.map(Event::MemoryFull));
         }
         for (broker, partition) in appends.accepted {
-            events.extend(self.old_records(broker, partition));
+            warnings.extend(self.old_records(broker, partition));
         }
-        events
+        warnings
     }
 
     /// An [`Event::OldRecords`], if the newest record of the leader's log has used up half of its retention.
@@ -322,7 +338,7 @@ impl Cluster {
 
     // --- brokers ---
 
-    /// Each broker's node id and process. `servers` includes the controller, so the brokers are 1 to its length - 1.
+    /// Each broker's node id and process. The ids start at 1, because the first of `servers` is the controller.
     fn broker_processes(&self) -> impl Iterator<Item = (i32, ProcessId)> + use<> {
         (1..).zip((1..self.lab.servers().len() as u32).map(ProcessId))
     }
@@ -397,13 +413,13 @@ impl Cluster {
     /// The offsets that the leader has appended and consumers cannot read yet. `None` if there are none, or if a fault
     /// keeps the high watermark from reaching them.
     pub fn replicating(&self, topic: &str, partition: i32) -> Option<Range<i64>> {
-        let process = |broker: i32| u32::try_from(broker).ok().map(ProcessId);
+        let process_of = |broker: i32| u32::try_from(broker).ok().map(ProcessId);
         let leader = self.metadata()?.topic(topic)?.partitions.get(&partition)?.leader;
-        let led = self.server(process(leader)?)?.led_partition(topic, partition)?;
+        let replica = self.server(process_of(leader)?)?.led_partition(topic, partition)?;
 
-        let is_reachable = |broker: &i32| process(*broker).is_some_and(|broker| self.is_reachable(broker));
-        let offsets = led.high_watermark()..led.log.log_end_offset();
-        let can_advance = led.has_enough_replicas() && led.registration.isr.iter().all(is_reachable);
+        let is_reachable = |broker: &i32| process_of(*broker).is_some_and(|process| self.is_reachable(process));
+        let offsets = replica.high_watermark()..replica.log.log_end_offset();
+        let can_advance = replica.has_enough_replicas() && replica.registration.isr.iter().all(is_reachable);
         (can_advance && !offsets.is_empty()).then_some(offsets)
     }
 

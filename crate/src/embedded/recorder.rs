@@ -1,7 +1,8 @@
 //! Records an embedded cluster, so that the page can replay it.
 //!
-//! The journal has a header, each of the host's inputs, and from time to time a [`Status`]. The recording stops when it
-//! grows too large. docs/reference/limits.md has the limits.
+//! The journal has a header, each of the host's inputs, and from time to time a [`Status`]. A status holds what the
+//! page shows beside the replay: the request faults, and the *findings*, which are things that went wrong for real
+//! clients. The recording stops when it grows too large. docs/reference/limits.md has the limits.
 
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +29,7 @@ const NOT_RECORDED: &str = "the cluster was created without `record`";
 
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// What the viewer shows beside the run.
+/// The faults and findings at one time, as changes to the previous status.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Status {
     /// The time of this status since t = 0. The journal has every event before it.
@@ -39,6 +40,7 @@ pub(crate) struct Status {
     pub findings: Vec<(usize, Finding)>,
     /// The number of all findings, which falls when one is withdrawn.
     pub finding_count: usize,
+    /// The limit that has stopped the recording, if this is its last status.
     pub stopped: Option<RecordingLimit>,
 }
 
@@ -72,7 +74,7 @@ pub(super) struct Recorder {
 }
 
 /// The recorder, if there is one and it has not stopped.
-pub(super) fn active(recorder: &mut Option<Recorder>) -> Option<&mut Recorder> {
+pub(super) fn active_recorder(recorder: &mut Option<Recorder>) -> Option<&mut Recorder> {
     recorder.as_mut().filter(|recorder| recorder.is_active())
 }
 
@@ -98,6 +100,23 @@ impl Recorder {
 
     pub fn is_active(&self) -> bool {
         !self.is_stopped
+    }
+
+    /// The findings that are new or have changed since the last status, by index. They count as reported from now on.
+    fn take_changed_findings(&mut self) -> Vec<(usize, Finding)> {
+        let current = self.findings.all();
+        let mut changed = Vec::new();
+        for (index, finding) in current.iter().enumerate() {
+            if self.reported_findings.get(index) != Some(finding) {
+                changed.push((index, finding.clone()));
+            }
+        }
+
+        let has_withdrawn_finding = current.len() < self.reported_findings.len();
+        if !changed.is_empty() || has_withdrawn_finding {
+            self.reported_findings = current.to_vec();
+        }
+        changed
     }
 
     fn exceeded_limit(&self, disk_bytes: u64) -> Option<RecordingLimit> {
@@ -130,7 +149,7 @@ impl Cluster {
     }
 
     pub(super) fn mark_findings_incomplete(&mut self, cause: FindingCause) {
-        if let Some(recorder) = active(&mut self.recorder) {
+        if let Some(recorder) = active_recorder(&mut self.recorder) {
             recorder.findings.mark_incomplete(cause);
         }
     }
@@ -154,8 +173,9 @@ impl Cluster {
         Ok(bytes)
     }
 
+    /// Appends an entry to the journal. `kind` is called only if the cluster is recording.
     pub(super) fn record(&mut self, at: Instant, kind: impl FnOnce() -> EntryKind) {
-        if let Some(recorder) = active(&mut self.recorder) {
+        if let Some(recorder) = active_recorder(&mut self.recorder) {
             let entry = Entry { executed: self.lab.world().executed(), at, kind: kind() };
             recorder.journal.append(&encode(&entry));
         }
@@ -182,8 +202,9 @@ impl Cluster {
     pub(super) fn record_status(&mut self, stopped: Option<RecordingLimit>) {
         let world = self.lab.world();
         let faults = self.faults();
+        // Times count from t = 0, so there is no status before that.
         let Some(begun) = self.lab.begun() else { return };
-        let Some(recorder) = active(&mut self.recorder) else { return };
+        let Some(recorder) = active_recorder(&mut self.recorder) else { return };
 
         // The status has the time of the host's clock, but must stay before the next event, which has not run yet.
         let before_next = world
@@ -192,26 +213,11 @@ impl Cluster {
         let at = self.clock.min(before_next).max(world.now());
         let end_us = at.since(begun).0 as i64;
 
-        // Report only what has changed since the last status.
-        let current = recorder.findings.all();
-        let mut findings = Vec::new();
-        for (index, finding) in current.iter().enumerate() {
-            if recorder.reported_findings.get(index) != Some(finding) {
-                findings.push((index, finding.clone()));
-            }
-        }
-
-        let finding_count = current.len();
-        let has_withdrawn_finding = finding_count < recorder.reported_findings.len();
-        if !findings.is_empty() || has_withdrawn_finding {
-            recorder.reported_findings = current.to_vec();
-        }
-
         let status = Status {
             end_us,
             faults: (faults != recorder.reported_faults).then(|| faults.clone()),
-            findings,
-            finding_count,
+            findings: recorder.take_changed_findings(),
+            finding_count: recorder.findings.all().len(),
             stopped,
         };
 
@@ -219,6 +225,7 @@ impl Cluster {
         recorder.reported_faults = faults;
         let trace_hash = world.trace_hash().value();
         self.record(at, || EntryKind::Status { trace_hash, status: encode(&status).into() });
+        // The recorder stops only now, because a stopped one would not have taken the entry above.
         if let Some(recorder) = &mut self.recorder {
             recorder.is_stopped = stopped.is_some();
         }

@@ -2,6 +2,13 @@
 //!
 //! It splits their bytes into requests, matches those against the injected faults, and hands them to a *gateway*: a
 //! simulated process that sends them to the brokers. The gateway's responses go back to the host as events.
+//!
+//! Both directions have flow control:
+//!
+//! - **Requests.** [`SocketEvent::Forwarded`] tells the host how many bytes the cluster has taken, so that it reads
+//!   more. A large request is read only once it has a *reservation* of memory (see `limits`).
+//! - **Responses.** A gateway pauses after it has given the host more than [`UNREAD_BYTES_MAX`] for one socket. The
+//!   next [`Cluster::run`] resumes it, unless the host has reported that the socket's send buffer is full.
 
 use bytes::Bytes;
 
@@ -31,6 +38,13 @@ pub enum SocketInput {
     /// Whether the host's send buffer is full.
     Paused(bool),
     Close,
+}
+
+/// A gateway, and the clients that use it.
+pub(super) struct ClientGateway {
+    /// The `client.id` of those clients. It is `None` for the gateway that all clients share without a recording.
+    client_id: Option<String>,
+    process: ProcessId,
 }
 
 pub(super) struct Socket {
@@ -120,12 +134,12 @@ impl Cluster {
         }
 
         let active_at = self.now();
-        let max = self
+        let request_bytes_max = self
             .server(CONTROLLER)
             .map_or(FRAME_BYTES_MAX, |server| server.config().socket_request_max_bytes);
         self.sockets.entry(id).or_insert(Socket {
             broker,
-            frames: FrameSplitter::new(max),
+            frames: FrameSplitter::new(request_bytes_max),
             gateway: None,
             written: 0,
             active_at,
@@ -173,6 +187,7 @@ impl Cluster {
 
         // After an invalid frame, the socket is gone.
         let Some(socket) = self.sockets.get(&id) else { return };
+        // The gateway reports the bytes of complete requests. Those of an incomplete one are reported here.
         if socket.frames.buffered() > 0 {
             self.events.push(Event::Socket(id, socket.forwarded()));
         }
@@ -227,7 +242,9 @@ impl Cluster {
         let mut client_id = self
             .is_recording()
             .then(|| shown_client_id(request.as_ref().map_or("", RequestFrame::client_id)));
-        if self.gateways.len() >= CLIENT_IDS_MAX && self.existing_gateway(&client_id).is_none() {
+        let is_beyond_limit = self.gateways.len() >= CLIENT_IDS_MAX && self.existing_gateway(&client_id).is_none();
+        if is_beyond_limit {
+            // All further clients share the gateway of this name.
             if let Some(client_id) = &mut client_id {
                 "(other clients)".clone_into(client_id);
             }
@@ -239,14 +256,15 @@ impl Cluster {
         }
 
         let process = self.next_process();
-        self.gateways.push((client_id.clone(), process));
+        self.gateways
+            .push(ClientGateway { client_id: client_id.clone(), process });
         self.input(HostInput::AddGateway(client_id));
         process
     }
 
     fn existing_gateway(&self, client_id: &Option<String>) -> Option<ProcessId> {
-        let (_, process) = self.gateways.iter().find(|(known, _)| known == client_id)?;
-        Some(*process)
+        let gateway = self.gateways.iter().find(|gateway| gateway.client_id == *client_id)?;
+        Some(gateway.process)
     }
 
     fn forward(&mut self, id: SocketId, input: GatewayInput) {
@@ -261,6 +279,7 @@ impl Cluster {
         self.interceptor.on_close(id);
     }
 
+    /// Closes a socket from the cluster's side, and tells the host.
     pub(super) fn reject(&mut self, id: SocketId, why: CloseReason) {
         self.close(id);
         self.events.push(Event::Socket(id, SocketEvent::Closed(why)));
@@ -297,6 +316,7 @@ impl Cluster {
                     }
                 }
                 SocketEvent::Forwarded(written) => {
+                    // The host's count also includes the incomplete request, which the gateway has not seen.
                     socket.written = *written;
                     event = socket.forwarded();
                 }
