@@ -105,7 +105,7 @@ test("what steplog lacks is skipped, with the reason", () =>
     [sh(`echo \${订单} | ${PRODUCE}`), /variable `订单`/],
     [sh(`echo %ORDER% | ${PRODUCE}`), /variable `ORDER`/],
     [sh(`echo "$ID"x | ${PRODUCE}`), /variable `ID`/],
-    [sh(`echo $id | tr a-z A-Z | ${PRODUCE}`), /variable `id`/],
+    [sh(`echo $id | wc -c | ${PRODUCE}`), /variable `id`/],
     [sh("echo ${order-id} > orders.txt", `${PRODUCE} < orders.txt`), /variable `order-id`/],
     [sh(tool("topics", "--create --topic ${topic-name}")), /variable `topic-name`/],
     [sh(`docker exec -u $NAME kafka ${tool("topics", "--list")}`), /variable `NAME`/],
@@ -142,7 +142,6 @@ test("a mistake is neither prepared for nor skipped", () =>
     [sh(`echo a | kubectl exec kafka-0 -- ${PRODUCE}`), /no -i/],
     [sh(`echo a | docker exec kafka bash -c '${PRODUCE}'`), /no -i/],
     [sh(`echo a | docker exec -it kafka ${PRODUCE}`), /Docker refuses/],
-    [sh("T=x", `docker exec kafka bash -c '${tool("topics", "--list --topic $T")}'`), /not in the container/],
     [sh("B=localhost:9092 kafka-topics.sh --bootstrap-server $B --list"), /before it carries out the assignment/],
     [sh(tool("console-producer", "--topic t"), ">a", "kakfa-topics.sh --list"), /not found/],
     [sh(`$ ${tool("topics", "--list")}`, "kakfa-topics.sh --list"), /not found/],
@@ -151,7 +150,6 @@ test("a mistake is neither prepared for nor skipped", () =>
     [sh(tool("configs", "--describe --entity-type topics --entity-type clients")), /Only 'users' and 'clients'/],
     [sh(`echo {"id":1,"n":2} | ${tool("console-producer", "--topic t")}`), /braces outside quotes/],
     [sh(ACLS, tool("topics", "--lsit")), /lsit/],
-    [sh("T=x", `docker exec kafka bash -c 'echo $T | ${PRODUCE}'`), /not set where it is used/],
     [sh("NAME=a", `docker exec -u $NAEM kafka ${tool("topics", "--list")}`), /variable/],
     [sh("TOPIC=a", tool("topics", "--create --topic $TOPCI")), /variable/],
     [sh("kafka-topics.sh --zookeeper zk:2181 --list"), /--bootstrap-server \S+ --list$/],
@@ -160,6 +158,18 @@ test("a mistake is neither prepared for nor skipped", () =>
     [java(SEND.replace("ProducerRecord", "ProducerRecrod")), /ProducerRecord/],
     [`<step-command>\n\n${sh(ACLS)}</step-command>`, /no authorizer/],
   ]));
+
+test("a variable that does not reach the container fails, with that as its only note", async () => {
+  const scripts = [tool("topics", "--list --topic $T"), `echo $T | ${PRODUCE}`];
+  const blocks = await lastBlocks(scripts.map((script) => sh("T=x", `docker exec kafka bash -c '${script}'`)));
+
+  for (const block of blocks)
+    expect(block).toMatchObject({
+      status: "failed",
+      reasons: [expect.stringContaining("not set where it is used")],
+      notes: [expect.stringContaining("not in the container")],
+    });
+});
 
 test("a container gets the input and the variables that its command passes", () =>
   expectLast("passed", [
