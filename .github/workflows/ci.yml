@@ -24,6 +24,9 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
+          cache: npm
+      # Keeps the compiled dependencies, and wasm-pack with its test runner.
+      - uses: Swatinem/rust-cache@v2
       # The checkout belongs to another user than the container's.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run

@@ -20,6 +20,8 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
+          cache: npm
+      - uses: Swatinem/rust-cache@v2
       - run: npm run build
       - uses: actions/upload-pages-artifact@v5
         with:
