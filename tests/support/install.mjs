@@ -1,7 +1,10 @@
 // Installs the tools that only tests need. Each function installs only what is missing.
+import { join } from "node:path";
+
+import { root } from "../../www/scripts/root.mjs";
 import { install, rustTargets, version } from "../../www/scripts/toolchain.mjs";
 import { findChromedriver, findChromium, findFirefox, findWebKitDriver } from "./browsers.mjs";
-import { exitUnsupported, findOnPath, isRoot, requireLinux } from "./platform.mjs";
+import { exitUnsupported, findOnPath, isLinux, isRoot, requireLinux } from "./platform.mjs";
 
 const WASM_BINDGEN = "0.2.130"; // the same as in Cargo.toml: the runner and the library must agree
 
@@ -58,14 +61,34 @@ export function otherBrowsers() {
 /** Pinned, because a newer release can need crates that a registry's mirror lacks. */
 const WASM_PACK = "0.15.1";
 
-/** wasm-pack and the test runner that it calls. Optimizing them would take longer than it saves. */
+/** Optimizing the tools would take longer than it saves. */
+const CARGO_INSTALL = "cargo install --debug --config profile.dev.debug=false --target-dir target/tools".split(" ");
+
+const CONDA_PREFIX = join(root, "target/conda");
+
+/** Returns the command for wasm-pack. Compiling it takes a minute or two, so conda-forge's build is preferred. */
 export function wasmPack() {
-  const cargo = "cargo install --debug --config profile.dev.debug=false --target-dir target/tools".split(" ");
-  if (!version("wasm-pack")) install("wasm-pack", ...cargo, `wasm-pack@${WASM_PACK}`, "--locked");
-  // wasm-pack looks for the runner beside `wasm-bindgen`.
+  if (version("wasm-pack")) return "wasm-pack";
+
+  if (isLinux && version("micromamba")) {
+    const program = join(CONDA_PREFIX, "bin/wasm-pack");
+    if (!version(program))
+      install("wasm-pack", "micromamba", "create", "-y", "-q", "-p", CONDA_PREFIX, "-c", "conda-forge", "wasm-pack");
+    return program;
+  }
+
+  install("wasm-pack", ...CARGO_INSTALL, `wasm-pack@${WASM_PACK}`, "--locked");
+  return "wasm-pack";
+}
+
+/** The test runner that wasm-pack calls. wasm-pack looks for it beside `wasm-bindgen`, so both are installed. */
+export function wasmTestRunner() {
+  if (version("wasm-bindgen")?.includes(WASM_BINDGEN)) return;
+
   const binaries = ["--bin", "wasm-bindgen", "--bin", "wasm-bindgen-test-runner"];
-  if (!version("wasm-bindgen")?.includes(WASM_BINDGEN))
-    install("wasm-bindgen's test runner", ...cargo, `wasm-bindgen-cli@${WASM_BINDGEN}`, ...binaries);
+  // The default feature is TLS, which a driver on loopback does not need.
+  const options = ["--no-default-features", ...binaries];
+  install("wasm-bindgen's test runner", ...CARGO_INSTALL, `wasm-bindgen-cli@${WASM_BINDGEN}`, ...options);
 }
 
 /** The reference implementations of Kafka's codecs. */
