@@ -14,6 +14,7 @@ use super::files::Files;
 use super::outcome::{Offer, Outcome};
 use super::placeholders::is_placeholder_of;
 use super::spelling::{split_topic_configs, update_flags};
+use super::variables::UnsetVariable;
 use super::{Arguments, ClusterAccess};
 use crate::message::{Message, message};
 use crate::sh::quote;
@@ -33,6 +34,11 @@ impl Corrector<'_> {
     /// A tool that has succeeded is corrected in two cases: its topic or group is a placeholder such as `<topic>`, or
     /// it resets `--all-topics` of a group that does not exist.
     pub fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
+        // Such a variable already has its hint. It is no placeholder, so an example value would not correct it.
+        if call.unset_variable.is_some_and(UnsetVariable::has_value_elsewhere) {
+            return Outcome::default();
+        }
+
         let (program, given) = call.split_program();
         let has_placeholder = |flag| given.value(flag).is_some_and(|value| is_placeholder_of(flag, value));
 

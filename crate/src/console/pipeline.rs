@@ -186,8 +186,8 @@ impl Shell<'_> {
         let piped = self.job.pipeline.piped.take();
         stage.input = stage.input.take().or(piped);
 
-        // An unset variable is recognized by its spelling, but a filter may have changed that, as in
-        // `echo $id | tr a-z A-Z | …`. So the stage also inherits the previous stage's variable.
+        // An unset variable is recognized by its spelling, but a filter may have removed that, as in
+        // `echo $id | wc -c | …`. So the stage also inherits the previous stage's variable.
         let piped_variable = self.job.pipeline.current.unset_variable.take();
         stage.unset_variable = self.unset_variable_in(stage).or(piped_variable);
     }

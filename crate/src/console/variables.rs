@@ -34,6 +34,11 @@ pub(super) struct UnsetVariable {
 }
 
 impl UnsetVariable {
+    /// Whether the user has assigned a value that does not reach the place where the variable is used.
+    pub fn has_value_elsewhere(&self) -> bool {
+        matches!(self.reason, Unset::AssignedInFront | Unset::OutsideContainer)
+    }
+
     /// The variable's name, if the chapter expects its reader to supply the value.
     pub fn name_for_reader(&self) -> Option<String> {
         (self.reason == Unset::LeftToReader).then(|| self.name.clone())

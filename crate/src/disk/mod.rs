@@ -144,7 +144,17 @@ impl Slice {
 /// complete. And a replaced file does not become durable before a flush that was deferred earlier in its directory.
 pub trait Disk {
     /// Opens a file, creating it and its directories if `create` is set. At most one handle per path may write.
+    /// Callers use [`Disk::open_existing`] or [`Disk::open_or_create`], which name the choice.
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError>;
+
+    fn open_existing(&mut self, path: &str) -> Result<FileId, DiskError> {
+        self.open(path, /* create */ false)
+    }
+
+    fn open_or_create(&mut self, path: &str) -> Result<FileId, DiskError> {
+        self.open(path, /* create */ true)
+    }
+
     fn len(&self, file: FileId) -> Result<u64, DiskError>;
     /// Appends all of `parts` in order. On error, the file is truncated to its previous length. Taking several parts
     /// lets a batch with a patched header be written without copying its records.
@@ -237,7 +247,7 @@ pub fn is_blank(content: &[u8]) -> bool {
 
 /// Reads a whole small file. `NotFound` if it does not exist.
 pub fn read_file(disk: &mut dyn Disk, path: &str) -> Result<Bytes, DiskError> {
-    let file = disk.open(path, false)?;
+    let file = disk.open_existing(path)?;
     let bytes = disk.len(file).and_then(|len| disk.read(file, 0, len));
     disk.close(file);
     bytes

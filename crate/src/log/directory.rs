@@ -203,7 +203,7 @@ pub(super) fn discard_file(disk: &mut dyn Disk, path: &str) -> Result<(), DiskEr
 /// have completed their first flush.
 pub(crate) fn flush_new_files(disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
     for name in [PARTITION_METADATA, LEADER_EPOCH_CHECKPOINT] {
-        let file = match disk.open(&format!("{directory}/{name}"), false) {
+        let file = match disk.open_existing(&format!("{directory}/{name}")) {
             Err(DiskError::NotFound { .. }) => continue,
             file => file?,
         };

@@ -40,7 +40,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     /// Opens the file if it exists. Its whole length counts as entries: it was trimmed when it became inactive.
     pub fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         if disk.exists(&self.path) {
-            let file = disk.open(&self.path, false)?;
+            let file = disk.open_existing(&self.path)?;
             self.file = Some(file);
             self.entries = disk.len(file)? / Self::SIZE;
         }
@@ -51,7 +51,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     pub fn preallocate(&mut self, disk: &mut dyn Disk) -> Result<FileId, DiskError> {
         let file = match self.file {
             Some(file) => file,
-            None => disk.open(&self.path, true)?,
+            None => disk.open_or_create(&self.path)?,
         };
 
         let len = self.entries_max.max(self.entries) * Self::SIZE;
@@ -181,7 +181,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.write_pending(disk)?;
         if self.file.is_none() {
-            self.file = Some(disk.open(&self.path, true)?);
+            self.file = Some(disk.open_or_create(&self.path)?);
         }
         self.truncate(disk, self.entries)
     }

@@ -93,7 +93,7 @@ impl Segment {
         config: &LogConfig,
         now_ms: i64,
     ) -> Result<Segment, DiskError> {
-        let log = disk.open(&segment_file(directory, base_offset, LOG_SUFFIX), true)?;
+        let log = disk.open_or_create(&segment_file(directory, base_offset, LOG_SUFFIX))?;
         Ok(Segment::new(directory, base_offset, NO_STAGE, config, log, now_ms))
     }
 
@@ -105,7 +105,7 @@ impl Segment {
         config: &LogConfig,
     ) -> Result<Segment, DiskError> {
         Segment::remove_files(disk, directory, base_offset, CLEANED_SUFFIX)?;
-        let log = disk.open(&(segment_file(directory, base_offset, LOG_SUFFIX) + CLEANED_SUFFIX), true)?;
+        let log = disk.open_or_create(&(segment_file(directory, base_offset, LOG_SUFFIX) + CLEANED_SUFFIX))?;
         // The times do not matter: when the copy replaces the original segments, it is loaded anew.
         let now_ms = 0;
         Ok(Segment::new(directory, base_offset, CLEANED_SUFFIX, config, log, now_ms))
@@ -119,7 +119,7 @@ impl Segment {
         config: &LogConfig,
         now_ms: i64,
     ) -> Result<Segment, LogError> {
-        let log = disk.open(&segment_file(directory, base_offset, LOG_SUFFIX), false)?;
+        let log = disk.open_existing(&segment_file(directory, base_offset, LOG_SUFFIX))?;
         let mut segment = Segment::new(directory, base_offset, NO_STAGE, config, log, now_ms);
         segment.size = disk.len(log)?;
         segment.offset_index.load(disk)?;

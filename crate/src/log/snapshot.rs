@@ -69,7 +69,7 @@ impl ProducerStates {
 
         let path = segment_file(directory, self.end_offset, SNAPSHOT_SUFFIX);
         let bytes = encode(self);
-        let file = disk.open(&path, true)?;
+        let file = disk.open_or_create(&path)?;
         let written = overwrite(disk, file, &bytes, durability);
 
         disk.close(file);

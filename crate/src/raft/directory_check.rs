@@ -61,7 +61,7 @@ impl Metadata {
             .partition_point(|base_offset| *base_offset <= from)
             .saturating_sub(1);
         for base_offset in base_offsets.into_iter().skip(first) {
-            let file = disk.open(&segment_file(DIRECTORY, base_offset, LOG_SUFFIX), false)?;
+            let file = disk.open_existing(&segment_file(DIRECTORY, base_offset, LOG_SUFFIX))?;
             let replayed = metadata.replay_segment(disk, file, from);
             disk.close(file);
             replayed?;

@@ -198,7 +198,7 @@ impl MetadataLog {
         if !self.snapshots.contains(&snapshot) {
             return Ok(None);
         }
-        let file = disk.open(&snapshot.path(), false)?;
+        let file = disk.open_existing(&snapshot.path())?;
         let size = disk.len(file)?;
         let records = disk.slice(file, position, bytes_max.min(size.saturating_sub(position)));
         disk.close(file);

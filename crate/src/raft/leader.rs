@@ -30,10 +30,14 @@ pub(super) struct Replica {
 }
 
 impl Replica {
-    fn new(key: ReplicaKey, is_voter: bool) -> Replica {
+    fn voter(key: ReplicaKey) -> Replica {
+        Replica { is_voter: true, ..Replica::observer(key) }
+    }
+
+    fn observer(key: ReplicaKey) -> Replica {
         Replica {
             key,
-            is_voter,
+            is_voter: false,
             end_offset: -1,
             reached_in: EventId::default(),
             last_fetch_ms: -1,
@@ -67,7 +71,7 @@ impl LeaderState {
     pub fn new(config: &QuorumConfig, epoch_start_offset: i64, now: Instant) -> LeaderState {
         let ids = std::iter::once(config.node_id).chain(config.other_voters());
         // Static voters have no directory id.
-        let voters = ids.map(|id| Replica::new(ReplicaKey { id, directory_id: Uuid::ZERO }, true));
+        let voters = ids.map(|id| Replica::voter(ReplicaKey { id, directory_id: Uuid::ZERO }));
         LeaderState {
             epoch_start_offset,
             replicas: voters.collect(),
@@ -128,8 +132,7 @@ impl LeaderState {
     fn add_observer(&mut self, key: ReplicaKey, now_ms: i64) -> usize {
         self.replicas
             .retain(|replica| replica.is_voter || replica.is_live(now_ms));
-        let is_voter = false;
-        self.replicas.push(Replica::new(key, is_voter));
+        self.replicas.push(Replica::observer(key));
         self.replicas.len() - 1
     }
 

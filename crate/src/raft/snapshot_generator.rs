@@ -148,7 +148,7 @@ impl MetadataLog {
     fn size_with_snapshots(&self, disk: &mut dyn Disk) -> Result<u64, QuorumError> {
         let mut size = self.log.size_in_bytes();
         for snapshot in &self.snapshots {
-            let file = disk.open(&snapshot.path(), false)?;
+            let file = disk.open_existing(&snapshot.path())?;
             size += disk.len(file)?;
             disk.close(file);
         }
@@ -157,7 +157,7 @@ impl MetadataLog {
 
     /// When the last record in the snapshot was written.
     fn timestamp_of(&self, disk: &mut dyn Disk, snapshot: Snapshot) -> Result<i64, QuorumError> {
-        let file = disk.open(&snapshot.path(), false)?;
+        let file = disk.open_existing(&snapshot.path())?;
         let head = disk.read(file, 0, HEADER_BYTES_MAX);
         disk.close(file);
 

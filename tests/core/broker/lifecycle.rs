@@ -99,7 +99,8 @@ fn a_node_refuses_the_directory_of_another() {
 #[test]
 fn logs_without_meta_properties_are_not_formatted_over() {
     let mut disk = MemoryDisk::new();
-    disk.open("orders-0/00000000000000000000.log", true).expect("created");
+    disk.open_or_create("orders-0/00000000000000000000.log")
+        .expect("created");
     let shell = Shell::start_on(config(&[]), disk, 1);
     assert!(matches!(shell.exit, Some((1, ExitReason::BadDirectory(_)))), "{:?}", shell.exit);
 }
@@ -180,7 +181,9 @@ fn a_torn_tail_is_truncated_after_a_kill() {
     let conn = shell.connect();
     shell.send(conn, produce(1));
     let mut disk = shell.kill();
-    let file = disk.open("orders-0/00000000000000000000.log", false).expect("there");
+    let file = disk
+        .open_existing("orders-0/00000000000000000000.log")
+        .expect("there");
     disk.append(file, &[&[1, 2, 3]]).expect("room");
     disk.close(file);
     let next = Shell::start_on(config(&[]), disk, 2);
@@ -371,7 +374,7 @@ fn every_listed_behaviour_difference_is_demonstrated() {
         ("a restart cancels the move of a log to another directory", || {
             let copied = "orders-0.0123456789abcdef0123456789abcdef-future/00000000000000000000.log";
             let mut disk = Shell::start(config(&[])).kill();
-            disk.open(copied, true).expect("created");
+            disk.open_or_create(copied).expect("created");
             let mut shell = Shell::start_on(config(&[]), disk, 2);
             shell.wait(Duration::from_ms(60_001));
             !shell.server.disk().exists(copied)
@@ -436,7 +439,8 @@ fn every_listed_behaviour_difference_is_demonstrated() {
                 let conn = shell.connect();
                 shell.send(conn, produce(1));
                 let mut disk = shell.kill();
-                disk.open("orders-0/00000000000000000005.log", true).expect("created");
+                disk.open_or_create("orders-0/00000000000000000005.log")
+                    .expect("created");
                 let shell = Shell::start_on(config(&[("log.cleanup.policy", policy)]), disk, 2);
                 shell
                     .server

@@ -270,7 +270,7 @@ fn a_foreign_or_unformatted_directory_is_rejected_with_advice() {
         assert!(text.starts_with(expected), "{text}");
     }
     let mut disk = formatted();
-    disk.open("/three/__cluster_metadata-0/00000000000000000000.log", true)
+    disk.open_or_create("/three/__cluster_metadata-0/00000000000000000000.log")
         .expect("created");
     let text = refused(disk, three());
     assert!(text.starts_with("/three: the metadata log lies here, not in /one."), "{text}");

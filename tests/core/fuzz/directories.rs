@@ -148,7 +148,7 @@ fn damage(rng: &mut Rng, disk: &mut MemoryDisk, path: &str, bytes: &Bytes) -> (S
 }
 
 fn replace(disk: &mut MemoryDisk, path: &str, bytes: &[u8], what: String) -> String {
-    let file = disk.open(path, true).expect("opened");
+    let file = disk.open_or_create(path).expect("opened");
     disk.set_len(file, 0)
         .and_then(|()| disk.append(file, &[bytes]))
         .expect("written");

@@ -247,7 +247,7 @@ fn a_damaged_batch_fails_the_pass_instead_of_getting_a_new_crc() {
     ["a=1 b=1", "a=2", "z=1"]
         .iter()
         .for_each(|records| roll(&mut log, &mut disk, records));
-    let file = disk.open("t-0/00000000000000000000.log", false).unwrap();
+    let file = disk.open_existing("t-0/00000000000000000000.log").unwrap();
     disk.write_at(file, disk.len(file).unwrap() - 2, b"7").unwrap();
     log.start_cleaning(log.dirty_range(4, NOW_MS).unwrap(), MAP_BYTES, NOW_MS);
     let error = (0..10).find_map(|_| log.continue_cleaning(&mut disk, 100).err());

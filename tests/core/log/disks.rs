@@ -24,7 +24,7 @@ fn bytes_of(slice: Slice) -> Bytes {
 #[test]
 fn appended_parts_are_read_back_in_order() {
     on_both(|disk| {
-        let file = disk.open("t-0/a.log", true).unwrap();
+        let file = disk.open_or_create("t-0/a.log").unwrap();
         disk.append(file, &[b"head", b"", b"er"]).unwrap();
         disk.append(file, &[b"records"]).unwrap();
         assert_eq!(disk.len(file), Ok(13));
@@ -38,7 +38,7 @@ fn appended_parts_are_read_back_in_order() {
 #[test]
 fn large_files_are_read_across_chunk_boundaries() {
     on_both(|disk| {
-        let file = disk.open("big", true).unwrap();
+        let file = disk.open_or_create("big").unwrap();
         let all: Vec<u8> = (0..200_000u32).map(|i| (i % 251) as u8).collect();
         for piece in all.chunks(7_001) {
             disk.append(file, &[piece]).unwrap();
@@ -53,7 +53,7 @@ fn large_files_are_read_across_chunk_boundaries() {
 #[test]
 fn a_preallocated_file_reads_as_zeros_until_it_is_written_and_can_be_trimmed() {
     on_both(|disk| {
-        let file = disk.open("t-0/a.index", true).unwrap();
+        let file = disk.open_or_create("t-0/a.index").unwrap();
         disk.set_len(file, 10_485_760).unwrap();
         disk.write_at(file, 0, b"first---").unwrap();
         disk.write_at(file, 8, b"second--").unwrap();
@@ -71,7 +71,7 @@ fn a_preallocated_file_reads_as_zeros_until_it_is_written_and_can_be_trimmed() {
 #[test]
 fn an_append_after_truncation_starts_at_the_new_end() {
     on_both(|disk| {
-        let file = disk.open("a", true).unwrap();
+        let file = disk.open_or_create("a").unwrap();
         disk.append(file, &[b"kept and torn"]).unwrap();
         disk.set_len(file, 4).unwrap();
         disk.append(file, &[b"!"]).unwrap();
@@ -82,7 +82,7 @@ fn an_append_after_truncation_starts_at_the_new_end() {
 #[test]
 fn a_removed_file_stays_readable_while_it_is_open() {
     on_both(|disk| {
-        let file = disk.open("t-0/a.log", true).unwrap();
+        let file = disk.open_or_create("t-0/a.log").unwrap();
         disk.append(file, &[b"still here"]).unwrap();
         let slice = disk.slice(file, 0, 10).unwrap();
         disk.remove("t-0").unwrap();
@@ -98,7 +98,7 @@ fn a_removed_file_stays_readable_while_it_is_open() {
 fn directories_list_their_children_sorted() {
     on_both(|disk| {
         for path in ["b-0/2.log", "b-0/1.log", "a-0/1.log", "meta.properties"] {
-            let file = disk.open(path, true).unwrap();
+            let file = disk.open_or_create(path).unwrap();
             disk.close(file);
         }
         assert_eq!(disk.list("").unwrap(), ["a-0", "b-0", "meta.properties"]);
@@ -124,7 +124,7 @@ fn a_replaced_file_holds_the_new_bytes_only() {
 #[test]
 fn a_missing_file_is_an_error_that_names_it() {
     on_both(|disk| {
-        assert_eq!(disk.open("t-0/x", false), Err(DiskError::NotFound { path: "t-0/x".into() }));
+        assert_eq!(disk.open_existing("t-0/x"), Err(DiskError::NotFound { path: "t-0/x".into() }));
         assert!(disk.rename("x", "y").is_err());
     });
 }
@@ -149,7 +149,7 @@ fn a_removed_log_directory_is_not_recreated() {
     std::fs::remove_dir_all(&other).unwrap();
     assert!(disk.replace(&checkpoint, b"0").is_err());
     assert!(
-        disk.open(&format!("{}/orders-0/0.log", other.display()), true)
+        disk.open_or_create(&format!("{}/orders-0/0.log", other.display()))
             .is_err()
     );
     assert!(!other.exists());
@@ -160,14 +160,14 @@ fn a_directory_failure_does_not_affect_directories_with_similar_names() {
     let mut disk = MemoryDisk::new();
     disk.fail("/disk1");
     disk.fail("/disk2");
-    let works = ["/disk1/a", "/disk2/a", "/disk10/a"].map(|path| disk.open(path, true).is_ok());
+    let works = ["/disk1/a", "/disk2/a", "/disk10/a"].map(|path| disk.open_or_create(path).is_ok());
     assert_eq!(works, [false, false, true]);
 }
 
 #[test]
 fn a_failed_append_on_a_full_disk_leaves_the_file_unchanged() {
     let mut disk = MemoryDisk::new();
-    let file = disk.open("a", true).unwrap();
+    let file = disk.open_or_create("a").unwrap();
     disk.append(file, &[b"12345678"]).unwrap();
     disk.set_capacity(Some(10));
     assert_eq!(disk.append(file, &[b"9", b"10"]), Err(DiskError::Full { path: "a".into() }));
@@ -179,7 +179,7 @@ fn a_failed_append_on_a_full_disk_leaves_the_file_unchanged() {
 #[test]
 fn a_killed_process_loses_nothing_and_a_power_cut_what_was_not_flushed() {
     let mut disk = MemoryDisk::new();
-    let file = disk.open("a", true).unwrap();
+    let file = disk.open_or_create("a").unwrap();
     disk.append(file, &[b"flushed"]).unwrap();
     disk.flush(file).unwrap();
     disk.append(file, &[b" and written"]).unwrap();
@@ -196,7 +196,7 @@ fn a_killed_process_loses_nothing_and_a_power_cut_what_was_not_flushed() {
 #[test]
 fn clones_of_a_disk_are_independent() {
     let mut disk = MemoryDisk::new();
-    let file = disk.open("a", true).unwrap();
+    let file = disk.open_or_create("a").unwrap();
     disk.append(file, &[b"common"]).unwrap();
     let mut branch = disk.clone();
     branch.append(file, &[b" branch"]).unwrap();
@@ -208,7 +208,7 @@ fn clones_of_a_disk_are_independent() {
 #[test]
 fn a_power_cut_loses_a_new_file_unless_it_or_its_directory_was_flushed() {
     let mut disk = MemoryDisk::new();
-    let [flushed, ..] = ["a/flushed", "a/lost", "b/named"].map(|path| disk.open(path, true).unwrap());
+    let [flushed, ..] = ["a/flushed", "a/lost", "b/named"].map(|path| disk.open_or_create(path).unwrap());
     disk.flush(flushed).unwrap();
     disk.flush_directory("b").unwrap();
     disk.power_cut();

@@ -9,7 +9,9 @@ const DESCRIPTORS: usize = 16;
 
 fn numbered_files(disk: &mut FileDisk, count: usize) -> Vec<FileId> {
     let mut create = |number| {
-        let file = disk.open(&format!("t-{}/{number}.log", number % 3), true).unwrap();
+        let file = disk
+            .open_or_create(&format!("t-{}/{number}.log", number % 3))
+            .unwrap();
         disk.append(file, &[format!("{number}").as_bytes()]).unwrap();
         file
     };
@@ -74,7 +76,7 @@ fn a_file_without_a_descriptor_survives_renames_and_its_removal() {
     let files = numbered_files(&mut disk, 60);
     let queued = disk.flush_job(files[4]);
     disk.rename_deferred("t-0", "t-0-delete").unwrap();
-    let successor = disk.open("t-0/0.log", true).unwrap();
+    let successor = disk.open_or_create("t-0/0.log").unwrap();
     disk.rename("t-1/1.log", "t-1/one.log").unwrap();
     disk.remove("t-2/2.log").unwrap();
     disk.close(files[4]);
@@ -94,7 +96,7 @@ fn a_flush_completes_the_deferred_replacements_of_its_directory() {
     let directory = tempfile::tempdir().unwrap();
     let mut disk = FileDisk::open(directory.path()).unwrap();
     let on_disk = || std::fs::read_to_string(directory.path().join("t-0/epochs")).unwrap();
-    let log = disk.open("t-0/0.log", true).unwrap();
+    let log = disk.open_or_create("t-0/0.log").unwrap();
     disk.replace_deferred("t-0/epochs", b"new").unwrap();
     assert_eq!(on_disk(), "new");
     (0..50).for_each(|version| {

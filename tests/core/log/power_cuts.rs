@@ -130,7 +130,9 @@ fn a_log_torn_at_any_byte_recovers_to_the_batches_before_it() {
         for has_zeros in [false, true] {
             let mut disk = written.clone();
             let offset = position / batch_bytes;
-            let file = disk.open(&format!("t-0/{:020}.log", offset / 3 * 3), false).unwrap();
+            let file = disk
+                .open_existing(&format!("t-0/{:020}.log", offset / 3 * 3))
+                .unwrap();
             let len = disk.len(file).unwrap();
             let kept = position % (3 * batch_bytes);
             disk.set_len(file, kept).unwrap();

@@ -10,7 +10,7 @@ const LOG: &str = "t-0/00000000000000000000.log";
 const INDEX: &str = "t-0/00000000000000000000.index";
 
 fn damage(disk: &mut MemoryDisk, case: &str) {
-    let file = disk.open(LOG, false).unwrap();
+    let file = disk.open_existing(LOG).unwrap();
     let result = match case {
         "nothing harmed" => Ok(()),
         "50 bytes of 0x7f appended" => disk.append(file, &[&[0x7f; 50]]),

@@ -59,7 +59,7 @@ fn values(log: &Log, disk: &MemoryDisk) -> Vec<(i64, String)> {
 const WRITTEN: [&str; 7] = ["a", "b", "c", "d", "e", "f", "g"];
 
 fn cut(disk: &mut MemoryDisk, len: u64) {
-    let file = disk.open(LOG_FILE, false).unwrap();
+    let file = disk.open_existing(LOG_FILE).unwrap();
     disk.set_len(file, len).unwrap();
     disk.close(file);
 }
@@ -99,7 +99,7 @@ fn a_tail_torn_after_a_clean_shutdown_stays_in_the_file_until_the_next_append() 
     cut(&mut disk, whole + 30);
     let (mut log, loaded) = reopen(&mut disk, true);
     assert_eq!((log.log_end_offset(), loaded.truncated_bytes), (end, 0));
-    let file = disk.open(LOG_FILE, false).unwrap();
+    let file = disk.open_existing(LOG_FILE).unwrap();
     assert_eq!(disk.len(file), Ok(whole + 30));
     let appended = log
         .append_as_leader(&mut disk, &batch(8, 0, &["next"]), 4, NOW_MS)
@@ -114,7 +114,7 @@ fn a_flipped_byte_never_yields_a_record_that_was_not_written() {
     let full = ends.last().unwrap().0;
     for position in 0..full {
         let mut disk = disk.clone();
-        let file = disk.open(LOG_FILE, false).unwrap();
+        let file = disk.open_existing(LOG_FILE).unwrap();
         let old = disk.read(file, position, 1).unwrap()[0];
         disk.write_at(file, position, &[old ^ 0x41]).unwrap();
         let (log, _) = reopen(&mut disk, false);
@@ -165,7 +165,7 @@ fn segments_after_a_corrupt_one_are_removed() {
     }
     assert_eq!(log.segment_base_offsets().collect::<Vec<_>>(), [0, 2, 4, 6, 8]);
     disk.process_kill();
-    let second = disk.open("t-0/00000000000000000004.log", false).unwrap();
+    let second = disk.open_existing("t-0/00000000000000000004.log").unwrap();
     disk.write_at(second, 140, b"?").unwrap();
     let options = OpenOptions { clean_shutdown: false, recovery_point: 2, log_start_offset: 0, now_ms: NOW_MS };
     let mut opening = Log::open(&mut disk, "t-0", config, options).unwrap();

@@ -212,7 +212,8 @@ impl TransactionMetadata {
         // A request is a retry if its first attempt would have led to the stored epoch.
         let epoch_after_end = if bumps_epoch { producer.epoch.checked_add(1) } else { Some(producer.epoch) };
         let is_retry = is_rotated || epoch_after_end == Some(self.producer.epoch);
-        let prepare = |new_id| self.prepare(commit, client_version, now_ms, new_id).map(Some);
+        let prepared = if commit { State::PrepareCommit } else { State::PrepareAbort };
+        let prepare = |new_id| self.prepare(prepared, client_version, now_ms, new_id).map(Some);
         match (self.state, commit) {
             (State::Ongoing, _) if is_current => prepare(new_id),
             (State::Ongoing | State::Empty, _) if !is_current => Err(ErrorCode::PRODUCER_FENCED),
@@ -232,24 +233,25 @@ impl TransactionMetadata {
     /// Aborts the open transaction in a new epoch, after a timeout or for a new producer instance.
     pub fn fence(&self, cluster_version: i16, now_ms: i64, new_id: NewProducerId<'_>) -> Result<Self, ErrorCode> {
         if cluster_version >= EPOCH_BUMP_VERSION {
-            return self.prepare(false, cluster_version, now_ms, new_id);
+            return self.prepare(State::PrepareAbort, cluster_version, now_ms, new_id);
         }
 
         // In earlier versions `prepare` leaves the epoch unchanged, so it is incremented here.
-        let mut next = self.prepare(false, 0, now_ms, new_id)?;
+        let mut next = self.prepare(State::PrepareAbort, 0, now_ms, new_id)?;
         next.producer.epoch = self.producer.epoch.saturating_add(1);
         next.last_producer_epoch = NO_PRODUCER_EPOCH;
         Ok(next)
     }
 
+    /// Begins to end the transaction. `state` is `PrepareCommit` or `PrepareAbort`.
     fn prepare(
         &self,
-        commit: bool,
+        state: State,
         client_version: i16,
         now_ms: i64,
         new_id: NewProducerId<'_>,
     ) -> Result<Self, ErrorCode> {
-        let mut next = self.with_state(if commit { State::PrepareCommit } else { State::PrepareAbort }, now_ms);
+        let mut next = self.with_state(state, now_ms);
         next.client_version = client_version;
         if self.state != State::Ongoing {
             next.start_ms = now_ms;

@@ -46,7 +46,7 @@ impl ChangedFile {
     fn copy_to(&self, disk: &mut MemoryDisk) -> Result<(), DiskError> {
         let Some(size) = self.size else { return disk.remove(&self.path) };
         disk.replace(&self.path, &self.bytes)?;
-        let file = disk.open(&self.path, false)?;
+        let file = disk.open_existing(&self.path)?;
         disk.set_len(file, size)?;
         disk.close(file);
         Ok(())

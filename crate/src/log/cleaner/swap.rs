@@ -125,7 +125,7 @@ fn complete_swap(disk: &mut dyn Disk, directory: &str, names: &[String], base: i
 
 /// The offset after the last batch of a `.log.swap` file.
 fn next_offset(disk: &mut dyn Disk, path: String, base_offset: i64) -> Result<i64, LogError> {
-    let file = disk.open(&path, false)?;
+    let file = disk.open_existing(&path)?;
     let mut scan = Scan::new(file, base_offset, 0, disk.len(file)?, HEADERS_WINDOW_BYTES);
     let mut next = base_offset;
 

@@ -80,7 +80,7 @@ mod tests {
             |disk, file| assert_eq!(disk.slice(file, LARGE as u64, 9).unwrap().to_bytes().unwrap(), "abcd"),
             |disk, file| disk.flush_job(file)().unwrap(),
             |disk, file| disk.set_len(file, LARGE as u64 + 4).unwrap(),
-            |disk, _| _ = disk.open("t-0/next", true).unwrap(),
+            |disk, _| _ = disk.open_or_create("t-0/next").unwrap(),
             |disk, _| disk.replace_deferred("checkpoint", b"4").unwrap(),
             |disk, _| disk.buffer_appends().write().unwrap(),
         ];
@@ -89,7 +89,7 @@ mod tests {
             let tail = || std::fs::read(root.path().join("t-0/log")).unwrap().split_off(LARGE);
             let mut disk = FileDisk::open(root.path()).unwrap();
             let buffer = disk.buffer_appends();
-            let file = disk.open("t-0/log", true).unwrap();
+            let file = disk.open_or_create("t-0/log").unwrap();
             disk.append(file, &[&vec![0; LARGE]]).unwrap();
             for (header, records) in [(b"a", "b"), (b"c", "d")] {
                 disk.append_buffered(file, header, records.into()).unwrap();

@@ -79,17 +79,17 @@ pub(in crate::native) fn shell_limits<N>(config: &ServerConfig, refresh: Refresh
         .queued_request_bytes_max()
         .and_then(|bytes| usize::try_from(bytes).ok());
 
-    let listener = |Listener { name, .. }: &Listener, is_controller| ListenerLimits {
+    let limits_of = |Listener { name, .. }: &Listener| ListenerLimits {
         key: format!("listener.name.{}.max.connections", name.to_lowercase()),
         total: usize::MAX,
-        is_controller,
+        is_controller: false,
         is_protected: *name == config.inter_broker_listener_name && config.listeners.len() > 1,
     };
-    let of_broker = config.listeners.iter().map(|broker| listener(broker, false));
+    let of_broker = config.listeners.iter().map(limits_of);
     let of_controller = config
         .controller_listeners
         .iter()
-        .map(|controller| listener(controller, true));
+        .map(|listener| ListenerLimits { is_controller: true, ..limits_of(listener) });
     let all_listeners = config.listeners.iter().chain(&config.controller_listeners);
 
     Limits {

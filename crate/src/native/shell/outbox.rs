@@ -251,7 +251,7 @@ mod tests {
     fn only_long_file_ranges_use_sendfile_and_only_if_it_is_enabled() {
         let directory = tempfile::tempdir().unwrap();
         let mut disk = FileDisk::open(directory.path()).unwrap();
-        let file = disk.open("f", true).unwrap();
+        let file = disk.open_or_create("f").unwrap();
         let content: Vec<u8> = (0..100_000u32).map(|i| (i % 251) as u8).collect();
         disk.append(file, &[&content]).unwrap();
         for (uses_sendfile, calls) in [(true, 1), (false, 0)] {

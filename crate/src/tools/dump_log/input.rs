@@ -20,7 +20,7 @@ pub trait Files {
 
 impl<D: Disk> Files for D {
     fn contents(&mut self, path: &str) -> Result<Slice, DiskError> {
-        let file = self.open(path, false)?;
+        let file = self.open_existing(path)?;
         let contents = self.len(file).and_then(|len| self.slice(file, 0, len));
         self.close(file);
         contents

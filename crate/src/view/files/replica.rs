@@ -117,10 +117,10 @@ pub(crate) fn read(lab: &Lab, node: i32, directory_name: &str) -> Option<Directo
         for file_name in disk.list(&parent).ok()? {
             let path = join(&parent, &file_name);
             // A subdirectory cannot be opened.
-            let Ok(file) = disk.open(&path, false) else { continue };
+            let Ok(file) = disk.open_existing(&path) else { continue };
             let size = disk.len(file).ok()?;
             let flushed_size = after_power_cut
-                .open(&path, false)
+                .open_existing(&path)
                 .and_then(|survivor| after_power_cut.len(survivor))
                 .unwrap_or(0);
 
