@@ -26,6 +26,7 @@ test("CI runs each test file once, except for those of a release", () => {
     [
       "tests/book/production/lessons.test.ts",
       "tests/book/production/settings.test.ts",
+      "tests/ci/documented-api.test.ts",
       "tests/exercises/jvm.test.ts",
       "tests/exercises/mutants.test.ts",
       "tests/java/release/listings.test.ts",

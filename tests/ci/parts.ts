@@ -108,12 +108,6 @@ const MAIN: Parts = {
   ],
   browser: [browserTests("main paths of the page", "--project=main", 4794, localSite)],
   package: [packageTests("main paths of the npm package", "--main", localPackage)],
-  exercises: [
-    nodeTests("the exercises' verdicts", "tests/exercises/checker.test.ts", localSite),
-    nodeTests("steplog grade", "tests/exercises/grade.test.ts", localPackage, native),
-  ],
-  lint: [check("tsc", "npm run typecheck", localSite)],
-  simulation: quick.simulation,
 };
 
 const damagedChapters = nodeTests("damaged chapters", "tests/chapters/damage.test.ts", published);
@@ -136,7 +130,7 @@ const REST: Parts = {
     check("eslint", "npx eslint ."),
     // Not next to the first clippy: it would wait for Cargo's lock, and keep a core idle.
     check("clippy for the page", `cargo clippy ${wasmTargets} -- -D warnings`),
-    nodeTests("documented API", "tests/ci/documented-api.test.ts"),
+    check("tsc", "npm run typecheck", localSite),
   ].map(atLowPriority),
   browser: [browserTests("browser", "--project=rest", 4791, published)],
   // One file at a time: the first run fetches the jars.
@@ -146,7 +140,10 @@ const REST: Parts = {
   real: [...quick.real, nodeTests("cleanup after signals", "tests/support/signals.test.mjs")].map(waiting),
   package: [packageTests("npm package", "--rest", published)],
   wasm: [nodeTests("wasm under Node", filesIn("tests/wasm"), published, native)],
+  simulation: quick.simulation,
   exercises: [
+    nodeTests("the exercises' verdicts", "tests/exercises/checker.test.ts", published),
+    nodeTests("steplog grade", "tests/exercises/grade.test.ts", published, native),
     nodeTests("the solutions under all faults", "tests/exercises/production.test.ts", published),
     nodeTests("pairs of faults", "tests/exercises/pairs.test.ts", published),
   ],
@@ -168,6 +165,7 @@ const installed = check("cargo install", "cargo install --locked --path . --root
 
 const RELEASE: Parts = {
   workflows: [using(install.actionlint, check("actionlint", "actionlint"))],
+  "rust-docs": [nodeTests("documented API", "tests/ci/documented-api.test.ts")],
   installed: Object.values(binaryChecks(built("installed", "bin/steplog"), installed))
     .flat()
     .map((one) => ({ ...one, name: `${one.name}, installed` })),
