@@ -281,6 +281,7 @@ pub(super) fn misplaced_group_key(client: &DeclaredClient) -> Option<(&str, Mess
     }
 
     client.config.iter().find_map(|(key, value)| {
+        // The file may have the key with or without its prefix: `share.auto.offset.reset` or `auto.offset.reset`.
         let with_prefix = format!("share.{}", key.trim_start_matches("share."));
         let group_key = GROUP_KEYS.find(&with_prefix)?.name;
         let group = client.config.get("group.id").map_or("GROUP", String::as_str);

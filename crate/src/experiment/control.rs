@@ -197,7 +197,7 @@ words! {
         Crash = "crash",
         /// A consumer first finishes the records of its last poll. A Java program gets Ctrl-C.
         Close = "close",
-        /// Runs the program again from its first line, unless it is a producer's and has finished.
+        /// Runs the program again from its first line. A producer's program that has finished is not run again.
         Restart = "restart",
     }
 }

@@ -168,7 +168,8 @@ impl FaultKind {
 
     /// Whether the fault's target is known before the fault starts.
     ///
-    /// It is not known for a node that an expression selects, or for a frame, since frames are counted from the start.
+    /// A node that an expression selects is not known. Nor is a frame, because frames are counted only once the fault
+    /// has started.
     pub fn is_known_before(&self) -> bool {
         !self.is_on_frames() && !matches!(self.node(), Some(NodeSelector::Told(_)))
     }

@@ -86,9 +86,8 @@ impl Fact {
     /// Whether the fact checks a list of sends that is incomplete. The sends inside `repeat forever` are not recorded
     /// in any list.
     pub(crate) fn omits_sends(&self, experiment: &Experiment) -> bool {
-        self.kind == FactKind::Structural
-            && self.is.uses(&Ids::ALL.map(|(_, ids)| ids))
-            && experiment.programs.iter().any(sends_endlessly)
+        let reads_list_of_sends = || self.is.uses(&Ids::ALL.map(|(_, ids)| ids));
+        self.kind == FactKind::Structural && reads_list_of_sends() && experiment.programs.iter().any(sends_endlessly)
     }
 }
 

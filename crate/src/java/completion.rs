@@ -44,6 +44,7 @@ impl Library {
         let head = format!("{before}{CURSOR}{}", if after.starts_with('(') { "" } else { "()" });
         let Some(closers) = syntax::closers(&head, CURSOR) else { return Vec::new() };
         let (rest_of_line, later_lines) = after.split_at(after.find('\n').unwrap_or(after.len()));
+        // For `{ f(g(x`, the closers are `));}`, of which `))` close the statement.
         let statement_closers = closers.split(';').next().unwrap_or_default();
 
         // The text after the cursor may be unfinished. Each of these tails replaces more of it than the one before, and

@@ -101,6 +101,9 @@ fn fill(replacement: &str, arguments: &[Argument<'_>]) -> Option<String> {
     Some(code)
 }
 
+/// Whether evaluating an expression twice might differ from evaluating it once.
+///
+/// Only a constant, a name such as `a.b`, and a `new` with such arguments count as safe.
 fn has_effect(expression: &Expression) -> bool {
     match &expression.kind {
         ExpressionKind::New(creation) => creation.arguments.iter().any(has_effect),

@@ -46,6 +46,7 @@ fn needed_sources(program: &Source, others: &[Outline<'_>]) -> Vec<usize> {
     let mut unsearched = vec![&program];
     let mut known_classes = Vec::from_iter(program.classes());
     while let Some(searched) = unsearched.pop() {
+        // An identifier stays as it is, and the string `"com.example.MyPartitioner"` becomes `MyPartitioner`.
         let mut used_names: Vec<&str> = searched
             .tokens
             .iter()

@@ -142,6 +142,7 @@ impl Library {
 
     /// Generates one function of the code that all programs share. False once nothing is left.
     pub fn generate_common(&self) -> bool {
+        // `get_mut` fails only if a program shares the code, which is then complete.
         Rc::get_mut(&mut self.common.borrow_mut()).is_some_and(CommonCode::advance)
     }
 

@@ -263,6 +263,7 @@ impl Paths {
             Op::Throw => return Ok(()),
             Op::Jump(offset) => return self.reach(target(index, offset), after),
             Op::JumpIf(_, offset) => self.reach(target(index, offset), after)?,
+            // The condition stays on the stack if this instruction jumps.
             Op::ShortCircuit(_, offset) => self.reach(target(index, offset), before)?,
             Op::Try(offset) => {
                 // The handler starts with the exception on the stack.

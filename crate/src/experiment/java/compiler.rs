@@ -141,7 +141,7 @@ impl Compilation {
         let Input { files, config, .. } = &*self.input;
         let input =
             Arc::new(Input { files: files.clone(), config: config.clone(), topics: ReadableTopics::Only(topics) });
-        with_library(|library| Compilation::new(library, &input)).map_err(CompileError::at_start)?
+        try_with_library(|library| Compilation::new(library, &input))
     }
 
     /// The program's bytecode, which the first call generates.
@@ -151,8 +151,15 @@ impl Compilation {
 
     /// Begins to generate the bytecode. [`finish`] completes it.
     pub(super) fn generate(&self) -> Result<Generation, Vec<CompileError>> {
-        let generate = |library: &Library| library.read(&self.input.files)?.generate(&self.customs.contexts);
-        with_library(generate).map_err(CompileError::at_start)?
+        try_with_library(|library| library.read(&self.input.files)?.generate(&self.customs.contexts))
+    }
+}
+
+/// Runs a step of a compilation with the class library. If the library cannot be loaded, that is a compile error too.
+fn try_with_library<T>(step: impl FnOnce(&Library) -> Result<T, Vec<CompileError>>) -> Result<T, Vec<CompileError>> {
+    match with_library(step) {
+        Ok(result_of_step) => result_of_step,
+        Err(library_error) => Err(CompileError::at_start(library_error)),
     }
 }
 
@@ -214,7 +221,7 @@ fn may_send_for_ever(references: &[Reference]) -> bool {
 
 /// Completes the generation of bytecode. A program without an entry point is an error.
 pub(super) fn finish(generation: Generation) -> Result<Arc<Bytecode>, Vec<CompileError>> {
-    let code = with_library(|library| library.finish(generation)).map_err(CompileError::at_start)??;
+    let code = try_with_library(|library| library.finish(generation))?;
     code.map(Arc::new).ok_or_else(no_main)
 }
 
@@ -235,6 +242,7 @@ pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
     }
 
     let input = Arc::new(Input { files: files.to_vec(), config: config.clone(), topics: ReadableTopics::All });
+    // A failure to load the library returns here. The program's own errors stay in `compiled`, and are cached.
     let compiled = with_library(|library| Compilation::new(library, &input)).map_err(CompileError::at_start)?;
     let compiled = compiled.map_err(|errors| offer_repair(files, errors));
 
@@ -249,14 +257,14 @@ pub(crate) fn compile(files: &[Source], config: &Config) -> Compiled {
 ///
 /// A supplied consumer reads `topics`, and those that the listings name.
 pub(crate) fn jvm_files(files: &[Source], config: &Config, mut topics: BTreeSet<String>) -> Vec<Source> {
-    let files = with_library(|library| {
+    let completed = try_with_library(|library| {
         let listings = library.read(files)?;
         let analysis = Analysis::of(&listings);
         topics.extend(named_topics(&analysis.usage.references));
         let customs = analysis.customs(&listings, config, &ReadableTopics::Only(topics), Runtime::Jvm);
         listings.whole_files(&customs.contexts)
     });
-    files.ok().and_then(Result::ok).unwrap_or_default()
+    completed.unwrap_or_default()
 }
 
 /// Compiles a program, and checks that it can run with the settings in `config`.
@@ -299,7 +307,8 @@ pub(crate) fn library_classes() -> Result<BTreeMap<String, BTreeSet<String>>, Me
 
 /// Whether a program of the kind `found` may belong to a client of the kind `declared`.
 ///
-/// A program that both consumes and produces is found to be a consumer, but may be declared as either.
+/// A program that both consumes and produces is found to be a consumer, but may be declared as a producer. `found` does
+/// not show whether the program also produces, so any consumer is accepted as a producer.
 pub(crate) fn can_be_drawn_as(found: ClientKind, declared: ClientKind) -> bool {
     found == declared || (found.is_consumer() && declared == ClientKind::Producer)
 }

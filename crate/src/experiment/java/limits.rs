@@ -42,13 +42,25 @@ pub(crate) enum ErrorCause {
     /// The listing cannot be parsed. It may have a mistake, or not be Java at all.
     Syntax,
     /// A `return` is missing, or returns a value where none is expected.
-    Result,
+    #[serde(rename = "result")]
+    Return,
     /// The listing uses an API that Kafka has since removed.
     Removed,
     Mistake,
 }
 
-pub(super) fn cause_of(CompileError { message, .. }: &CompileError, is_parsed: bool, is_excerpt: bool) -> ErrorCause {
+/// What is known about a listing that does not compile, apart from its errors.
+#[derive(Clone, Copy)]
+pub(super) struct FailedListing {
+    /// The listing has no syntax error.
+    pub is_parsed: bool,
+    /// The listing is not a whole file with imports.
+    pub is_excerpt: bool,
+}
+
+pub(super) fn cause_of(CompileError { message, .. }: &CompileError, listing: FailedListing) -> ErrorCause {
+    let FailedListing { is_parsed, is_excerpt } = listing;
+
     // The order matters: an unknown name that resembles a known one is a typo, whatever else its error says.
     if message.has_any(ids!["did-you-mean"]) {
         ErrorCause::Mistake
@@ -59,7 +71,7 @@ pub(super) fn cause_of(CompileError { message, .. }: &CompileError, is_parsed: b
     } else if message.has_any(ids!["java-removed"]) {
         ErrorCause::Removed
     } else if message.has_any(ids!["java-missing-return", "java-unexpected-result"]) {
-        ErrorCause::Result
+        ErrorCause::Return
     } else if is_parsed {
         ErrorCause::Mistake
     } else {

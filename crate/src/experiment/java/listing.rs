@@ -16,7 +16,7 @@ use super::calls::ResolvedCall;
 use super::compiler::{Compilation, compile};
 use super::demos::Demo;
 use super::library::with_library;
-use super::limits::{ErrorCause, cause_of};
+use super::limits::{ErrorCause, FailedListing, cause_of};
 use super::settings::ListedSetting;
 use super::supply::{Supplied, SuppliedName, supply};
 use crate::experiment::ClientKind;
@@ -127,10 +127,8 @@ impl JavaCheck {
             .sources
             .first()
             .is_some_and(|program| Outline::of_text(&program.text).lacks_imports());
-        let causes = errors
-            .iter()
-            .map(|error| cause_of(error, is_parsed, is_excerpt))
-            .collect();
+        let listing = FailedListing { is_parsed, is_excerpt };
+        let causes = errors.iter().map(|error| cause_of(error, listing)).collect();
         JavaCheck { errors, causes, ..self }
     }
 }
@@ -166,8 +164,8 @@ fn declares_props(source: &Source) -> bool {
 
 /// The first source, followed by those of the others that it depends on.
 ///
-/// A source's *set-up* is hidden code that runs before it. A set-up that has only classes is removed from `all`. A
-/// page's set-up blocks are also among the sources, so those classes are found there.
+/// A source's *set-up* is hidden code that runs before it. If a set-up has only classes, it is cleared in `all`. The
+/// classes are not lost: a page also passes each set-up block as a source of its own.
 pub(crate) fn needed(all: &mut [Source]) -> Vec<Source> {
     for source in all.iter_mut() {
         if is_only_classes(&source.setup) {

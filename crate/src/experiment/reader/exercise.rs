@@ -64,7 +64,7 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[K
 
     let faults = faults(&mut section, experiment)?;
 
-    // An exercise cannot have a script with an endless loop.
+    // With an endless loop in a script, the work that the exercise checks would never be finished.
     let endless = experiment
         .programs
         .iter()

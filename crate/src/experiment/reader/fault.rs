@@ -146,8 +146,12 @@ impl<'a> Reader<'a> {
                 .error_at(section.byte_of("boot_ms"), message!("file-client-fault-boot")));
         }
 
-        // A restart is timed from the kill, which comes `delay` after the fault's start.
-        let killed = if let When::At(at) = begins { &When::At(at + delay) } else { &begins };
+        // A restart is timed from the kill, which comes `delay` after the fault's start. `restart` needs that time only
+        // for `start_at`, which is not allowed if the fault starts on a condition.
+        let killed = match begins {
+            When::At(at) => &When::At(at + delay),
+            When::Once(_) => &begins,
+        };
         let time_to_stop = Duration::ZERO;
         let restart = self
             .restart(section, killed, time_to_stop, names)?

@@ -191,6 +191,7 @@ pub(super) fn read<'a>(
     let fixed = fixed_settings(source, &keys.fixed, client);
 
     let may_call_handle = if origin == JavaOrigin::OutsideListing {
+        // There is no code to compile yet, so the listing that comes later is assumed to call it.
         true
     } else {
         let compilation = compile(section, &listing, &files, client, &fixed);

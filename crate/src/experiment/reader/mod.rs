@@ -237,7 +237,7 @@ impl<'a> Document<'a> {
             if !self.knobs.names_twin(name) {
                 return Err(self.source.error_at(byte, message!("file-unused-twin", name)));
             }
-            // A twin declares knobs of its own.
+            // `knob` is the only lesson key that a twin may have, because it declares the knobs that it uses.
             for key in LESSON_KEYS.into_iter().filter(|key| *key != "knob") {
                 if let Some(node) = table.get(key) {
                     return Err(self

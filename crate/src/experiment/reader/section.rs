@@ -335,11 +335,13 @@ impl<'a> Section<'a> {
 
     /// A number of milliseconds or a duration; zero if absent.
     pub fn milliseconds(&mut self, key: &'static str) -> Read<At<Duration>> {
+        const MICROSECONDS_PER_MS: u64 = 1000;
+
         if self.is_text(key) {
             return self.duration(key, None);
         }
         self.int::<u64>(key, Some(0))
-            .map(|ms| At { value: Duration(ms.value.saturating_mul(1000)), byte: ms.byte })
+            .map(|ms| At { value: Duration(ms.value.saturating_mul(MICROSECONDS_PER_MS)), byte: ms.byte })
     }
 
     /// The table under `key`, to be read key by key. `name` is what errors call it.

@@ -86,6 +86,7 @@ impl Checker<'_> {
             let is_first_report = self.reported.insert(byte);
             if is_first_report {
                 let mut message = error.message;
+                // For a segment size below Kafka's minimum, the message adds the setting that allows that size.
                 if let (Some(key), Some(setting)) = (error.keys.first(), &setting)
                     && is_small_segment(key, &setting.value)
                 {

@@ -27,6 +27,7 @@ pub(super) fn report(source: Source<'_>, errors: &[toml::de::Error]) {
 
 /// Full-width or typographic punctuation outside strings and comments.
 fn find_lookalike(line: &str) -> Option<Pasted> {
+    // Splitting at the quotes gives pieces that are alternately outside and inside a string. Escapes are ignored.
     let outside_strings = line.split(['"', '\'']).step_by(2).flat_map(str::chars);
     Pasted::find_lookalike(outside_strings.take_while(|c| *c != '#'))
 }

@@ -25,10 +25,11 @@ pub(crate) fn quoted(text: &str) -> String {
 
 /// A name or a value, in quotes only if it needs them.
 pub(crate) fn word(text: &str) -> String {
-    let is_keyword = ["null", "partition", "timestamp", "header", "node"]
+    // Without quotes, these could be read as keywords. Only the prefix is tested, so `nodes` is quoted too.
+    let begins_with_keyword = ["null", "partition", "timestamp", "header", "node"]
         .iter()
-        .any(|word| text.starts_with(word));
-    if text.is_empty() || is_keyword || !text.chars().all(is_name) { quoted(text) } else { text.to_owned() }
+        .any(|keyword| text.starts_with(keyword));
+    if text.is_empty() || begins_with_keyword || !text.chars().all(is_name) { quoted(text) } else { text.to_owned() }
 }
 
 pub(crate) fn duration(duration: Duration) -> String {

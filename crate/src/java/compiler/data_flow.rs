@@ -273,7 +273,9 @@ impl DataFlow {
                     pending.extend(vertex.sources.iter().map(|source| (*source, Relation::Decides)));
                     pending.push((id, Relation::Alias));
                 }
+                // Nothing can be stored into an immutable value, so its aliases need not be followed.
                 Relation::Alias if vertex.is_immutable => {}
+                // What is stored into the object decides too, and each user of the vertex may be a further alias.
                 Relation::Alias => {
                     pending.extend(vertex.contents.iter().map(|value| (*value, Relation::Decides)));
                     pending.extend(vertex.users.iter().map(|user| (*user, Relation::Alias)));

@@ -165,6 +165,7 @@ impl<'a> Slice<'a> {
             return Ok(false);
         }
 
+        // The next check is due when the slice's work is used up. After that, there is one after every instruction.
         let used = self.work_ns() / INSTRUCTION_NS;
         self.next_check = self.instructions + SLICE_INSTRUCTIONS.saturating_sub(used);
 

@@ -52,6 +52,7 @@ fn is_page_decoration(line: &str) -> bool {
     let line = line.trim();
     let is_fence = line.starts_with("```") || line.starts_with("~~~");
     let is_label = line.eq_ignore_ascii_case("java") || LABELS.contains(&line.trim_start_matches("java").trim());
+    // A line number is `12` or `12.`. A line of dots alone is not one: it stands for omitted code.
     let is_number_or_blank = line.trim_end_matches('.').chars().all(|c| c.is_ascii_digit()) && !line.starts_with('.');
     is_fence || is_label || is_number_or_blank
 }

@@ -131,7 +131,8 @@ impl Parser<'_> {
         if class.members.len() > MEMBERS_MAX {
             return Err(self.error(message!("java-too-complex")));
         }
-        // Only a class inside a method or initializer can capture variables, and such a class is nested this deeply.
+        // The names are needed only to capture local variables. A top-level class has depth 0 and its member classes
+        // have depth 1, so only a deeper class can be inside a method or initializer.
         if self.depth > 1 {
             class.mentioned = self.names_since(start);
         }

@@ -70,8 +70,9 @@ pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Pars
 
         // Dots stand for omitted code only where a statement or member can begin. Elsewhere they may be varargs.
         let is_ellipsis = begins_ellipsis(rest) && tokens.last().is_none_or(ends_statement);
-        let is_ignored = if is_ellipsis { is_dot } else { is_unusual_space };
-        let ignored_length = rest.len() - rest.trim_start_matches(is_ignored).len();
+        // Skip all the dots of such an ellipsis, or else any unusual spaces.
+        let is_skipped_char = if is_ellipsis { is_dot } else { is_unusual_space };
+        let ignored_length = rest.len() - rest.trim_start_matches(is_skipped_char).len();
         if ignored_length > 0 {
             ignored.push(Ignored { at, bytes: start..start + ignored_length, is_ellipsis });
             lexer.advance(ignored_length);
@@ -119,9 +120,11 @@ fn ignore_declaration(tokens: &mut Vec<Token<'_>>, ignored: &mut Vec<Ignored>, e
 /// Java decodes these before it splits the source, so they end a comment or begin an escape sequence.
 fn check_unicode_escapes(source: &str, begins_at: Position) -> Parsed<()> {
     for (start, _) in source.match_indices("\\u00") {
-        let Some(escape) = source.get(start..start + 6) else { continue };
+        let Some(escape) = source.get(start..start + r"\u00XX".len()) else { continue };
+        let last_digits = &escape[r"\u00".len()..];
         let is_escaped = source[..start].ends_with('\\');
-        if !is_escaped && matches!(&*escape[4..].to_lowercase(), "0a" | "0d" | "5c") {
+        // These are the codes of LF, CR and the backslash.
+        if !is_escaped && matches!(&*last_digits.to_lowercase(), "0a" | "0d" | "5c") {
             let message = message!("java-unsupported", what = format!("`{escape}`"));
             return Err(SyntaxError { at: begins_at.after(&source[..start]), message });
         }

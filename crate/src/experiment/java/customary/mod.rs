@@ -240,6 +240,7 @@ impl Analysis {
         }
 
         for reference in self.references(source) {
+            // `future.get(timeout, unit)`
             if reference.calls("get") && reference.arguments.len() == 2 && reference.owner.contains("Future") {
                 needs.has_timed_get = true;
             }
@@ -296,7 +297,10 @@ impl Analysis {
             }
             customs.takes_topics |= uses(TOPICS_METHOD);
 
-            context.has_arguments = uses("args") || (outline.main_class().is_some() && self.usage.reads_arguments);
+            // The generated `main` stores its arguments in `args` if the fragment uses that name. It also does so to
+            // pass them on to the `main` of one of the listing's classes, if that reads them.
+            let passes_arguments_on = outline.main_class().is_some() && self.usage.reads_arguments;
+            context.has_arguments = uses("args") || passes_arguments_on;
             if needs.is_fragment {
                 for name in REMAINING_NAMES {
                     if uses(name) || (name == "args" && context.has_arguments) {

@@ -78,8 +78,8 @@ struct Candidate {
 enum Origin {
     /// Code that is copied from another listing.
     Copied {
-        /// The [`Insertion::search_start`] for the names that the copy lacks. It is the listing that the copy came
-        /// from, or else [`NEAREST_LISTING`].
+        /// The copy may itself lack names. Their declarations are first searched for from the listing with this index
+        /// on, which is the listing that the copy came from, or else [`NEAREST_LISTING`].
         search_start: usize,
         /// A copied variable's initializer must not use a client, since that would repeat a send or a poll.
         is_variable: bool,
@@ -396,7 +396,8 @@ impl Supplier<'_> {
             let Some(new_error_at) = new_error_at else { return Some(trial) };
             // A new error on the line of the use, or before it, suggests that a guessed candidate has the wrong type.
             let is_plausible = is_certain || new_error_at.line > error.line;
-            if is_plausible && best_error_at.is_none_or(|best_at| new_error_at > best_at) {
+            let gets_further = best_error_at.is_none_or(|best_at| new_error_at > best_at);
+            if is_plausible && gets_further {
                 best = Some(trial);
                 best_error_at = Some(new_error_at);
             }

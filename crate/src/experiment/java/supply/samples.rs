@@ -385,11 +385,13 @@ impl<'a> Samples<'a> {
             // A variable that is updated, as in `count++`, starts at zero.
             Role::Updated => (declaration(unresolved, wanted.first()?, "0"), Origin::Invented),
             Role::Argument(_) => self.argument_value(unresolved, setting)?,
-            // A service gets a handler for each method that is called on it.
+            // A service gets a handler for each method that is called on it. `executorService` is named like a service,
+            // but has a row with a real thread pool.
             Role::Receiver { .. } if is_named(SERVICES, name) && name != "executorService" && !self.has_tests => {
                 (self.object(name, &|method| handler(method, &format!("{name}."))), Origin::Usual)
             }
-            // A collection that the listing fills starts empty.
+            // A collection that the listing fills starts empty. Client settings, as in `config.put("acks", …)` or
+            // `props.put(…)`, are left to the rows, which give them the defaults.
             Role::Receiver { method, arguments }
                 if setting.is_none() && self.is_filled(name) && !is_named("props properties", name) =>
             {

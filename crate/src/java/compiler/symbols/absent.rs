@@ -302,6 +302,7 @@ impl<'a> Symbols<'a> {
 
         // The rows of packages are those whose owner has no capital letter.
         let mut rows = self.rows(&|owner| !owner.contains(char::is_uppercase));
+        // `contains` is only a quick test before `has`, which splits the row into its entries.
         rows.retain(|row| row.entries.contains(name) && row.has(name));
         let is_imported = |row: &&Row<'_>| {
             row.owner == "java.lang" || imports.iter().any(|import| import.path.join(".") == row.owner)

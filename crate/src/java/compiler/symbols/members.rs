@@ -120,7 +120,8 @@ impl Symbols<'_> {
             return false;
         }
 
-        // A subclass overrides by its own declaration. Methods of unrelated supertypes only meet in `receiver`.
+        // If one owner extends the other, the parameters are compared with the type arguments that the subclass gives.
+        // If the owners are unrelated, only `receiver` inherits both methods, so its type arguments are used.
         let compared_in =
             if self.inherits(nearer_owner, owner) { self.own_type(nearer_owner) } else { receiver.clone() };
         self.have_same_parameters(nearer, method, &compared_in)

@@ -303,8 +303,8 @@ impl Symbols<'_> {
             .iter()
             .filter(|import| import.is_wildcard && could_provide(import) && is_missing(&import.path));
 
-        let mut classes = self.static_imports(&first.into(), place).into_iter();
-        classes
+        let mut statically_imported = self.static_imports(&first.into(), place).into_iter();
+        statically_imported
             .find_map(|class| self.absent_member(&Type::raw(class), first))
             .or_else(|| self.absent_class(first, imports))
             .or_else(|| newer_class(first))

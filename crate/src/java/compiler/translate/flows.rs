@@ -28,7 +28,8 @@ impl Translator<'_, '_> {
         if method.declaration.result.is_some() { &method.declaration.name } else { class }.clone()
     }
 
-    /// Adds a call to the data flow. The operands from `first_operand` on are the receiver and each argument.
+    /// Adds a call to the data flow. The operands from `first_operand` on are the receiver and each argument. They are
+    /// replaced by the operands for the call's result.
     ///
     /// `functions` are the input vertices of the arguments that are lambdas or method references.
     pub fn record_call_flow(&mut self, id: MethodId, first_operand: usize, functions: &[VertexId]) {
@@ -39,14 +40,23 @@ impl Translator<'_, '_> {
         let name = self.flow_name(id);
         let is_library = self.symbols.is_library_class(method.owner);
         let is_client_api = self.is_beyond_jdk(method.owner);
-        let is_closeable = |class: &ClassId| self.symbols.class(*class).name == "java.lang.AutoCloseable";
-        // What a client returns comes from the cluster, whatever arguments it was given.
-        if is_client_api && self.symbols.class(method.owner).ancestors.iter().any(is_closeable) {
+        // A class of that API counts as a client if it can be closed, as `KafkaConsumer` can. What a client returns
+        // comes from the cluster, whatever arguments it was given, so its call leaves no operand.
+        let is_auto_closeable = |class: &ClassId| self.symbols.class(*class).name == "java.lang.AutoCloseable";
+        let is_client = is_client_api
+            && self
+                .symbols
+                .class(method.owner)
+                .ancestors
+                .iter()
+                .any(is_auto_closeable);
+        if is_client {
             return;
         }
 
         let has_receiver = !method.is_static() && method.declaration.result.is_some();
-        // What a method of a Kafka object returns is taken to depend on its receiver only.
+        // What a method of any other Kafka object returns, as in `record.value()`, is taken to depend on its receiver
+        // only.
         let arguments = if is_client_api && has_receiver { &[] } else { arguments };
         // A constructor or static method of `java.util`, such as `List.of`, holds its arguments unchanged. Any other
         // call counts as computing a new value.
@@ -55,7 +65,7 @@ impl Translator<'_, '_> {
         let flow = &mut self.findings.flow;
         // Further arguments of a variadic method all belong to its last parameter.
         let last = method.declaration.parameters.len().saturating_sub(1);
-        // The library's code is not followed, so it may do anything with the arguments.
+        // The code of a library or abstract method is not followed, so it may store any argument in its receiver.
         let is_opaque = is_library || method.is_abstract();
         flow.push(receiver);
         for (index, &argument) in arguments.iter().enumerate() {
@@ -66,11 +76,16 @@ impl Translator<'_, '_> {
             }
         }
 
+        // A lambda among the arguments may be called with the receiver's contents or with any argument.
         let inputs = flow.merge(first_operand);
         for function in functions {
             flow.link(inputs, *function);
         }
-        flow.read(Holder::Result(name), is_library);
+
+        // All methods of one name share the vertex of their result. A library call marks it as immutable, so that the
+        // results of different calls do not count as aliases of one object.
+        let is_result_immutable = is_library;
+        flow.read(Holder::Result(name), is_result_immutable);
         if !creates_collection {
             flow.merge_as(first_operand, Value::Computed);
         }

@@ -134,10 +134,11 @@ impl<'a> Outline<'a> {
     ///
     /// In `int n = 0; void count() { n++; } count(); int m = 1;`, `n` becomes a field and `m` stays local.
     fn arrange_in_class(&mut self, first: usize) {
+        // A variable or method counts as static if its part has that keyword anywhere.
         let is_instance = |item: &&Item<'_>| !self.tokens_of(&self.parts[self.part_at(item.at)]).contains(&"static");
         let instance_names = Vec::from_iter(self.top_level().filter(is_instance).map(|item| item.name));
 
-        // This is the last method, field or inner class before the first statement.
+        // The loop finds the last method, field or inner class before the first statement.
         let mut last_member = first;
         let mut is_before_statements = true;
         for index in first..self.parts.len() {
@@ -219,10 +220,15 @@ impl<'a> Outline<'a> {
                 return true;
             }
 
+            // Set-up code never means a variable of another part.
+            if self.parts[using_part].is_setup {
+                return false;
+            }
+
             // A variable of another part counts if it is at the top level, or if both parts are statements.
             let is_top_level = item.depth == 1 && item.kind != ItemKind::HeaderVariable;
             let are_statements = self.parts[using_part].is_statement() && self.parts[declaring_part].is_statement();
-            !self.parts[using_part].is_setup && (is_top_level || are_statements)
+            is_top_level || are_statements
         };
         self.items
             .iter()

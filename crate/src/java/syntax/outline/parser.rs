@@ -156,19 +156,22 @@ impl<'a> Parser<'a> {
         })
     }
 
-    /// Whether the name at `index` is declared there: after a type or a word such as `class`, or before a lambda's
-    /// arrow.
+    /// Guesses from the neighbouring tokens whether the name at `index` is declared there.
+    ///
+    /// That is so for the `x` in `int x = 1`, `List<T> x;`, `void x(`, `class x` and `x -> …`.
     fn is_declared_at(&self, index: usize) -> bool {
         let Some(before) = index.checked_sub(1) else { return false };
-        let after_type = self.is_name_at(before)
+        let may_follow_type = self.is_name_at(before)
             || self.is_keyword_type(before)
             || matches!(self.token(before).text, ">" | "]" | "...");
-        let is_annotated = before > 0 && self.token(before - 1).text == "@";
+        // In `@Inject Service(…)`, the name before `Service` is an annotation, and not a type.
+        let follows_annotation = before > 0 && self.token(before - 1).text == "@";
         let next = self.token(index + 1);
         let ends_declarator = next.kind == TokenKind::Symbol && matches!(next.text, "=" | ";" | "," | ")" | ":" | "(");
 
-        let is_variable_or_method = after_type && !is_annotated && ends_declarator;
+        let is_variable_or_method = may_follow_type && !follows_annotation && ends_declarator;
         let is_class = matches!(self.token(before).text, "class" | "interface" | "enum" | "record");
-        is_variable_or_method || is_class || next.text == "->"
+        let is_lambda_parameter = next.text == "->";
+        is_variable_or_method || is_class || is_lambda_parameter
     }
 }

@@ -182,8 +182,8 @@ impl<'a> Fragment<'a> {
 
         if supplies_subscription {
             customs.takes_topics = true;
-            // A subscription to certain topics gets them from a generated method. If the fragment mentions that method
-            // itself, it is declared elsewhere.
+            // A subscription to certain topics gets them from a generated method. If the fragment calls that method
+            // itself, `Analysis::customs` declares it, like any other customary name.
             if *self.topics != ReadableTopics::All && !self.outline.has(&[TOPICS_METHOD]) {
                 context.members.push(topics_method(self.topics));
             }
@@ -304,16 +304,18 @@ impl<'a> Fragment<'a> {
         index >= first_part && self.outline.parts[index].is_statement()
     }
 
-    /// Whether threads that the fragment starts may still run after its last statement.
+    /// Guesses whether threads that the fragment starts may still run after its last statement.
+    ///
+    /// The calls are not matched with each other: a single `join` anywhere counts as waiting for all threads.
     fn leaves_threads(&self) -> bool {
-        let starts = |call: &&Reference| {
+        let starts_thread = |call: &&Reference| {
             let is_pool = call.owner.starts_with("java.util.concurrent.") && call.owner.contains("Executor");
             is_pool || call.owner == "java.util.Timer" || (call.owner == "java.lang.Thread" && call.calls("start"))
         };
-        let awaits = |call: &&Reference| {
+        let ends_threads = |call: &&Reference| {
             (call.owner == "java.lang.Thread" && call.calls("join"))
                 || (call.owner.starts_with("java.") && call.calls("awaitTermination addShutdownHook"))
         };
-        self.references.iter().any(starts) && !self.references.iter().any(awaits)
+        self.references.iter().any(starts_thread) && !self.references.iter().any(ends_threads)
     }
 }
