@@ -96,7 +96,7 @@ type TopicEntry = NonNullable<api.ClusterOptions["topics"]>[number];
 /** Checks an entry of the option `topics`, and returns it as an object. */
 function checkedTopic(topic: TopicEntry, index: number): api.TopicOptions & { name: string } {
   if (typeof topic !== "string") {
-    // `checkOptions` accepts undefined, but a missing topic must be rejected.
+    // `checkOptions` accepts undefined. An undefined entry is therefore passed as null, which it rejects.
     check.checkOptions(`topics[${index}]`, topic ?? null, ["name", ...TOPIC_OPTIONS]);
     return { ...topic, name: check.text(`topics[${index}].name`, topic.name) };
   }
@@ -333,6 +333,8 @@ export class WasmCluster implements api.Cluster {
   /**
    * Creates the internal topics before a real client needs them. A broker creates them at the first lookup of a
    * coordinator, and that lookup fails. A real client would log the failure and back off.
+   *
+   * This is only an optimization. It is left out unless all brokers are running and reachable.
    */
   async #createInternalTopics(): Promise<void> {
     if (this.brokers.some(({ state, isolated }) => state !== "running" || isolated)) return;

@@ -206,6 +206,7 @@ class TopicReader {
     while (next < end) {
       const polled = await loop.call(client, { type: "poll", timeoutMs: POLL_MS }, "records");
       for (const record of polled.records) {
+        // A poll can return records that were appended after the end offset was read. They are left out.
         if (record.offset >= end) continue;
         records.push(record);
         if (records.length === limit) return record.offset + 1;

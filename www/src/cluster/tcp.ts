@@ -162,7 +162,7 @@ class TcpListeners implements Listeners {
     if (!server.listening) return;
     port.number ||= (server.address() as AddressInfo).port;
 
-    // Only these two addresses include IPv4's loopback. They get IPv6's too, to which `localhost` may resolve.
+    // A port that serves IPv4's loopback also gets IPv6's, because `localhost` may resolve to either.
     if (![LOOPBACK, "0.0.0.0"].includes(boundHost)) return;
     port.ipv6 = listenOnIpv6Too(server);
     await port.ipv6.settled;
@@ -179,7 +179,7 @@ class TcpListeners implements Listeners {
         closePort(port);
       } else if (!port.server) {
         port.bound = this.#bind(id, port);
-        // restart() reports the failure.
+        // This prevents an unhandled rejection. `Cluster.restart` gets the error through `whenBound`, and reports it.
         port.bound.catch(() => {});
       }
     }

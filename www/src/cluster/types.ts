@@ -132,7 +132,10 @@ export interface GroupMember {
 export interface GroupOffset {
   topic: string;
   partition: number;
-  /** The committed offset. For a share group it is the stored start offset, which trails as in Kafka. */
+  /**
+   * The committed offset. For a share group, this is the start offset that the share coordinator has stored. As in
+   * Kafka, that is one acknowledgement behind.
+   */
   committed: number | null;
   /** The high watermark minus the committed offset, or a share group's unfinished records. `null` if unknown. */
   lag: number | null;
@@ -290,7 +293,8 @@ export interface Cluster extends AsyncDisposable {
   /** The id of the broker that leads a partition, by default partition 0. It waits for a failover. */
   leader(topic: string, partition?: number): Promise<number>;
   /**
-   * Resolves once every running broker knows the new leader. A broker without a replica takes over the old leader's.
+   * Makes `broker` the partition's preferred and current leader. If it has no replica of the partition, the old
+   * leader's replica is reassigned to it. Resolves once every running broker knows the new leader.
    */
   moveLeader(topic: string, partition: number, broker: number): Promise<void>;
 

@@ -1,8 +1,8 @@
 // Reads a host page's code block as the reader sees it, in the markup of any highlighter.
 // It goes by structure, because a lab's children are not rendered and so have no computed styles.
 //
-// `linesOf` first splits the markup into lines of pieces, which are parts of text nodes. Then line numbers are dropped.
-// If the block is a diff, so is whatever the diff removes. The frame is the markup around the `<pre>`.
+// `linesOf` first splits the markup into lines of pieces, which are parts of text nodes. Line numbers are then dropped.
+// In a diff, the removed text is dropped too. A block's "frame" is the markup around its `<pre>`.
 
 /** What highlighters put around a `<pre>`, for a caption, a copy button or a column of line numbers. */
 const FRAME =
@@ -68,12 +68,13 @@ export class CodeBlock {
     const lines = withoutNumbers(linesOf(this.code));
     const shown = dedent(lines.map(textOf).join("\n"));
 
-    // A diff is marked by `+` and `-` signs, by classes (as Expressive Code does), or by both. If the removed lines
-    // have their signs, the text is applied as a unified diff. Otherwise the pieces with those classes are dropped.
-    const removedLines = lines.filter((line) => line.some(({ text, isRemoved }) => isRemoved && text));
-    // This is also true if no line is marked by a class.
-    const hasSigns = removedLines.every((line) => textOf(line).startsWith("-"));
-    if (hasSigns && isUnifiedDiff(shown, this.#label)) return applyDiff(shown);
+    // A diff marks what it removes with a leading `-`, with a class (as Expressive Code does), or with both:
+    //
+    // - If the signs mark every removal, the text is applied as a unified diff.
+    // - Otherwise the pieces that a class marks are dropped. A block that is no diff has none, and stays as it is.
+    const removedByClass = lines.filter((line) => line.some(({ text, isRemoved }) => isRemoved && text));
+    const signsMarkEveryRemoval = removedByClass.every((line) => textOf(line).startsWith("-"));
+    if (signsMarkEveryRemoval && isUnifiedDiff(shown, this.#label)) return applyDiff(shown);
     return dedent(lines.flatMap(withoutRemoved).join("\n"));
   }
 }

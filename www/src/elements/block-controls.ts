@@ -117,7 +117,7 @@ export abstract class BlockControls extends LitElement {
     const experiment = import("./block-lab.js").then(({ fetchExperimentOf }) => fetchExperimentOf(this.locate().block));
     const [loadedRunner] = await Promise.all([BlockControls.#loadRunner(), loadCodecs(), experiment]);
 
-    // The other blocks are examined too, so that skipped ones are marked before the reader comes to them.
+    // This block is examined first. The others follow, so that skipped ones are marked before the reader comes to them.
     const { chapter, block } = this.locate();
     for (const controls of [this, ...allControls]) await controls.#findSkipReason(chapter);
 
@@ -291,6 +291,7 @@ export abstract class BlockControls extends LitElement {
     const [{ realRunOf }] = await Promise.all([loadChunk(import("./block-for-real.js")), loadEngine()]);
     const { run } = this;
     const args = this.check?.sources[0]?.arguments ?? [];
+    // The chosen knobs belong to the block's last run, so they do not count after a Reset has removed that run.
     const lastRun = { knobs: run && this.#knobs, args, topics: run?.paced.java.topics ?? [] };
     const { chapter, block } = this.locate();
     return realRunOf(chapter, block, lastRun, languageOf(this));

@@ -37,7 +37,8 @@ export class BlockEdit {
     const blocks = CodeBlock.inside(document).filter(({ language }) => language === this.block.language);
     const texts = blocks.map(({ text }) => normalized(text));
 
-    // Comparing with this block first spares most blocks the comparison with the whole page.
+    // An earlier text belongs to the block of the page that is most similar to it, which must be this block. The first
+    // test only saves time: if this block is not similar enough, the other blocks need not be compared.
     const isRevisedHere = (earlier: string): boolean =>
       revisionOf(earlier, [this.#original]) !== undefined && revisionOf(earlier, texts) === this.#original;
 

@@ -192,7 +192,7 @@ export class JavaControls extends BlockControls {
 
     const language = languageOf(this);
     // An idle consumer normally gets the advice to send it records. If the listing is a client of a lab (`as`), the
-    // lab's scenario sends them, so `idle` is cleared to hide that advice.
+    // lab's scenario sends them. So `idle` is cleared to hide that advice, until the program has been restarted.
     const awaitsLab = this.command.as && process.waitingConsumers.length > 0 && process.earlierOutput.length === 0;
     const shownProcess = awaitsLab ? { ...process, idle: [] } : process;
     return html`${javaOutput(shownProcess, language, { isPlaying: programs.isPlaying })}

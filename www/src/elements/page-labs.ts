@@ -1,5 +1,5 @@
 // Opens the clusters on which a page's code blocks run, for the runner in chapter/runner.ts. There are four kinds:
-// - "hidden": a cluster that no element shows, either empty or from a hidden playground;
+// - "hidden", also called "unseen": a cluster that no element shows, either empty or from a hidden playground;
 // - "shown": the run of a playground that is on the screen;
 // - "copy": a copy of a lesson at its current position;
 // - "scenario": a lab's scenario, with the page's listings as its clients.
@@ -113,6 +113,7 @@ export class PageLabs implements Host<StepLab> {
     return { kind: "copy", session: await openSession(lab, { source, link }), us, event };
   }
 
+  /** Opens a lab's experiment with `listings` as its clients. `chosen` are the knob values that the reader has set. */
   async openScenario(lab: StepLab, listings: Listing[], chosen = lab.chosenKnobs): Promise<Opened> {
     const source = sourceOf(lab, labMessages[languageOf(lab)]);
     const clients = listings.map(({ client }) => client);

@@ -104,7 +104,8 @@ export class PageRunner {
     const movesBefore = lab && this.#moves.get(lab);
     const hasMoved = (): boolean => lab !== undefined && this.#moves.get(lab) !== movesBefore;
 
-    // If the lesson moves meanwhile, the block's copy of it is discarded, and the block must start again.
+    // If the lesson moves meanwhile, the block's copy of it is discarded, and the block must start again. An error of
+    // that first start is dropped, which leaves `run` undefined.
     const run = await this.#runner.start(chapter, block, language, choices).catch((error: unknown) => {
       if (!hasMoved()) throw error;
     });

@@ -78,11 +78,13 @@ export class StagePlacement {
 
 /** Uncovers the lab when the reader scrolls away from the block, and covers it again when the reader comes back. */
 function followReading(controls: Controls, code: Element, lab: Holder, stage: Stage, signal: AbortSignal): void {
+  // The reader has left the block once its bottom is above this distance from the top of the window.
   const line = Math.min(READING_LINE * innerHeight, controls.getBoundingClientRect().bottom - SCROLL_PX_MIN);
   let isAway = false;
   const follow = (): void => {
     const { top, bottom } = controls.getBoundingClientRect();
-    // If the stage was removed while the reader is at the block, a link has brought the lesson back. That must stay.
+    // If the stage is gone although the reader has not scrolled away, a link has brought the lesson back. The stage
+    // must then not cover the lesson again.
     if (!isAway && lab.stage !== stage) return;
 
     const hasScrolledPast = bottom < line;

@@ -159,6 +159,7 @@ function changes(before: Uint32Array | undefined, after: Uint32Array, stride: nu
       bottom = y;
     }
 
+  // If no pixel has changed, the bounds are still inverted. The patch is then one transparent pixel.
   const width = Math.max(1, right - left + 1);
   const height = Math.max(1, bottom - top + 1);
   const indices = new Uint8Array(width * height);

@@ -122,6 +122,7 @@ export function undoChanges(state: RunState): (event: Event) => void {
 function comparedCounters(before: BranchInfo, after: BranchInfo, language: Language): (Counter & { was: string })[] {
   if (!before.outcome || !after.outcome) return [];
 
+  // The last argument adds the totals that only the other branch would show, so that those can be compared too.
   const earlier = countersOf(before.outcome, language, after.outcome);
   return countersOf(after.outcome, language, before.outcome).flatMap((counter) => {
     const was = earlier.find(({ label }) => label === counter.label)?.value;
@@ -133,7 +134,8 @@ function comparedCounters(before: BranchInfo, after: BranchInfo, language: Langu
  * Draws the line that compares the current branch with an earlier one: what the reader has changed and, if
  * `showsResults` is set, which counters differ. A lesson shows the results only at its last step.
  *
- * The earlier branch is the one whose id is `baseline`, or else the one that was shown before the current branch.
+ * The earlier branch is the one whose id is `baseline`, or else the one that was shown before the current branch, or
+ * else the last of the other branches.
  */
 export function beforeAndAfter(
   { branches, lesson }: RunState,

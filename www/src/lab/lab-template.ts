@@ -57,6 +57,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   const shown = player.canDraw(selected) ? selected : "cluster";
   const isClusterInView = split || shown === "cluster";
   const showsResults = player.isAtEnd || !player.step;
+  // A split lab has a view of its own for the cluster. Its tab panel stays empty instead of drawing the cluster again.
 
   const heading = html`<h2 id="title">${state.lesson.title[language]}</h2>
     ${tabs(offered, selected, text, (tab) => raises({ do: "view", view: tab }))}`;

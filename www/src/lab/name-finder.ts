@@ -52,7 +52,9 @@ function literal(text: string): string {
   const isWord = /^[a-z]{2,}$/.test(text);
   if (isWord) return `(?<!\\b(?:[Tt]he|an?|its|too|is) )${escaped}`;
 
-  // "a" is a name only before punctuation, or before one of `AFTER_NAME`.
+  // "a" and "A" are usually the article. They are taken as a name in two cases, one for each alternative:
+  // - Neither a word, nor code, nor the end of the text follows, as in "sends a, b and c".
+  // - One of the words in `AFTER_NAME` follows, as in "a is lost".
   const isArticle = text === "a" || text === "A";
   if (isArticle) return `${escaped}(?! +[\\w\`]| *$)|${escaped}(?= (?:${AFTER_NAME})\\b)`;
 

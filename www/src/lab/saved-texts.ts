@@ -59,6 +59,7 @@ export class SavedTexts {
     const stored = this.#read(TEXTS);
     if (stored.get(name) !== this.#texts.get(name)) this.#backUp(name, stored.get(name) ?? "");
 
+    // What is written is `stored` and not `#texts`, which keeps the changes of other tabs to other names.
     for (const texts of [this.#texts, stored]) {
       if (text) texts.set(name, text);
       else texts.delete(name);

@@ -104,6 +104,7 @@ export async function decompressFile(file: string, language: Language): Promise<
     const reader = stream.pipeThrough(new TextDecoderStream()).getReader();
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
       toml += part.value;
+      // Cancelling ends the loop at the next read. The error for the size is thrown below, outside the `try`.
       if (toml.length > FILE_CHARACTERS_MAX) await reader.cancel();
     }
   } catch (error) {

@@ -87,6 +87,7 @@ export class Storyboards {
       return hasSeed && wanted.every(([name, value]) => variant.knobs[name] === value);
     });
 
+    // This returns a variant that is parsed already. If none matches, `index` is -1, and this returns undefined.
     const variant = this.#variants[index];
     if (typeof variant !== "string") return variant;
 

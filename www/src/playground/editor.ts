@@ -65,6 +65,7 @@ export class StepEditor extends LitElement {
   }
 
   protected override updated(changed: PropertyValues): void {
+    // `changed` has the previous scenario. The first update has none, and `#open` loads the file then.
     if (changed.get("scenario")) void this.#reload();
   }
 

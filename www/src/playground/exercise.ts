@@ -177,11 +177,14 @@ export class Exercise {
   }
 
   /**
-   * Lets the reader replay the run that the check has replaced. That is the run of `origin` if it has the checked code.
-   * After a reload the code may be the reader's own instead, and then it is the run of the saved work, `link`.
+   * Lets the reader replay the run that the check has replaced. There are two candidates:
+   *
+   * - `origin`, the link that the reader has followed. It is offered if its run may fail and has the checked code.
+   * - Otherwise `link`, the saved work. After a reload, the checked code may be the reader's own, which `origin` lacks.
    */
   #offerReplacedRun(link: Link, origin: Link | undefined, code: string): void {
     const { session } = this.#run;
+    // `programActions` lists the knobs first, and ends with the action that sets the program's code.
     const actionWithCode = session.programActions(this.view.program, code).at(-1) ?? "";
     // `failure` is false if a link says that its run does not fail. An old link says nothing.
     const mayOriginFail = origin !== undefined && origin.failure !== false;

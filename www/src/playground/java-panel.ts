@@ -153,9 +153,11 @@ export class StepJavaPanel extends LitElement {
   /**
    * Compiles the editor's code.
    *
-   * The compiler supplies names that the code uses without declaring them. A declared program gets only the
-   * "customary" ones, such as `props`. Any other program is compiled like a chapter's first listing, and is not
-   * limited to those names. Passing a count of earlier listings to `checkJava` selects that second way.
+   * The compiler supplies names that the code uses without declaring them. The second argument of `checkJava`, a count
+   * of earlier listings, decides which names:
+   *
+   * - A declared program passes none. It gets only the "customary" names of Kafka's examples, such as `props`.
+   * - Any other program passes 0. Like a chapter's first listing, it can get other names too.
    */
   #compileSources(): JavaCheck {
     const isDeclared = this.programs.reruns(this.name);

@@ -65,8 +65,8 @@ function nodeMenu(node: number, controls: Controls, language: Language, hasPanel
   const isRunningBroker = broker && commands.includes("pause");
 
   return itemList(title, [
-    commands.map((command) =>
-      item(text.node[command], applies({ kind: "node", node, command }), text.nodeHints[command]),
+    commands.map((nodeCommand) =>
+      item(text.node[nodeCommand], applies({ kind: "node", node, command: nodeCommand }), text.nodeHints[nodeCommand]),
     ),
     isRunningBroker
       ? item(text.loseResponse, applies({ kind: "lose-response", node }), text.loseResponseHint)
@@ -103,8 +103,8 @@ function clientItems(client: Controls["clients"][number], language: Language, ha
     otherAcknowledgements.map((acknowledgement) =>
       item(text.acknowledgements[acknowledgement], applies({ kind: "acknowledge", client: name, acknowledgement })),
     ),
-    client.commands.map((command) =>
-      item(text.client[command], applies({ kind: "client", name, command }), hints[command]),
+    client.commands.map((clientCommand) =>
+      item(text.client[clientCommand], applies({ kind: "client", name, command: clientCommand }), hints[clientCommand]),
     ),
     lastItem,
   ];
@@ -115,6 +115,8 @@ function rateText({ stream, streamIntervalUs = 0 }: Controls["clients"][number],
   if (!stream) return "";
 
   const text = playgroundMessages[language];
+  // The interval is exact, but `perSecond` is rounded up to an integer. It is the true rate only if it gives the same
+  // interval: one record every 400 ms has a `perSecond` of 3, which would mean one every 333 ms.
   const isWholeRate = Math.floor(1e6 / stream.perSecond) === streamIntervalUs;
   return isWholeRate ? text.streaming(stream.perSecond) : text.streamingEvery(streamIntervalUs / 1000);
 }
@@ -130,8 +132,11 @@ export function clientControls({ name }: ClientView, controls: Controls, languag
   // Processing times are shown only if some client has one above zero.
   const showsProcessing = processingMs !== undefined && controls.clients.some((other) => other.processingMs);
   const refusesRecords = acknowledgement === "release" || acknowledgement === "reject";
-  const transactionItems = transactionCommands.map((command) =>
-    item(text.transaction[command], applies({ kind: "transaction", client: name, command })),
+  const transactionItems = transactionCommands.map((transactionCommand) =>
+    item(
+      text.transaction[transactionCommand],
+      applies({ kind: "transaction", client: name, command: transactionCommand }),
+    ),
   );
 
   return html`${rate ? html`<p class="note">${rate}</p>` : nothing}

@@ -1,9 +1,13 @@
+// The styles that a live run adds to those of a lab (lab/lab.css.ts) and of the cluster view, from top to bottom.
+// stage.css.ts divides the stage between the picture and the panel.
+
 import { css } from "lit";
 
 export const playgroundStyles = css`
+  /* ---- The frame, and its placeholder while it loads ---- */
   .lab:not(.full-screen),
   .waiting {
-    /* It fits below a host's header, unless the picture would get too low. */
+    /* The lab fits below a host's header, unless the picture would get too low. */
     height: var(--step-height, clamp(540px, 100svh - 64px, 720px));
   }
   .lab {
@@ -35,6 +39,7 @@ export const playgroundStyles = css`
     white-space: nowrap;
   }
 
+  /* ---- The toolbar ---- */
   .toolbar,
   .toolbar .others {
     display: flex;
@@ -56,7 +61,8 @@ export const playgroundStyles = css`
     text-overflow: ellipsis;
   }
 
-  /* The requirements are about its rows. */
+  /* ---- The picture, the notices and the Undo button ---- */
+  /* An exercise's requirements are about the database's rows, so that card comes first. */
   :host([exercise]) .card.database {
     order: -1;
   }
@@ -89,7 +95,7 @@ export const playgroundStyles = css`
   .view .cluster {
     grid-template-rows: 0 0 auto;
   }
-  /* The logs get the room. */
+  /* The gaps and the consumers' column are narrower than in a lesson, which leaves more width for the logs. */
   @container view (min-width: 561px) {
     .view .cluster {
       --gap: clamp(22px, 3.2cqw, 56px);
@@ -107,7 +113,7 @@ export const playgroundStyles = css`
     :host([exercise]) .card.database {
       flex-basis: 100%;
     }
-    /* Several brokers would push it out of view. */
+    /* The database sticks to the bottom, because several brokers would push it out of view. */
     :host([exercise]) .side:has(> .database:only-child) {
       position: sticky;
       bottom: 0;
@@ -166,6 +172,7 @@ export const playgroundStyles = css`
     font: 12.5px var(--_mono);
   }
 
+  /* ---- The clock and its slider ---- */
   .clock {
     padding-bottom: 8px;
     border-top: 1px solid var(--_line);
@@ -207,6 +214,7 @@ export const playgroundStyles = css`
     fill: var(--_ack);
   }
 
+  /* ---- Menus and forms ---- */
   .popover:is(.menu-card, .menu-presets) {
     width: min(290px, 100% - 16px);
   }
@@ -275,6 +283,7 @@ export const playgroundStyles = css`
     resize: vertical;
   }
 
+  /* ---- The panels History and Charts ---- */
   .journal,
   .charts {
     height: 100%;
@@ -370,6 +379,7 @@ export const playgroundStyles = css`
     grid-column: 2;
   }
 
+  /* ---- Low and narrow labs ---- */
   @container frame (max-height: 640px) {
     .heading {
       min-height: 32px;
@@ -390,7 +400,7 @@ export const playgroundStyles = css`
     h2 {
       font-size: 13.5px;
     }
-    /* One row that scrolls. An arrow at its edge says so. */
+    /* The toolbar is one row that scrolls. An arrow at its right edge shows that. */
     .toolbar {
       padding-inline: 10px 0;
       overflow-x: auto;

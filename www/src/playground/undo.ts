@@ -24,6 +24,7 @@ function removedByUndo({ journal, state }: LiveRun): JournalEntry[] {
  * A program that came from a link or from saved work exists only in the journal, and would be lost.
  */
 export function keepUndoneJava(run: LiveRun, saved: SavedTexts): void {
+  // An existing draft is never replaced. The newest action comes first, so that its code is the one that is kept.
   const keep = (name: string, text = ""): void => saved.set(name, saved.get(name) ?? text);
   for (const { action } of removedByUndo(run).toReversed()) {
     if (action.kind === "run-java") keep(action.name, action.files[0]?.text);

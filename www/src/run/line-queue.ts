@@ -29,9 +29,15 @@ interface Waiting extends PastedLine {
 export type Obstacle = "running" | "producer" | "no-producer";
 
 function obstacleOf({ origin, kind }: Waiting, { state, editing }: TerminalView): Obstacle | undefined {
-  if (origin === "urgent" || kind === "output" || state === "continuing") return undefined;
+  if (origin === "urgent") return undefined;
+  // Output need not wait, because `textToEnter` drops it.
+  if (kind === "output") return undefined;
+  // The rest of a continued command may look like any kind of line.
+  if (state === "continuing") return undefined;
+
   if (editing || state === "busy") return "running";
   if (state === "producing") return kind === "command" ? "producer" : undefined;
+  // The terminal is at its prompt.
   return kind === "record" ? "no-producer" : undefined;
 }
 
@@ -142,6 +148,7 @@ export class LineQueue {
       const entered = textToEnter(first, view);
       if (entered !== undefined) return { kind: "console", terminal, line: entered };
 
+      // The line is not entered. Unless it is a key or blank, it was taken for output, and the reader is told of that.
       if (origin === "reader" && !endsInput(line) && line.trim() !== "") this.skipped++;
     }
     return undefined;

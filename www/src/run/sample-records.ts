@@ -43,6 +43,7 @@ function sampleOfAtom(atom: string, quantifier: string): string {
   if (quantifier && [".", "\\w", "\\S"].includes(atom)) return "samples";
   if (atom === "\\d") return "1";
   if (atom === "\\w") return "a";
+  // An escaped character stands for itself, as `\.` does. The operators `^`, `$` and `?` add no text.
   return atom.replace(/[\\^$?]/, "");
 }
 
@@ -58,8 +59,10 @@ function matchingName(pattern: string): string | undefined {
     .replace(/\|.*/, "")
     // Replaces each character class with its first character.
     .replace(/\[(\\?.)[^\]]*\]/g, "$1")
+    // Replaces each atom, which is one character or one escape, together with any `*` or `+` after it.
     .replace(/(\\?.)([*+]?)/g, (_, atom: string, quantifier: string) => sampleOfAtom(atom, quantifier));
 
+  // These replacements only approximate the pattern, so the result is tested: it must be a topic name that matches.
   try {
     return /^[\w.-]+$/.test(name) && new RegExp(`^(?:${source})$`).test(name) ? name : undefined;
   } catch {
@@ -98,6 +101,7 @@ export function samplesProgram({ subscription, deserializers }: WaitingConsumer)
   const value = typeOf(deserializers.value);
   const data = `${SAMPLES[key]?.('"key-" + i')}, ${SAMPLES[value]?.('"sample-" + i')}`;
   const sends = topicsOf(subscription).map(([topic, assigned]) => {
+    // The records go to the assigned partitions in turn, or to partition 0 if none is assigned.
     const targets = assigned.slice(0, RECORDS_PER_TOPIC);
     const partition =
       targets.length > 1 ? `List.of(${targets.join(", ")}).get(i % ${targets.length})` : (targets[0] ?? 0);

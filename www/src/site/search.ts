@@ -68,7 +68,10 @@ const SECTION_NUMBER = new RegExp(
 
 const normalize = (text: string): string => text.normalize("NFKC").toLowerCase().replaceAll("’", "'");
 
-/** Matches Chinese anywhere, and English words by their beginning, so that "retries" finds "retry". */
+/**
+ * The term for a group of synonyms. It matches Chinese anywhere, and an English word by its stem: "retries" becomes
+ * `retr[a-z]*`, which also finds "retry". The words of a phrase may be joined by a space, `_`, `-` or nothing.
+ */
 function pattern(words: string[]): RegExp {
   const alternatives = words.map((word) => {
     const stem = escapeRegExp(word.replace(SUFFIX, "")).replace(/[ -]/g, "[ _-]?");

@@ -171,8 +171,8 @@ async function openRun(
 const UNUSED_ATTRIBUTES = /\s((?<=<a\s)href|title|aria-(label|hidden)|data-(shape|part|record|place|hop))="[^"]*"/g;
 
 /**
- * A key for the producers' cards of a scene. It ignores digits, because cards that differ only in those have one
- * height.
+ * A key for the producers' cards of a scene. It ignores the values of digits, because cards that differ only in those
+ * have the same height.
  */
 const producersOf = ({ clients }: Scene): string =>
   JSON.stringify(clients.filter(({ role }) => role === "producer")).replace(/\d/g, "0");

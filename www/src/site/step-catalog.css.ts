@@ -1,3 +1,6 @@
+// The styles of <step-catalog>: the search bar, the beginner's route, the tiles, the cards of exercises and challenges
+// ("tasks"), the list of other experiments ("more"), and the results of a search.
+
 import { css } from "lit";
 
 export const catalogStyles = css`
@@ -132,7 +135,7 @@ export const catalogStyles = css`
     font-weight: 550;
     text-decoration: underline;
   }
-  /* As the playground's console, which is dark in both themes. */
+  /* These are the colours of the playground's console, which is dark in both themes. */
   .terminal {
     display: grid;
     align-content: center;

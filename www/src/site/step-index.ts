@@ -147,10 +147,12 @@ export class StepIndex extends LitElement {
 
 /** The first unfinished lesson after the one that was finished last. If all are finished, it is the first lesson. */
 function lessonToResume(lessons: ListedLesson[], finished: string[]): ListedLesson | undefined {
-  const positions = finished.map((name) => lessons.findIndex((lesson) => lesson.name === name));
-  const last = positions.findLast((position) => position >= 0) ?? 0;
-  const fromLast = [...lessons.slice(last), ...lessons];
-  return fromLast.find(({ name }) => !finished.includes(name)) ?? lessons[0];
+  // `finished` is in the order of finishing. A name in it that is not a lesson gets the index -1.
+  const indexes = finished.map((name) => lessons.findIndex((lesson) => lesson.name === name));
+  const lastFinished = indexes.findLast((index) => index >= 0) ?? 0;
+  // After the last lesson, the search continues from the first.
+  const searchOrder = [...lessons.slice(lastFinished), ...lessons];
+  return searchOrder.find(({ name }) => !finished.includes(name)) ?? lessons[0];
 }
 
 /**

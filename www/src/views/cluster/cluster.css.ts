@@ -1,3 +1,8 @@
+// The styles of the cluster view. sizes.css.ts adapts them to each density and to a narrow screen.
+//
+// A "tone" is a class that sets `--tone` and `--tone-fill`. A record is a "cell" in a log, and a "chip" on a client's
+// card. A "pill" is a small coloured label, and a "wire" is the arrow between a client and the brokers.
+
 import { css } from "lit";
 
 import { levelStyles } from "./gauge.js";
@@ -5,6 +10,7 @@ import { ruleStyles } from "./rules.css.js";
 import { sizeStyles } from "./sizes.css.js";
 
 const cardStyles = css`
+  /* ---- The three columns: producers, brokers and consumers ---- */
   .cluster {
     --gap: clamp(26px, 4.8cqw, 56px);
     position: relative;
@@ -17,7 +23,7 @@ const cardStyles = css`
     outline-offset: -2px;
     font-size: 13px;
   }
-  /* Its cards are not in place yet. After the book's static picture, hiding them would flicker. */
+  /* A busy picture is hidden until its cards are in place. If it replaces a static picture, that would flicker. */
   @media screen {
     .cluster[aria-busy]:not([data-replaces-picture]) {
       opacity: 0;
@@ -26,7 +32,8 @@ const cardStyles = css`
   .cluster p {
     margin: 0;
   }
-  /* The drawing starts where the brokers would be centred, unless it is too tall. A card that grows then moves only those below it. */
+  /* This spacer has the brokers' estimated height. The drawing starts where the centred spacer does, unless it is too
+     tall. So a card that grows moves only the cards below it. */
   .space {
     grid-area: 2 / 1;
   }
@@ -69,17 +76,18 @@ const cardStyles = css`
   .brokers {
     flex: 1;
   }
-  /* An arrow leads to the cluster, and not to the broker that happens to be beside it. */
+  /* An outline joins several brokers, so that an arrow leads to the cluster and not to the broker beside it. */
   .brokers:has(.broker ~ .broker) {
     border-radius: 4px;
     outline: 1px dashed var(--_lane);
     outline-offset: 4px;
   }
-  /* Room for the messages between them. */
+  /* Without clients, this margin is the room for the messages between brokers. */
   .brokers:only-child {
     margin-left: 16px;
   }
 
+  /* ---- Cards, with their headers, tones and pills ---- */
   .card {
     position: relative;
     padding: 5px 10px;
@@ -182,7 +190,7 @@ const cardStyles = css`
     text-overflow: ellipsis;
     white-space: nowrap;
   }
-  /* Labels often differ only in their last word. */
+  /* A client's name wraps instead of being cut off, because names often differ only in their last word. */
   .client:not(.real) h3 {
     white-space: normal;
   }
@@ -199,7 +207,7 @@ const cardStyles = css`
     background: none;
     color: var(--_soft);
   }
-  /* In a lesson, a card's settings are not the subject. */
+  /* In a lesson, the button for a card's settings is shown only under the pointer or with the focus. */
   @media (hover: hover) {
     .card:not(:hover) .more[tabindex="-1"]:not(:focus) {
       opacity: 0;
@@ -256,6 +264,7 @@ const cardStyles = css`
     color: var(--_bg);
   }
 
+  /* ---- Logs: their ISR summaries, names, tiles and empty slots ---- */
   .summaries {
     display: grid;
     gap: 2px;
@@ -348,7 +357,7 @@ const cardStyles = css`
     font: 10.5px/17px var(--_mono);
     white-space: nowrap;
   }
-  /* With a record's fill, it would be taken for one. */
+  /* With the fill of a record, a follower's tile would be mistaken for a record. */
   .followers .tile.good {
     background: var(--_panel);
     color: var(--tone);
@@ -397,6 +406,7 @@ const cardStyles = css`
     stroke: var(--_soft);
   }
 
+  /* ---- Records, and the clients' lists of them ---- */
   /* A record looks the same as a cell in a log, as a chip in a client, and in the legend. */
   .cell,
   .gap,
@@ -595,6 +605,7 @@ const cardStyles = css`
     min-height: 24px;
   }
 
+  /* ---- A thread's progress, the metadata log, a rejected batch and the lag chart ---- */
   .progress {
     width: 100%;
     margin-block: 2px;
@@ -648,6 +659,7 @@ const cardStyles = css`
     font-size: 11px;
   }
 
+  /* ---- Positions on a log: cursors, backlogs and boundaries such as the high watermark ---- */
   .cursor {
     fill: var(--tone);
     color: var(--tone, var(--_soft));
@@ -688,6 +700,7 @@ const cardStyles = css`
     font: 500 11px var(--_sans);
   }
 
+  /* ---- Wires, consumer groups, the notes on a card, and the excerpt of a program ---- */
   .wire {
     position: absolute;
     top: min(50% - 9px, 34px);
@@ -741,7 +754,7 @@ const cardStyles = css`
     border-bottom-right-radius: 10px;
     border-bottom-left-radius: 10px;
   }
-  /* The group's area passes a client that is not a member. */
+  /* Beside a client that is not a member, a narrow band connects the parts of the group's area. */
   .subscriber:not(.group):has(~ .group) {
     padding-right: 2px;
     border-right: 3px solid var(--_group);
@@ -773,7 +786,7 @@ const cardStyles = css`
     line-height: 1.25;
     overflow-wrap: anywhere;
   }
-  /* It takes only the room that the header's line has left, so that the logs stay in place. */
+  /* A session's countdown takes only the room that the header's line has left, so that the logs stay in place. */
   .session {
     display: flex;
     flex: 1;
@@ -834,12 +847,13 @@ const cardStyles = css`
     background: var(--_lost-fill);
     box-shadow: inset 3px 0 var(--_lost);
   }
-  /* Lines are left out above it. */
+  /* A dashed rule marks where lines of the program are left out. */
   .excerpt .after-gap {
     margin-top: -1px;
     border-top: 1px dashed var(--_lane);
   }
 
+  /* ---- The legend ---- */
   .cluster .legend {
     display: flex;
     flex-wrap: wrap;

@@ -52,6 +52,7 @@ function committedOffsetsWithLag(partition: PartitionView, picture: Picture): nu
     .flatMap(({ committed }) => committed ?? []);
 }
 
+/** The position of the slowest consumer. Without consumers it is `Infinity`, which gives no backlog. */
 function slowestPosition({ positions = [] }: PartitionView, replica: ReplicaView): number {
   return pastMarkers(Math.min(...positions.map(({ offset }) => offset)), replica);
 }

@@ -47,6 +47,7 @@ export function application({ clients }: Scene): ClientView | undefined {
 
 /** How many rows the excerpt has room for, or 0 if there is no excerpt. A long line takes several rows. */
 function rowCapacity({ layout, details, program = [] }: Picture): number {
+  // With auto-commit, a program commits without a line that says so. Any program that is not empty then qualifies.
   const isAboutCommits = program.some((code) => /commit|crash/.test(code) || details.includes("auto-commit"));
   if (!details.includes("program") || !isAboutCommits) return 0;
 
@@ -164,8 +165,8 @@ function wrap(line: string, columns: number): string[] {
 }
 
 /**
- * Whether a line begins a block whose lines would all be omitted as bookkeeping. Such a line is kept, because the block
- * would look empty otherwise.
+ * Whether a line is the first in a block whose lines would all be omitted as bookkeeping. The block's header is the
+ * line before it, and ends in a colon. Such a first line is kept, because the block would look empty otherwise.
  */
 function startsOmittedBlock(program: string[], programIndex: number): boolean {
   const indent = (code = ""): number => code.search(/\S/);

@@ -93,7 +93,8 @@ export function shortLabel(record: RecordView, cells: CellText, scene?: Scene, c
     if (field) return fieldLabel(field, columns);
   }
 
-  // The label keeps its last two characters, and as many of its first as fit.
+  // The label keeps its last two characters, and as many of its first as fit: `order-123456` becomes `order-12…56`.
+  // A wide character takes two columns, so the loop may have to drop further characters.
   const characters = [...label];
   const end = characters.slice(-2).join("");
   for (let head = columns - 3; head >= 0 && columnsOf(label) > columns; head--) {

@@ -243,6 +243,7 @@ export function layoutOf(
     room - (followerTiles ? heights.withFollowerTiles(density) : heights.allStrips(density));
   const candidates = allowsHuge(contents, compact, runKind) ? DENSITIES : DENSITIES.slice(1);
   const density = fittingDensity(candidates, spareAt);
+  // `spareAt` leaves out the taller headers of the density "huge", so they are subtracted here.
   const spare = spareAt(density) - (density.name === "huge" ? contents.brokers * HUGE_HEADER_HEIGHT : 0);
 
   const { columns, ...cells } = cellSize(density, stripWidth, labels, cellWidthMin(contents, lesson));
@@ -446,6 +447,7 @@ function cellSize(
 
 /** Whether a replica is drawn without its records. */
 export function isTile({ leader }: PartitionView, { node, cells, gapMarks }: ReplicaView, layout: Layout): boolean {
+  // Unless the replica is a follower that the layout makes a tile, either all replicas are tiles or none is.
   const isFollower = leader !== undefined && leader !== node;
   if (!layout.followerTiles || !isFollower) return layout.tiles;
 

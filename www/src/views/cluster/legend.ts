@@ -29,6 +29,7 @@ export function legend(picture: Picture): TemplateResult {
   const logs = scene.partitions
     .flatMap((partition) => partition.replicas.map((replica) => ({ partition, replica })))
     .filter(({ partition, replica }) => !isTile(partition, replica, layout));
+  // A column without a record has an undefined cell, which the inner `flatMap` drops.
   const cells = logs.flatMap(({ replica }) => replica.cells.flatMap((cell) => cell ?? []));
   const hasSequences = cells.some((cell) => sequenceOf(cell, picture));
 

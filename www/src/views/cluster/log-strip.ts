@@ -51,9 +51,9 @@ export function cellState(
   if (offset >= (replica.flushedOffset ?? Infinity)) return "unflushed";
 
   if (partition.replicas.length > 1) {
-    // A record is unreplicated from the high watermark on. A follower's high watermark lags behind the leader's. If
-    // they are not drawn, that lag would be confusing, so a record is then unreplicated only if it is so on every
-    // replica.
+    // A record is unreplicated from the high watermark on. A follower learns of the high watermark later than the
+    // leader, which would be confusing in a picture that does not draw high watermarks. In such a picture, a record
+    // counts as replicated as soon as the high watermark of any replica has passed it.
     const compared = details.includes("high-watermarks") ? [replica] : partition.replicas;
     return compared.every(({ highWatermark }) => offset >= highWatermark) ? "unreplicated" : undefined;
   }

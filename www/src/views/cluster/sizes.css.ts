@@ -1,4 +1,5 @@
-// The cluster view side by side and stacked, each with large and with compact cards.
+// The sizes of the cluster view: first with its columns side by side, and then stacked, as on a phone.
+// The classes `huge` and `dense` are densities (see layout.ts), and `crowded` marks a side with compact cards.
 
 import { css } from "lit";
 
@@ -116,7 +117,7 @@ export const sizeStyles = css`
     .brokers:only-child {
       margin-left: 18px;
     }
-    /* Room for the lines to the readers. */
+    /* This margin is the room for the lines to the consumers. */
     .brokers:has(+ .consumers),
     .consumers {
       margin-right: 12px;
@@ -164,14 +165,15 @@ export const sizeStyles = css`
     .crowded .card.client:has(.more[tabindex="0"]) {
       padding-right: 26px;
     }
-    /* The reserved height includes the padding. A picture that was not measured can need it, since a short list makes the name's line higher. */
+    /* A card's reserved height already includes its bottom padding. Without the padding, that room is left for a
+       picture that was not measured, in which a short list can make the name's line higher. */
     .cluster .card[data-reserved]:is(.client, .database) {
       padding-bottom: 0;
     }
     :is(.crowded, .dense) .more {
       top: -1px;
     }
-    /* A lesson's settings are below it too. */
+    /* In a lesson, a compact card has no settings button, because the lab offers the settings below the picture. */
     .crowded .more[tabindex="-1"],
     .hash {
       display: none;
@@ -199,7 +201,7 @@ export const sizeStyles = css`
       --header-top: 0;
       min-height: 18px;
     }
-    /* Level with the records beside it. */
+    /* This aligns a client's name with the records beside it. */
     .dense .side:not(.crowded) .client header {
       --header-top: 2px;
     }

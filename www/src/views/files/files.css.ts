@@ -1,3 +1,6 @@
+// The styles of the Files tab. A segment is a "card", and the row of its batches is a "strip". A "sample" is a symbol
+// in the legend.
+
 import { css } from "lit";
 
 export const filesStyles = css`
@@ -21,6 +24,7 @@ export const filesStyles = css`
     cursor: default;
   }
 
+  /* ---- The toolbar, and the notices below it ---- */
   .toolbar {
     display: flex;
     flex-wrap: wrap;
@@ -109,6 +113,7 @@ export const filesStyles = css`
     pointer-events: none;
   }
 
+  /* ---- The steps of a lookup ---- */
   .steps {
     display: flex;
     gap: 4px;
@@ -136,6 +141,7 @@ export const filesStyles = css`
     color: var(--_accent);
   }
 
+  /* ---- The cards of segments ---- */
   .picture {
     position: relative;
     display: grid;
@@ -217,6 +223,7 @@ export const filesStyles = css`
     color: var(--_accent);
   }
 
+  /* ---- Batches and their records ---- */
   .strip {
     position: relative;
     display: flex;
@@ -361,6 +368,7 @@ export const filesStyles = css`
     line-height: 34px;
   }
 
+  /* ---- The legend ---- */
   .legend {
     display: flex;
     flex-wrap: wrap;
@@ -388,6 +396,7 @@ export const filesStyles = css`
     color: var(--_accent);
   }
 
+  /* ---- An open file: the entries of an index, and the bytes ---- */
   .links {
     display: flex;
     gap: 4px;
@@ -408,6 +417,7 @@ export const filesStyles = css`
     min-height: 0;
   }
 
+  /* ---- Low and narrow views ---- */
   @container view (height < 330px) {
     .compaction {
       row-gap: 4px;

@@ -80,6 +80,7 @@ export class StepRecords extends LitElement {
     if (isSameQuery && !this.#isRefreshDue(startMs)) return;
 
     this.#table = session.recordTable(query);
+    // The opened row is read again too. It closes if the log no longer has its record.
     this.opened &&= this.#wholeRow(this.opened);
     if (isSameQuery) this.#keepOpenedRow();
     this.#labels = valueLabels(this.#table.rows);
