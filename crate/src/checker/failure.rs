@@ -25,9 +25,10 @@ use crate::message::{Message, message};
 use crate::sim::ReplayDiverged;
 use crate::spelling::excerpt;
 
-/// A line that concerns one item more often than this, in a run without faults, is in an endless loop. A consumer's
-/// position must also be above it before the failure suspects that the program reads its own output.
+/// A line that concerns one item more often than this, in a run without faults, is in an endless loop.
 const REPEATS_MAX: usize = 20;
+/// A consumer's position must be above this offset before a failure suspects that the program reads its own output.
+const FEEDBACK_POSITION: i64 = REPEATS_MAX as i64;
 /// How many lines of a stack trace a failure quotes.
 const QUOTED_LINES_MAX: usize = 6;
 
@@ -235,7 +236,7 @@ fn weakening_setting(trial: &Trial) -> Option<Message> {
 fn feedback_loop(trial: &Trial) -> Option<Message> {
     let mut read_topics = Vec::new();
     for (partition, position) in trial.consumers().flat_map(|consumer| consumer.positions) {
-        if position.is_some_and(|offset| offset > REPEATS_MAX as i64) {
+        if position.is_some_and(|offset| offset > FEEDBACK_POSITION) {
             read_topics.push(partition.topic);
         }
     }

@@ -94,6 +94,7 @@ fn describe_fault(point: &Point, item: Option<&str>, preferred_reference: ItemRe
 /// The step that the description of a fault names. For a crash, this is the first step with the item that the crash has
 /// prevented, if there is one. Otherwise it is the step at which the fault was injected.
 fn interrupted_step<'a>(point: &'a Point, item: Option<&str>) -> Option<&'a Step> {
+    // `point.run` has the steps of the run without this fault, so it includes those that the crash has prevented.
     let is_prevented = |step: &Step| step.owner == point.owner && step.at >= point.at;
     if point.fault == ExerciseFault::Crash
         && let Some(step) = point

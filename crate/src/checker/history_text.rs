@@ -73,6 +73,8 @@ pub(super) fn describe(
             Incident::Started => index > 0,
             // Likewise, a position of 0 matters only as a rewind.
             Incident::Positioned(_, 0) => !sentences.is_empty(),
+            // `sentence` describes every row that is found. A row matters only if it is the subject, or if the process
+            // has looked it up after polling the subject.
             Incident::FoundRow { key, .. } => holders.contains(owner) || subject.items.contains(key),
             // Every later transaction also commits past the subject. Show only the one that processes the subject,
             // and one that follows its abort.

@@ -1,7 +1,10 @@
 //! Chooses the runs with two faults. There are too many pairs to try them all.
 //!
 //! A *point* is a fault at a step of the program. Once a run with one point has passed, each later point of that run is
-//! a candidate for the second fault. A round tries two sorts of pairs, in this order:
+//! a candidate for the second fault. [`Point::run`] has the steps of the run in which a point was found. For a first
+//! fault that is the run without faults, and for a second fault it is the run with only the first.
+//!
+//! A round tries two sorts of pairs, in this order:
 //!
 //! 1. Up to `PAIRS_MAX` *sampled* pairs: first those that are known to find mistakes, then random ones.
 //! 2. A few *following crashes*. Each is a fault, and then a crash at a moment when the program has committed a record
@@ -45,7 +48,6 @@ impl Situation {
         }
 
         let second_step = second.step.as_ref()?;
-        // `first.run` has the steps of the run without faults, and `second.run` those of the run with `first`.
         if is_new(second_step, &first.run) {
             return Some(Situation::InErrorHandler {
                 first: first.fault,
@@ -127,7 +129,8 @@ impl Pairs {
         Pairs { singles: Vec::new(), following_crashes: Vec::new(), chosen: Vec::new(), rng, events: 0 }
     }
 
-    /// How many pairs may still be tried. `is_sampled` says whether the round samples pairs at all.
+    /// How many pairs may still be tried. `is_sampled` says whether the round samples pairs at all. Only the page shows
+    /// a check's progress, so only its build needs this.
     #[cfg(target_arch = "wasm32")]
     pub fn left(&self, is_sampled: bool) -> usize {
         let sampled = if is_sampled { PAIRS_MAX - self.chosen.len() } else { 0 };
@@ -236,7 +239,8 @@ impl Pairs {
         if self.chosen.len() < SHUTDOWNS_IN_FAILING_CALL + SHUTDOWNS_IN_NEXT_CALL
             && let Some(earliest) = untried.iter().copied().find(|pair| self.is_in_next_call(*pair))
         {
-            // There is only one candidate, but the draw advances the generator, on which the later choices depend.
+            // The draw can only return `earliest`, but it advances the generator. Without it, the later random pairs
+            // would be other ones, and so a program's verdict could change.
             return Some(self.draw(&[earliest]));
         }
 

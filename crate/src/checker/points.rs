@@ -120,9 +120,6 @@ impl Point {
     }
 
     /// Whether the point's step works on a record whose offset is committed already, so that a crash may lose it.
-    ///
-    /// Usually the step has the value of a committed record among its items. But the step's item may also be derived
-    /// from the record. Such a step is recognized only if the process has committed all the records that it has polled.
     pub fn is_after_its_commit(&self) -> bool {
         let Some(step) = &self.step else { return false };
         if step.kind.commits_offsets() {
@@ -136,8 +133,13 @@ impl Point {
             StepKind::SendOffsets => step.kind == StepKind::Send,
             _ => false,
         };
-        let mut commits = self.run.iter().filter(|other| is_commit(other) && other.at < self.at);
-        commits.any(|commit| step.is_all_committed || commit.items.iter().any(|item| step.items.contains(item)))
+        let mut earlier_commits = self.run.iter().filter(|other| is_commit(other) && other.at < self.at);
+
+        // Usually the step has the value of a committed record among its items. But its item may also be derived from
+        // the record, as `invoice-7` is from `order-7`. Such a step is recognized only if the process has committed all
+        // the records that it has polled.
+        let shares_item_with = |commit: &Step| commit.items.iter().any(|item| step.items.contains(item));
+        earlier_commits.any(|commit| step.is_all_committed || shares_item_with(commit))
     }
 
     /// Whether the process's previous step has committed offsets.

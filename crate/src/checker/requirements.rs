@@ -207,6 +207,7 @@ impl RunState<'_> {
     /// The items whose history explains a violation by `item`. The violation of a numeric limit has none.
     fn subjects(&self, condition: &Condition, item: &String) -> ReadResult<Vec<String>> {
         Ok(match condition {
+            // A wrong order concerns two items: `item`, and the one that should have come right before it.
             Condition::InOrder { items, .. } => {
                 let items = self.items(items)?;
                 let predecessor = items.into_iter().take_while(|earlier| earlier != item).last();

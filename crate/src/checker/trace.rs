@@ -361,7 +361,8 @@ impl ProgramTrace {
         for note in event.notes() {
             let Note::PositionSet { partition, offset } = note else { continue };
             let line = process.seek_line.take();
-            // A position that changes during a call of the program counts only if that call is a seek.
+            // Three things set a position: a seek, which has a `line`; a response with a committed offset or a reset,
+            // which arrives outside a call; and a poll that reads on. Only the first two are incidents.
             if line.is_some() || !is_call {
                 process.rewind(partition, *offset);
                 self.history

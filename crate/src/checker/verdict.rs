@@ -78,7 +78,7 @@ impl Verdict {
             (RoundKind::OtherSchedule, _) => message!("check-failed-schedule", number),
             (RoundKind::DueAutoCommit, _) => message!("check-failed-auto-commit", number),
             (RoundKind::Backlog, _) => message!("check-failed-backlog", number),
-            (RoundKind::OtherData, Some((_, value))) => message!("check-failed-data", number, data = label(value)),
+            (RoundKind::OtherData, Some((_knob, value))) => message!("check-failed-data", number, data = label(value)),
             _ if survived.is_empty() => message!("check-failed", number),
             _ => message!(
                 "check-failed-after",
@@ -127,7 +127,7 @@ pub(crate) fn checked_with(data_sets: &[DataSet]) -> Message {
         .iter()
         .skip(1)
         .filter_map(|data_set| data_set.choice.as_ref());
-    for (_, value) in further_choices {
+    for (_knob, value) in further_choices {
         sentence = message!("check-with-data", sentence, data = label(value));
     }
     sentence

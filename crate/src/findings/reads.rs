@@ -231,11 +231,12 @@ impl Progress {
     /// Records that `client` has fetched `offsets`.
     fn fetch(&mut self, client: ClientKey, offsets: Range<i64>) {
         match self.reader.replace(client) {
-            // This is the group's first fetch. Without a commit it may start anywhere, as with
-            // auto.offset.reset=latest, so the check for skipped offsets then begins here.
+            // This is the group's first fetch, which decides where the check for skipped offsets begins.
             None => {
-                // `None` is less than any offset, so a group without a commit still has none.
+                // A group that starts below its committed offset counts as committed only up to its start. A group
+                // without a commit still has none, because `None` is less than any offset.
                 self.committed = self.committed.min(Some(offsets.start));
+                // Without a commit the group may start anywhere, as with auto.offset.reset=latest.
                 self.checked = self.committed.unwrap_or(offsets.start);
             }
             Some(previous_reader) if previous_reader != client => {

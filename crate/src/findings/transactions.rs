@@ -29,6 +29,7 @@ impl Block {
     /// because a fetch session omits a partition whose offsets have not changed.
     fn has_ended(&self, cx: &Context<'_>) -> bool {
         let brokers = cx.lab.servers().values();
+        // A replaced leader may not know of its successor yet, so several brokers can claim the partition.
         let leaders = brokers.filter_map(|broker| cx.led_by(*broker, &self.partition));
         leaders.map(|leader| leader.last_stable_offset()).max() != Some(self.last_stable_offset)
     }

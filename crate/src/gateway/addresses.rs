@@ -33,8 +33,8 @@ pub struct AddressOptions {
 }
 
 impl AddressOptions {
-    /// Checks the options for a cluster of this many brokers. `names` are the names of the port, bind and advertise
-    /// options, for the error messages.
+    /// Checks the options for a cluster of this many brokers. `names` says how the caller spells the port, bind and
+    /// advertise options in error messages, for example `["--port", "--bind", "--advertise"]`.
     pub fn check(&self, brokers: u16, names: [&str; 3]) -> Result<ClientAddresses, String> {
         let [port_name, bind_name, advertise_name] = names;
         let parse_bind = |text: &str| {
@@ -93,10 +93,8 @@ impl ClientAddresses {
 
     /// The address that clients get for a broker. Broker ids start at 1.
     pub fn advertised(&self, broker: i32, bound: Address) -> Address {
-        let port = (1..)
-            .zip(&self.advertised_ports)
-            .find(|(id, _)| *id == broker)
-            .map(|(_, port)| *port);
+        let index = usize::try_from(broker).ok().and_then(|id| id.checked_sub(1));
+        let port = index.and_then(|index| self.advertised_ports.get(index)).copied();
         Address { host: self.advertised_host.clone().unwrap_or(bound.host), port: port.unwrap_or(bound.port) }
     }
 }

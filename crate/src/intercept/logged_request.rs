@@ -113,10 +113,10 @@ impl LoggedRequest {
 }
 
 fn read_response(frame: &Bytes, api: ApiKey, version: i16) -> Reading {
+    // The second part of a `Reading` is the error at which decoding has stopped.
     match tree::response(frame, api, version) {
-        // A broker that does not support the version of an ApiVersions request responds in version 0 (KIP-511). So if
-        // decoding fails, which the second value reports, try that version.
-        (_, Some(_)) if api == ApiKey::API_VERSIONS => tree::response(frame, api, 0),
+        // A broker that does not support the version of an ApiVersions request responds in version 0 (KIP-511).
+        (_, Some(_error)) if api == ApiKey::API_VERSIONS => tree::response(frame, api, 0),
         reading => reading,
     }
 }

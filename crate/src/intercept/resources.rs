@@ -34,7 +34,8 @@ impl ResourceType {
             (_, "topic" | "topic_id" | "topic_name" | "topic_names" | "subscribed_topic_names", _)
             | ("topics" | "topic_data" | "v3_and_below_topics", "name", _)
             | ("resources", "resource_name", TOPIC_CONFIG) => Some(ResourceType::Topic),
-            // A partition index in these fields does not count as a partition of the request.
+            // The partitions of a new topic's `assignments` do not exist yet, and a `cursor` only says where a listing
+            // continues. Neither counts as a partition of the request.
             ("assignments" | "cursor", ..) => None,
             (_, "index" | "partition" | "partition_index" | "partition_indexes" | "partitions", _) => {
                 Some(ResourceType::Partition)

@@ -84,6 +84,7 @@ impl Context for Observer<'_> {
         match (observation, arguments) {
             (Observation::Now, _) => number(self.snapshot.lab.elapsed().as_ms()),
             (Observation::Status, _) => self.status_value(party?),
+            // A field without an argument is one of the metadata quorum, and any other is one of a partition.
             (Observation::Cluster(field), []) => self.quorum_field(field),
             (Observation::Cluster(field), _) => self.partition_field(field, partition?),
             // A second argument selects the replica on that node, instead of the reference log.

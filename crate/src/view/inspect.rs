@@ -226,10 +226,12 @@ pub(super) fn add_batch(
 
 /// A big-endian integer of up to 8 bytes.
 pub(super) fn signed(bytes: &[u8]) -> i64 {
-    let negative = bytes.first().is_some_and(|first| first & 0x80 != 0);
+    // A negative number starts from all ones, which extends its sign to 64 bits.
+    let is_negative = bytes.first().is_some_and(|first| first & 0x80 != 0);
+    let sign_bits: i64 = if is_negative { -1 } else { 0 };
     bytes
         .iter()
-        .fold(if negative { -1 } else { 0 }, |value: i64, byte| value << 8 | i64::from(*byte))
+        .fold(sign_bits, |value, byte| value << 8 | i64::from(*byte))
 }
 
 /// Adds the first record of `rest`, and removes it from `rest`. Returns `None` if that record is invalid.

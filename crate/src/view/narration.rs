@@ -258,6 +258,7 @@ fn is_unaffected_by_last_event(condition: &Expr, snapshot: &Snapshot<'_>) -> boo
 /// Whether an event only moves frames or the clock. Most events do, and they cannot change a log, a group or a client.
 fn is_only_traffic(event: &Event) -> bool {
     let is_traffic = |effect: &EffectKind| match effect {
+        // A request with batches changes the state of its producer's sends.
         EffectKind::Note(Note::RequestSent { batches, .. }) => batches.is_empty(),
         EffectKind::Note(note) => {
             // API key 0 is Produce, which can change a log. Any other request is only traffic.

@@ -43,8 +43,8 @@ pub(crate) enum StepAction {
     },
 }
 
-/// The action of the step that has the events from `first_event` to the snapshot. A fault or a new member counts even
-/// after other events, because it is then what the step is about.
+/// The action of the step that has the events from `first_event` to the snapshot. A send counts only if the step begins
+/// with it. A fault or a new member counts anywhere in the step, because it is then what the step is about.
 pub(crate) fn of(snapshot: &Snapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
     let first_mark_from = |ordinal| snapshot.story.mark_rows.partition_point(|mark| mark.event < ordinal);
     let step =

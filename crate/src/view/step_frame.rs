@@ -37,7 +37,7 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
 
     let matching = snapshot.story.numbered_frames().filter(|(_, frame)| {
         let has_happened = (observer.history.first_event..snapshot.ordinal).contains(&frame.event);
-        frame.api_key == api.0 && frame.kind == kind && has_happened && has_ends(observer, frame, focus)
+        frame.api_key == api.0 && frame.kind == kind && has_happened && involves_named_parties(observer, frame, focus)
     });
     let (id, frame) = matching.last().ok_or_else(|| message!("narration-no-frame", name))?;
     let bytes = snapshot
@@ -66,7 +66,7 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
 
 /// Whether each node or client that the step names is the frame's sender or its receiver. A frame refers to those by
 /// their lanes, which are the columns of the sequence view.
-fn has_ends(observer: &Observer<'_>, frame: &FrameRow, focus: &FrameFocus) -> bool {
+fn involves_named_parties(observer: &Observer<'_>, frame: &FrameRow, focus: &FrameFocus) -> bool {
     focus.ends.iter().all(|party| {
         let lane = observer.lane_of_party(party);
         lane == Some(frame.from) || lane == Some(frame.to)
@@ -99,21 +99,21 @@ fn has_path(fields: &[Field], index: usize, path: &str) -> bool {
 }
 
 /// The value of the field with this index, as text. An array is written as `[1, 2]`, and a struct as `{name: 1}`.
-fn field_text(frame: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> String {
-    let field = &frame.fields[index];
+fn field_text(inspected: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> String {
+    let field = &inspected.fields[index];
     let is_array = match inspect::leaf(tree, field) {
         Some(Leaf::Array(_)) => true,
         Some(Leaf::Struct) => false,
-        Some(leaf) => return decoded(frame, field, leaf, api).unwrap_or_else(|| field.value.clone()),
+        Some(leaf) => return decoded(inspected, field, leaf, api).unwrap_or_else(|| field.value.clone()),
         None => return field.value.clone(),
     };
 
     let mut items = Vec::new();
-    let later_fields = frame.fields.iter().enumerate().skip(index + 1);
+    let later_fields = inspected.fields.iter().enumerate().skip(index + 1);
     let descendants = later_fields.take_while(|(_, later)| later.depth > field.depth);
     for (child_index, child) in descendants {
         if child.depth == field.depth + 1 && child.name != "tagged_fields" {
-            let text = field_text(frame, tree, child_index, api);
+            let text = field_text(inspected, tree, child_index, api);
             items.push(if is_array { text } else { format!("{}: {text}", child.name) });
         }
     }
@@ -122,13 +122,14 @@ fn field_text(frame: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> Stri
 
 /// A more readable form of a value, if it has one: the name of an error code, or the topics or partitions in a payload
 /// of the consumer protocol.
-fn decoded(frame: &Inspected, field: &Field, leaf: &Leaf, api: ApiKey) -> Option<String> {
+fn decoded(inspected: &Inspected, field: &Field, leaf: &Leaf, api: ApiKey) -> Option<String> {
     let length = match *leaf {
         Leaf::Int(code) if field.name.ends_with("error_code") => return Some(ErrorCode(code as i16).name().to_owned()),
         Leaf::Bytes { length } => length as usize,
         _ => return None,
     };
-    let payload = frame.bytes.slice(field.end.checked_sub(length)?..field.end);
+    // The payload is the last `length` bytes of its field, after the length prefix.
+    let payload = inspected.bytes.slice(field.end.checked_sub(length)?..field.end);
 
     let names = match api {
         ApiKey::JOIN_GROUP => {

@@ -104,6 +104,7 @@ fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
                     continue;
                 }
 
+                // Store this lesson for the twin, unless one is stored already. That must then be the same lesson.
                 let mut with_twin_selected = lesson.clone();
                 with_twin_selected.knobs[index].default = value.clone();
                 let offered_by = &twins.entry(twin.clone()).or_insert(with_twin_selected).name;

@@ -23,7 +23,7 @@ pub struct CreatedConfig(Vec<(String, String)>);
 /// Compiles a program, and reports its errors. Names that the program uses without declaring them are supplied.
 ///
 /// `earlier` is how many of the other sources precede the program in its chapter. The program can use their
-/// declarations. Without that number, only the conventional names of Kafka's examples, such as `producer`, are
+/// declarations. If `earlier` is absent, only the conventional names of Kafka's examples, such as `producer`, are
 /// supplied.
 #[wasm_bindgen(js_name = checkJava)]
 pub fn check_java(sources: Ts<JavaSources>, earlier: Option<usize>) -> Result<Ts<JavaCheck>> {

@@ -71,14 +71,15 @@ impl Trial {
             return Status::Running;
         }
 
-        let has_no_steps = self.trace.steps.iter().all(|step| step.items.is_empty());
+        let has_touched_no_item = self.trace.steps.iter().all(|step| step.items.is_empty());
         let have_all_faults_begun = self.begun_points == self.points.len();
         let problem = match self.unmet() {
             Some(unmet) => Problem::Unmet(unmet),
-            None if is_idle && has_no_steps => Problem::NoSteps,
+            None if is_idle && has_touched_no_item => Problem::NoSteps,
             None if is_idle && have_all_faults_begun => return Status::Passed,
             None => Problem::NeverIdle,
         };
+        // Before the deadline no problem is final, because an idle program may still become active again.
         if is_past_deadline { Status::Failed(problem) } else { Status::Running }
     }
 

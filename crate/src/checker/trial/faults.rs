@@ -180,6 +180,7 @@ impl Trial {
     /// Isolates the followers so that they fall behind. Then the leader loses power, and the followers reconnect.
     fn plan_failover(&mut self, at: Instant, point: &Point) {
         let Some((leader, replicas)) = self.leader_and_replicas(point) else { return };
+        // Only the long failover has a duration of its own. That of the usual one is zero.
         let lag = point.duration_max().max(FOLLOWERS_LAG_FOR);
 
         // The leader loses power, because after a mere kill its kernel would still deliver the pending Fetch responses.

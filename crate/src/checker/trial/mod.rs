@@ -162,7 +162,8 @@ impl Trial {
     /// Whether the exercise's starter code calls the supplied `handle`, and the program under test does not.
     pub fn ignores_handle(&self) -> bool {
         let program = self.lab.experiment().program_of(&self.exercise.client);
-        // `kept` has the names under which the program stores its results, such as those of `handle`.
+        // `kept` names a program's results. For Java those are only the records of `handle`, so the list is empty
+        // unless the starter may call it. The list stays when the reader's program replaces the starter.
         let expects_handle = program.is_some_and(|program| !program.kept.is_empty());
         let calls_handle = |owner| self.lab.programs().calls_handle(owner);
         expects_handle && !self.trace.owners().any(calls_handle)

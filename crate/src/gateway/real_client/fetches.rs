@@ -120,7 +120,6 @@ impl FrameObserver {
             }
         }
 
-        // The group is named only if it is certain, because findings compare a group's fetches with its commits.
         for topic in exchange.response::<FetchResponse>()?.responses {
             for data in topic.partitions.iter().filter(|data| data.error_code == 0) {
                 let partition = self
@@ -130,6 +129,7 @@ impl FrameObserver {
                 let Fetched { next_offset, records, newest } = read_fetched(&partition, data, fetch_offset);
                 out.note(Note::Observed(Observation::Fetched {
                     client: state.fetcher.client,
+                    // The group is named only if it is certain, because findings compare its fetches with its commits.
                     group: if state.fetcher.is_certain { client.group.clone() } else { None },
                     partition,
                     fetch_offset,

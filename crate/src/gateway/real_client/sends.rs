@@ -86,24 +86,24 @@ impl FrameObserver {
         for topic in &topic_data {
             for data in &topic.partition_data {
                 // A Produce request has one batch for each partition.
-                let Some(records) = batches(data.records.as_ref()).next() else { continue };
-                let producer_id = records.has_producer_id().then(|| records.producer_id());
+                let Some(wire_batch) = batches(data.records.as_ref()).next() else { continue };
+                let producer_id = wire_batch.has_producer_id().then(|| wire_batch.producer_id());
                 let client = self.clients.producer(conn, transactional_id.clone(), producer_id);
                 sender = Some(client);
                 self.clients.all[client].acks = Some(acks);
 
                 let partition = self.topics.partition(&topic.name, topic.topic_id, data.index);
-                let batch = self.sends.create_batch(&partition, out);
+                let batch_id = self.sends.create_batch(&partition, out);
                 let origin = Origin { conn, client, sent_at };
                 let attempt = Attempt {
                     origin,
                     correlation_id,
-                    batch,
+                    batch: batch_id,
                     partition,
-                    sequence: Sequence::of(&records),
+                    sequence: Sequence::of(&wire_batch),
                     records: Vec::new(),
                 };
-                attempts.push(self.sends.observe_batch(attempt, &records, acks, out));
+                attempts.push(self.sends.observe_batch(attempt, &wire_batch, acks, out));
             }
         }
 

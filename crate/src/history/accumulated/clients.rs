@@ -69,6 +69,7 @@ pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
 
 impl ClientHistory {
     fn set_acks(&mut self, config: &BTreeMap<String, String>) {
+        // `all` is no number, and is -1 in a request.
         self.acks = acks(config).parse().unwrap_or(-1);
     }
 

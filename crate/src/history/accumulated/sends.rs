@@ -69,7 +69,7 @@ pub(crate) struct Send {
     pub original: usize,
     /// A real client's number for the record, which its retries share.
     pub observed_id: Option<u64>,
-    /// A real client's record has another send, which represents the record in lists and totals instead of this one.
+    /// Whether lists and totals leave this send out, because another send stands for the same record of a real client.
     pub is_extra_attempt: bool,
     pub acks_all: bool,
     pub state: SendState,

@@ -41,7 +41,8 @@ impl TerminalHistory {
         let id = if let Some(pending) = self.sends.get(&call) {
             *pending
         } else if was_batched_before && let Some(earlier) = sends.observed(process, call.0) {
-            // A real producer retries a send that seemed complete.
+            // A real producer retries a send that seemed complete. The gateway uses the same number for a record and
+            // for the call of its first attempt, so the call finds the earlier send.
             earlier.id
         } else {
             // The note has no key or value. They are filled in later, if they become known.

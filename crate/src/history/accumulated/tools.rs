@@ -33,6 +33,7 @@ impl History {
             }
         }
 
+        // `RecordsPolled` has the size of a poll. The `ToolNote::Polled` that follows it has only the newest records.
         let mut polled = 0;
         for note in event.notes() {
             match note {

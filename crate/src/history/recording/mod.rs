@@ -231,6 +231,7 @@ impl Recording {
     pub fn compute_until(&mut self, limit: Instant, events_max: usize) -> bool {
         let events_at_limit = self.events.iter().rev().take_while(|event| event.at == limit);
         let has_enough_at_limit = events_max < usize::MAX && events_at_limit.count() >= events_max;
+        // Once `limit` has had all its events, only the time before it may be simulated.
         let bound = if has_enough_at_limit { Instant(limit.0.saturating_sub(1)) } else { limit };
 
         let has_advanced = self.frontier.step_until(bound, &mut self.events);

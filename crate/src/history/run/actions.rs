@@ -143,13 +143,19 @@ impl Run {
         let story = self.story();
         match placement {
             Placement::AtOrdinal(ordinal, _) => story.next_ordinal() >= *ordinal,
-            Placement::Named(Entry { position, .. }) if story.end <= position.us => false,
-            Placement::Named(Entry { action, .. }) => match action {
-                UserAction::FrameFault { frame, .. } | UserAction::FrameError { frame, .. } => {
-                    self.frame_named(frame).is_some()
+            Placement::Named(Entry { position, action }) => {
+                // The story must be past the action's microsecond, so that it has all events of that microsecond.
+                if story.end <= position.us {
+                    return false;
                 }
-                _ => true,
-            },
+                // The frame of a fault may be sent later in this run than in the one that the journal comes from.
+                match action {
+                    UserAction::FrameFault { frame, .. } | UserAction::FrameError { frame, .. } => {
+                        self.frame_named(frame).is_some()
+                    }
+                    _ => true,
+                }
+            }
         }
     }
 

@@ -26,9 +26,10 @@ const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
 /// which the limits are checked.
 const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
 
-/// Applies to a hosted run that is far from its horizon. The events between two of its checkpoints must be this many
-/// times as large as the sends that a checkpoint copies, or else reach [`FAR_CHECKPOINT_BYTES_MAX`].
+/// A hosted run that is far from its horizon has fewer checkpoints. It adds the next one only when the events since the
+/// last are this many times as large as the sends that a checkpoint copies.
 const FAR_DISTANCE_FACTOR: usize = 8;
+/// The most bytes of events that [`FAR_DISTANCE_FACTOR`] can require between two checkpoints.
 const FAR_CHECKPOINT_BYTES_MAX: usize = WINDOW_BYTES_MAX / 3;
 
 /// What a live run keeps for rewinding.
@@ -157,7 +158,8 @@ impl Run {
         latest.at + since_checkpoint < self.instant(horizon.us)
     }
 
-    /// Whether the story's length is a multiple of `every`, and enough has happened since the last keyframe.
+    /// Whether the story's length is a multiple of `every`, and the events since the last keyframe are large enough to
+    /// justify another copy of the programs (see [`PROGRAM_BYTES_PER_EVENT_BYTE`]).
     fn is_keyframe_due(&self, every: u64) -> bool {
         self.history.events.is_multiple_of(every)
             && self.bytes_since_keyframe * PROGRAM_BYTES_PER_EVENT_BYTE >= self.frontier().programs().clone_bytes()

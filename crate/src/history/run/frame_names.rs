@@ -147,7 +147,8 @@ fn drifted_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
 /// Whether a name that is close to this frame's time may have meant a neighbour of the frame.
 ///
 /// In a loop, each earlier frame on the same route adds up to `drift_us` to the drift. The frame is ambiguous if that
-/// sum can reach the gap to the previous frame.
+/// sum can reach the gap to the previous frame. For example, after 5 earlier frames that each drift by 2 ms, the frame
+/// must be more than 10 ms after the previous one.
 fn may_be_neighbour(story: &Story, frame: &FrameRow, drift_us: i64) -> bool {
     let is_earlier = |other: &&FrameRow| other.sent < frame.sent && has_same_route(other, frame);
     let earlier: Vec<_> = story.frames.iter().filter(is_earlier).collect();

@@ -72,6 +72,7 @@ impl Samples {
     /// Records the lags that exceed all earlier ones, which may come between two samples. Call this after each new
     /// event.
     pub fn update_peaks(&mut self, event: &Event, lab: &Lab, history: &History) {
+        // A lag is measured from the high watermark, so a peak is looked for only when a high watermark moves.
         if !event.notes().any(|note| matches!(note, Note::HighWatermark { .. })) {
             return;
         }
@@ -100,7 +101,10 @@ impl Run {
             .regular
             .iter()
             .filter(move |sample| sample.event < ordinal);
-        samples.filter_map(move |sample| Some((sample.us, sample.lag.iter().find(|(id, _)| id == group)?.1)))
+        samples.filter_map(move |sample| {
+            let (_, lag) = sample.lag.iter().find(|(id, _)| id == group)?;
+            Some((sample.us, *lag))
+        })
     }
 
     /// A group's highest lag in the first `ordinal` events. A live run has only its samples.

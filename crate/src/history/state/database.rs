@@ -5,6 +5,7 @@ use serde::Serialize;
 use crate::lab::Lab;
 use crate::runner::DatabaseWrite;
 
+/// One row of a table, or one uncommitted write to it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]
@@ -15,6 +16,7 @@ pub struct RowView {
     pub value: Option<String>,
 }
 
+/// The writes of the client's open database transaction.
 pub(crate) fn uncommitted_rows(lab: &Lab, client: usize) -> Vec<RowView> {
     let row = |DatabaseWrite { table, key, value, .. }| RowView { table, key, value };
     lab.programs()
@@ -25,6 +27,7 @@ pub(crate) fn uncommitted_rows(lab: &Lab, client: usize) -> Vec<RowView> {
         .collect()
 }
 
+/// The committed rows of all tables.
 pub(crate) fn database(lab: &Lab) -> Vec<RowView> {
     let rows = lab.programs().measures().tables.iter().flat_map(|(table, rows)| {
         rows.iter()

@@ -21,9 +21,8 @@ impl StoryBuilder {
         let Some(header) = request.header else { return false };
         let is_from_tool = self.is_terminal(request.from);
         let in_focus = |key: ApiKey| is_from_tool || self.experiment.focus.apis.iter().any(|api| api == key.name());
+        // The first three arms are for APIs that also count as in focus when a related API is.
         match ApiKey(header.api_key) {
-            // The first three arms are for APIs that a focus on a related API includes.
-            //
             // A heartbeat error makes the member rejoin, so it is shown.
             ApiKey::HEARTBEAT if in_focus(ApiKey::HEARTBEAT) || in_focus(ApiKey::JOIN_GROUP) => {
                 decode::<HeartbeatResponse>(response, events).is_some_and(|response| response.error_code == 0)

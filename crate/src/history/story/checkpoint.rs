@@ -50,13 +50,15 @@ impl StoryBuilder {
 
     /// Takes the builder back to `checkpoint`, which must be of this story, and not before its first event.
     pub(in crate::history) fn restore(&mut self, checkpoint: &StoryCheckpoint) {
+        // The result has the outline of the checkpoint's story, and the rows of the later story.
         let later_story = std::mem::replace(self, checkpoint.builder.clone()).story;
-        // The outline comes from the checkpoint, and the rows from the later story.
-        let Story { lanes, lanes_added, partitions, outages, start, end, events, .. } = std::mem::take(&mut self.story);
+        let outline = std::mem::take(&mut self.story);
+        let Story { lanes, lanes_added, partitions, outages, start, end, events, .. } = outline;
         // The events that were discarded since the checkpoint stay discarded.
         let events = later_story.events.start.max(events.start)..events.end;
         self.story = Story { lanes, lanes_added, partitions, outages, start, end, events, ..later_story };
 
+        // Now undo what the events after the checkpoint have done to those rows.
         self.story.truncate(checkpoint.counts);
         self.story.reopen_records(self.frames.count());
         for (id, row) in &checkpoint.open_frames {

@@ -49,7 +49,7 @@ pub(crate) enum MarkEvent {
         record_id: usize,
         exception: &'static str,
         message: String,
-        /// The id of the exception's whole text, among the story's strings.
+        /// The id of the string `exception: message` among the story's strings.
         #[serde(skip)]
         text_id: usize,
     },
@@ -80,7 +80,7 @@ pub(crate) enum MarkEvent {
     Configured {
         setting: String,
     },
-    /// The call is written in Java.
+    /// A program has called a client's method. `call` is that call in Java syntax, such as `commitSync()`.
     Called {
         call: String,
     },

@@ -217,7 +217,7 @@ impl StoryBuilder {
         let Some(partition_index) = self.partition(partition) else { return };
         let state = &mut self.partitions[partition_index];
         let background = match note {
-            // Only the leader's append is shown.
+            // A follower's append gets no mark.
             Note::Appended { .. } if state.leader.is_some_and(|leader| leader != lane) => return,
             // The only replica of a partition always becomes its leader, so that is background.
             Note::BecameLeader { .. } => {

@@ -168,16 +168,18 @@ impl Story {
     /// The last line that a Java program executed in its first file before it ended, counting from 1.
     ///
     /// A restarted program can end several times before `event`. With `later_ends` = 0 the newest of those ends is
-    /// meant, with 1 the one before it, and so on.
+    /// meant, with 1 the one before it, and so on. For the stops `3, 4, end, 3, 5, end`, the result is 5 with 0, and 4
+    /// with 1.
     pub(crate) fn line_before_end(&self, client: usize, event: u64, later_ends: usize) -> Option<u32> {
         let past = &self.stops[..self.stops.partition_point(|stop| stop.event < event)];
 
         // A stop without a location is an end. Going backwards, the stops of the wanted run come after
-        // `later_ends + 1` ends, and before the next one.
+        // `later_ends + 1` ends.
         let mut ends_passed = 0;
         for stop in past.iter().rev().filter(|stop| stop.client == client) {
             let is_in_wanted_run = ends_passed > later_ends;
             match stop.at {
+                // This is the end of a still earlier run, so the wanted run has executed no such line.
                 None if is_in_wanted_run => return None,
                 None => ends_passed += 1,
                 Some(at) if is_in_wanted_run && at.source == 0 && at.line > 0 => return Some(at.line),

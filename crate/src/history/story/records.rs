@@ -107,7 +107,7 @@ impl RecordIndex {
     /// Drops what later events cannot refer to: the calls that are complete and began before the event `first_recent`,
     /// and what the story has discarded.
     pub(super) fn prune(&mut self, story: &Story, frames: &Frames, first_recent: u64) {
-        // A poll may block for longer than the story reaches back, so a lane's last call may return, however old it is.
+        // The event in which each lane's last call began.
         let mut last_calls = BTreeMap::new();
         for ((lane, _), call) in &self.calls {
             let last = last_calls.entry(*lane).or_insert(0);
@@ -115,8 +115,12 @@ impl RecordIndex {
         }
 
         self.calls.retain(|(lane, _), call| {
-            let may_still_return = call.called >= story.events.start || last_calls.get(lane) == Some(&call.called);
-            call.called >= first_recent || (!call.is_complete && may_still_return)
+            let is_recent = call.called >= first_recent;
+            let is_in_story = call.called >= story.events.start;
+            // A poll may block for longer than the story reaches back, so a lane's last call can return at any age.
+            let is_last_of_lane = last_calls.get(lane) == Some(&call.called);
+            let may_still_complete = !call.is_complete && (is_in_story || is_last_of_lane);
+            is_recent || may_still_complete
         });
 
         let is_open = |id: &usize| {

@@ -54,9 +54,9 @@ pub enum WhyReason {
     /// The leader came from outside the ISR: by the topic's setting, or at an administrator's request. With
     /// `was_alone`, the previous leader had been the whole ISR when it acknowledged the record with acks=all.
     UncleanElection { leader: i32, is_requested: bool, was_alone: bool },
-    /// The next leader had lost the record from its disk, and no follower that had the record was eligible. The reason
-    /// is that ELR is off, or that `min.insync.replicas` is 1. If neither flag is set, the eligible replicas had shut
-    /// down uncleanly.
+    /// The next leader had lost the record from its disk, and no follower that had the record was an eligible leader
+    /// replica (ELR). The flags say why not: ELR is off, or `min.insync.replicas` is 1. If neither flag is set, the
+    /// eligible replicas had shut down uncleanly.
     NoEligibleFollower { is_elr_off: bool, is_min_isr_1: bool },
     /// The leader had truncated the record as a follower, because `truncation-by-leader-epoch` is off.
     TruncatedToHighWatermark { leader: i32 },
@@ -69,7 +69,7 @@ pub enum WhyReason {
     SentTwice,
     /// The application sent it again, from a program that reads its input in a group and uses no transaction.
     SentTwiceWithoutTransaction,
-    /// A producer with another `transactional.id` had sent it.
+    /// A producer with another `transactional.id` had sent it before. `first` is that producer's name.
     NotFenced { first: String },
     /// A later batch was appended first.
     Overtaken { is_idempotent: bool, was_retried: bool },
@@ -88,7 +88,8 @@ pub enum WhyReason {
     OffsetReset,
     /// The program processed it twice without polling it twice, or selected it twice from its database.
     ProcessedTwice,
-    /// The group committed its offset although it was not processed.
+    /// The group committed its offset although it was not processed. `is_auto_commit_on` is the consumer's setting.
+    /// `is_automatic` says that this commit was an automatic one, and not a call of the program.
     CommittedEarly { is_automatic: bool, is_auto_commit_on: bool },
     /// The log start offset passed it before the consumer did: by retention, or at an administrator's request.
     DeletedUnread { is_retention: bool },

@@ -227,13 +227,16 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
         self.group.as_deref() == Some(group) && partition == self.partition
     }
 
-    /// Two successive polls that returned the record: the client's last one, and the group's poll before it. If there
-    /// is none before it, the poll after it is taken, because a consumer that lost its partition can process a record
-    /// after its successor has.
+    /// Two successive polls that returned the record, oldest first. Usually they are the client's last poll, and the
+    /// poll before that by any member of its group.
+    ///
+    /// If the client's last poll is the group's first, it is paired with the poll after it. That client can still be
+    /// the one that repeats the record: having lost its partition, it may process the record after its successor has.
     fn repeated_polls(&self) -> Option<[Delivery<'a>; 2]> {
         let polls = self.polls();
         let last_of_client = polls.iter().rposition(|poll| poll.client == self.client)?;
-        polls[last_of_client.saturating_sub(1)..].first_chunk().copied()
+        let first_of_pair = last_of_client.saturating_sub(1);
+        polls[first_of_pair..].first_chunk().copied()
     }
 
     /// Explains why two polls returned the record: a seek, a reset of the group's offset, or a missing commit.
@@ -282,8 +285,8 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
         Some(self.past.link(seek, LinkEvent::Sought))
     }
 
-    /// The last event from `from` to `to` that moved the committed offset from beyond the record back to or before it,
-    /// or deleted it.
+    /// The last event from `from` to `to` that reset the group's committed offset. Before a reset the offset is beyond
+    /// the record. After it, the offset is not, or is deleted.
     fn last_reset(&self, from: u64, to: u64) -> Option<Link> {
         let mut is_beyond = false;
         let mut reset = None;

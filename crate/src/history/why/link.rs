@@ -7,14 +7,18 @@ use crate::history::kinds::WhyKind;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Link {
+    /// The ordinal of the event.
     pub event: u64,
+    /// Microseconds since t = 0.
     pub at: i64,
+    /// The column of the sequence diagram in which the link is drawn.
     pub lane: Option<usize>,
     pub what: LinkEvent,
-    /// The id of one of the story's frames.
+    /// The frame that the link is about, by its id in the story, which has the rows of the sequence diagram.
     pub frame: Option<usize>,
 }
 
+/// What happened at a link. "The record" is the one that is being explained.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
@@ -25,27 +29,31 @@ pub(crate) enum LinkEvent {
         kind: WhyKind,
     },
     // --- producers ---
-    /// A program called `send`. Without an id, the call sent an earlier record that equals this one.
+    /// A program called `send`. If the call sent the record, `record_id` is the record's id. It is `None` for the call
+    /// that sent the original of a duplicate.
     SendCalled {
         record_id: Option<usize>,
     },
-    /// The application sent a record that equals an earlier one.
+    /// The application sent the record a second time. This link takes the place of that send's `SendCalled`.
     SentByApplication,
     WaitingForMetadata {
         record_id: usize,
     },
-    /// There is no offset with acks=0.
+    /// The record's callback reported success. There is no offset with acks=0.
     Ok {
         record_id: usize,
         offset: Option<i64>,
     },
-    /// The exception has its message, and `text_id` is its id among the story's strings.
+    /// The record's callback reported an exception.
     Failed {
         record_id: usize,
+        /// The exception's class and message, as one text.
         exception: String,
+        /// The id of that text among the story's strings.
         #[serde(skip)]
         text_id: usize,
     },
+    /// A batch with this many records expired in the producer, at the age of `ms`.
     Timeout {
         records: u32,
         ms: i64,
@@ -54,18 +62,21 @@ pub(crate) enum LinkEvent {
         error: NamedError,
     },
     // --- the network ---
+    /// The sender's send buffer has accepted the frame. With acks=0, that is the producer's only confirmation.
     Written,
     FrameSent,
     FrameDelivered,
+    /// The frame was lost for another reason than a cut, for example because its receiver was down.
     FrameLost,
-    /// The network lost the frame with its connection.
+    /// The frame was lost because its connection was cut.
     FrameCut,
     /// A connection ended without a fault.
     Disconnected,
     // --- replicas ---
-    /// The index is into the story's partitions.
+    /// A broker appended the record.
     Appended {
         offset: i64,
+        /// An index into the story's partitions.
         #[serde(skip)]
         partition_index: usize,
     },
@@ -82,18 +93,20 @@ pub(crate) enum LinkEvent {
     },
     /// The controller replaced a leader that had no fault.
     LeaderMoved,
-    /// A log was loaded without the record. The bytes were cut from a torn tail.
+    /// A broker loaded its log without the record. `bytes` is how much recovery cut from a torn tail.
     Recovered {
         log_end_offset: i64,
         bytes: u64,
     },
+    /// A replica truncated the record from its log.
     Truncated {
         log_end_offset: i64,
     },
-    /// A truncation that comes after the position.
+    /// Like `Truncated`, but the event is later than the moment of the run that the reader is looking at.
     WillTruncate {
         log_end_offset: i64,
     },
+    /// The log start offset moved past the record.
     Deleted {
         log_start_offset: i64,
     },
@@ -107,7 +120,7 @@ pub(crate) enum LinkEvent {
     Committed {
         committed_offset: i64,
     },
-    /// There is no offset if it was deleted.
+    /// The group's committed offset moved back to `offset`. That is `None` if the committed offset was deleted.
     OffsetReset {
         offset: Option<i64>,
     },
@@ -116,7 +129,7 @@ pub(crate) enum LinkEvent {
     LeftGroup,
     SessionExpired,
     Rebalanced,
-    // --- share groups; with a delivery count, the lane is the member's ---
+    // --- share groups; a link with a `delivery_count` is in the lane of the member that had the record ---
     Acquired {
         delivery_count: i16,
     },

@@ -330,8 +330,8 @@ impl<'a> CopyTracker<'_, 'a> {
             .collect()
     }
 
-    /// The truncations after the run's position that will remove the remaining copies. A record is lost with the
-    /// election, but its copies stay until their replicas fetch from the new leader.
+    /// The truncations that will remove the remaining copies, later than the moment that the reader looks at. A record
+    /// is lost with the election, but its copies stay until their replicas fetch from the new leader.
     fn upcoming_truncations(&self) -> Vec<Link> {
         if self.loss.is_none() {
             return Vec::new();
@@ -397,6 +397,8 @@ impl<'a> CopyTracker<'_, 'a> {
         let loss = self.loss.as_ref()?;
         let reason = self.election_reason(loss, send, log)?;
 
+        // A clean election chose a replica that had received the record. If a disk fault then destroyed its copy, that
+        // fault is to blame. Otherwise the blame goes to what removed the previous leader.
         let fault = match loss.leader_copy {
             Some(RecordCopy::Destroyed { disk_fault }) if !loss.election.is_unclean() => self.past.fault(disk_fault),
             _ => self.failover_fault(&loss.election),

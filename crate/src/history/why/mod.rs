@@ -65,8 +65,8 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Finding {
         links.retain(|link| !is_replaced(link));
     }
 
-    // The links are sorted newest first. A lost request is the exception: it and the callback have separate chains of
-    // causes, which sorting would interleave.
+    // The links are sorted newest first, unless the record's request was lost. That loss and the callback have separate
+    // chains of causes, which sorting would interleave. `walk` begins with the loss, so it is the first link.
     let is_lost_request = matches!(links.first(), Some(Link { what: LinkEvent::FrameLost | LinkEvent::FrameCut, .. }));
     for link in anomaly_links {
         if !links.contains(&link) {

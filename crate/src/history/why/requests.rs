@@ -107,7 +107,8 @@ impl Attempt<'_> {
         past.fault(event)
     }
 
-    /// Why the producer retried the request or gave up. If it did neither, returns the fault before event `end`.
+    /// Why the producer retried the request or gave up. If it did neither, returns the fault that affected the request
+    /// up to event `end`.
     fn failure(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let Some(Failure { event, error_code }) = self.failed else { return self.fault(past, end) };
         // An expired batch has no error code, and is reported as a timeout.

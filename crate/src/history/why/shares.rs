@@ -25,8 +25,8 @@ pub(crate) fn covers(transition: &ShareTransition, group: &str, partition: &Topi
         && (transition.first_offset..=transition.last_offset).contains(&offset)
 }
 
-/// Explains a record in the query's share group. If the query names neither a group nor a client, it takes the first
-/// group that has a cause, or else the last.
+/// Explains a record in the query's share group. If the query names neither a group nor a client, every share group of
+/// the partition is tried. The result is then that of the first group with a cause, or else that of the last group.
 pub(super) fn explain(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
     let partition = query.partition.as_ref()?;
     let offset = query.offset?;

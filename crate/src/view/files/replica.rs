@@ -136,7 +136,8 @@ pub(crate) fn read(lab: &Lab, node: i32, directory_name: &str) -> Option<Directo
     Some(directory)
 }
 
-/// A copy of a server's disk for reading. Ending its process also clears failed directories, so those can be read.
+/// A copy of a server's disk for reading. The copy is treated as if its process had been killed, because that also
+/// clears the failure of a log directory, whose files could otherwise not be read.
 fn readable(server: &Server<MemoryDisk>) -> MemoryDisk {
     let mut disk = server.disk().clone();
     disk.process_kill();

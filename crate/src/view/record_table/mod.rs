@@ -241,6 +241,8 @@ impl<'a> Matches<'a> {
         rows
     }
 
+    /// The row of one record. Its key and its headers' values are cut to `bytes_max`. Its value is too, but never to
+    /// less than [`ROW_VALUE_BYTES_MAX`].
     fn row(&self, observer: &Observer<'_>, record: &Record<'_>, view: RecordView, bytes_max: usize) -> RecordRow {
         let payload = |bytes: Option<&[u8]>| bytes.map(|bytes| Payload::new(bytes, bytes_max));
         let header = |(name, value)| RowHeader { name: Payload::new(name, ROW_BYTES_MAX).text, value: payload(value) };

@@ -114,6 +114,8 @@ pub(super) fn client(
     let status = observer.client_status(index);
     let is_running = status == Status::Running;
 
+    // The producer id and epoch accompany sequence numbers. With epochs alone, only a transactional producer shows
+    // them, and not in a live run.
     let shows_epoch =
         presentation.shows(Detail::Epochs) && config.contains_key("transactional.id") && !observer.snapshot.is_live();
     let producer_id_and_epoch = if presentation.shows(Detail::SequenceNumbers) || shows_epoch {

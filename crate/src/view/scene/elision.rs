@@ -56,6 +56,7 @@ fn is_transaction_marker(mark: RecordMark) -> bool {
 /// Splits `all` into at most `width` ranges. One position is a cell; more are a gap.
 pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>> {
     let width = width.max(WIDTH_MIN);
+    // The positions before `first_cell` form a gap. A single position cannot be a gap, so it may get a cell after all.
     let first_allowed = if interest.first_cell > all.start + 1 { interest.first_cell } else { all.start };
     let allowed = first_allowed..all.end;
     let fits_without_gaps = usize::try_from(all.end - all.start).is_ok_and(|len| len <= width);

@@ -11,7 +11,7 @@ use crate::history::observer::Observer;
 use crate::history::status::Status;
 use crate::history::story::Lane;
 
-/// How many clients that are not connected have a card. The newest get them.
+/// How many disconnected clients get a card. They are the newest ones.
 const DISCONNECTED_MAX: usize = 8;
 
 /// The largest number that can be passed to JavaScript. A client can send a larger one.
@@ -23,7 +23,7 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
     let mut cards = Vec::new();
     let mut disconnected = 0;
 
-    // The newest clients come first, so that they get the cards of disconnected clients.
+    // The loop goes from the newest client to the oldest, so that `DISCONNECTED_MAX` leaves out the oldest ones.
     for (lane, &Lane { process, .. }) in observer.snapshot.story.lanes.iter().enumerate().rev() {
         let Some(frames) = lab.frame_observer(process) else { continue };
         // A `client.id` whose frames show no producer or consumer is drawn as an admin client.
@@ -50,12 +50,14 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                 partition: partition.clone(),
                 offset: (*offset).clamp(-1, SAFE_INTEGER_MAX),
             });
+            // The network state is that of a whole lane, so it is shown only for a client that has the lane to itself.
             let has_own_lane = is_connected && clients.len() == 1;
             let is_member = match client.group.as_ref().and_then(|id| observer.group(id)) {
                 Some(group) => group
                     .members
                     .iter()
                     .any(|member| client.member_id.as_ref() == Some(&member.id)),
+                // The group is unknown while its coordinator is down, so the client's own frames decide.
                 None => client.member_id.is_some() && is_connected,
             };
 

@@ -104,6 +104,7 @@ impl Finder<'_, '_> {
     /// The reason why a consumer gets no records.
     fn of_consumer(&self, sender: Sender) -> Option<Reason> {
         let observer = self.observer;
+        // A share consumer has no `consumer_state`, and only the reasons of `idle` apply to it.
         let Some(consumer) = observer.running(sender)?.consumer_state() else { return self.idle(sender) };
         if let Some(topic) = observer.undiscovered_topic(&consumer) {
             return self.until_refresh(message!("idle-undiscovered", topic), consumer.metadata_refresh);

@@ -24,8 +24,8 @@ pub(super) struct FirstAttempts {
     newest_ordinals: BTreeMap<Content, u64>,
     /// The origin of the record that was evicted last.
     last_evicted: Option<Origin>,
-    /// The origin of the last evicted record on another connection than that of `last_evicted`. Whatever the
-    /// connection of a failed request, one of the two origins is on another.
+    /// The origin of the last evicted record on another connection than that of `last_evicted`. A parallel request is
+    /// on another connection than the failed one, and at least one of these two origins always is.
     last_evicted_elsewhere: Option<Origin>,
 }
 
@@ -43,6 +43,7 @@ impl FirstAttempts {
     fn evict_oldest(&mut self) {
         let Some((record, origin)) = self.records.pop_back() else { return };
 
+        // The evicted record's own position is now `records.len()`, so a lower one is that of a newer, equal record.
         let has_newer_equal = self
             .position(record.content)
             .is_some_and(|position| position < self.records.len());
@@ -84,7 +85,8 @@ impl FirstAttempts {
     /// Whether records may have been evicted that went to another broker at the time of this request.
     pub fn has_evicted_parallel_to(&self, request: Origin) -> bool {
         self.evicted_origins().any(|origin| {
-            // If a record from after the request was evicted, so were those from the time of the request.
+            // Records are evicted oldest first. So if one from after the request is gone, so are those from the time of
+            // the request, and the origin is compared as if it had that time.
             let sent_at = origin.sent_at.min(request.sent_at);
             Origin { sent_at, ..origin }.is_parallel_to(request)
         })
