@@ -231,6 +231,7 @@ impl Broker {
         self.lifecycle.heartbeat_in_flight = false;
         let is_accepted = response.error_code == ErrorCode::NONE.0;
 
+        // A failed log directory counts as acknowledged once the controller accepts a heartbeat that lists it.
         if is_accepted && self.lifecycle.failure_due.is_some() {
             if self.lifecycle.failures_reported == self.offline_log_dir_ids().len() {
                 self.lifecycle.failure_due = None;
@@ -241,6 +242,7 @@ impl Broker {
         }
 
         if self.lifecycle.stage == BrokerState::ControlledShutdown {
+            // The broker waits only while the controller accepts its heartbeats and has not approved the shutdown.
             if !is_accepted || response.should_shut_down {
                 self.lifecycle.stage = BrokerState::Stopping;
             } else {

@@ -123,16 +123,17 @@ impl ReplicationControl<'_> {
         }
 
         let ids: BTreeSet<i32> = members.iter().map(|member| member.broker_id).collect();
-        let recovering = RecoveryState::of(data.leader_recovery_state) == RecoveryState::Recovering;
-        let may_be_recovering = members.len() <= 1 && partition.recovery != RecoveryState::Recovered;
         let has_duplicates = ids.len() != members.len();
         let has_leader = ids.contains(&partition.leader);
         let has_only_replicas = ids.iter().all(|id| partition.replicas.contains(id));
         if has_duplicates || !has_leader || !has_only_replicas {
             return Err(ErrorCode::INVALID_REQUEST);
         }
+
         // A leader that recovers from an unclean election is alone in the ISR, and cannot start to recover again once
         // it has finished (KIP-704).
+        let recovering = RecoveryState::of(data.leader_recovery_state) == RecoveryState::Recovering;
+        let may_be_recovering = members.len() <= 1 && partition.recovery != RecoveryState::Recovered;
         if recovering && !may_be_recovering {
             return Err(ErrorCode::INVALID_REQUEST);
         }

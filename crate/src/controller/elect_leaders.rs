@@ -62,14 +62,14 @@ impl ReplicationControl<'_> {
         ElectLeadersResponse { replica_election_results: results, ..Default::default() }
     }
 
-    fn elect_leader(&self, topic: &str, partition_id: i32, election: Election) -> Result<MetadataRecord, ApiError> {
+    fn elect_leader(&self, name: &str, partition_id: i32, election: Election) -> Result<MetadataRecord, ApiError> {
         let unknown = |text: String| refused(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, text);
-        let image = self
+        let topic = self
             .image
-            .topic(topic)
-            .ok_or_else(|| unknown(format!("No such topic as {topic}")))?;
-        let partition = image.partitions.get(&partition_id);
-        let partition = partition.ok_or_else(|| unknown(format!("No such partition as {topic}-{partition_id}")))?;
+            .topic(name)
+            .ok_or_else(|| unknown(format!("No such topic as {name}")))?;
+        let partition = topic.partitions.get(&partition_id);
+        let partition = partition.ok_or_else(|| unknown(format!("No such partition as {name}-{partition_id}")))?;
 
         let has_wanted_leader = match election {
             Election::Preferred => partition.has_preferred_leader(),
@@ -79,7 +79,7 @@ impl ReplicationControl<'_> {
             return Err(refused(ErrorCode::ELECTION_NOT_NEEDED, "Leader election not needed for topic partition."));
         }
 
-        let record = self.elect(image, partition_id, partition, election);
+        let record = self.elect(topic, partition_id, partition, election);
         record.map(MetadataRecord::from).ok_or_else(|| match election {
             Election::Preferred => {
                 let text = "The preferred leader was not available.";

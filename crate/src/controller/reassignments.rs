@@ -49,25 +49,28 @@ impl ReplicationControl<'_> {
         }
     }
 
+    /// Starts one partition's reassignment to the requested replicas, or cancels it if the request has none. Returns
+    /// `None` if nothing changes.
     fn reassign(
         &self,
-        topic: &str,
+        topic_name: &str,
         requested: &ReassignablePartition,
         may_change_factor: bool,
     ) -> Result<Option<MetadataRecord>, ApiError> {
         let unknown = |text: String| refused(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, text);
-        let image = self
+        let topic = self
             .image
-            .topic(topic)
-            .ok_or_else(|| unknown(format!("Unable to find a topic named {topic}.")))?;
+            .topic(topic_name)
+            .ok_or_else(|| unknown(format!("Unable to find a topic named {topic_name}.")))?;
         let index = requested.partition_index;
-        let partition = image.partitions.get(&index);
-        let partition = partition.ok_or_else(|| unknown(format!("Unable to find partition {topic}:{index}.")))?;
+        let partition = topic.partitions.get(&index);
+        let partition = partition.ok_or_else(|| unknown(format!("Unable to find partition {topic_name}:{index}.")))?;
 
         let change = match &requested.replicas {
-            None => self.cancelled(image, index, partition)?,
+            None => self.cancelled(topic, index, partition)?,
             Some(target) => {
                 check_manual_replicas(self.image, target, None).map_err(|(error, text)| refused(error, text))?;
+                // The replication factor does not count the replicas that an earlier reassignment is removing.
                 let factor = partition
                     .replicas
                     .len()
@@ -86,7 +89,7 @@ impl ReplicationControl<'_> {
                     assignment.removing.clone_from(&partition.removing_replicas);
                 }
 
-                let change = self.change(image, self.leader_rules(image), index, partition);
+                let change = self.change(topic, self.leader_rules(topic), index, partition);
                 PartitionChange { assignment, election: Election::Online, ..change }
             }
         };

@@ -47,6 +47,8 @@ impl Broker {
             ApiKey::DESCRIBE_SHARE_GROUP_OFFSETS => group::describe_share_group_offsets(api, frame.read()?),
             ApiKey::ALTER_SHARE_GROUP_OFFSETS => group::alter_share_group_offsets(api, frame.read()?),
             ApiKey::DELETE_SHARE_GROUP_OFFSETS => group::delete_share_group_offsets(api, frame.read()?),
+            // These offsets are written as part of a transaction. So the transaction coordinator must first confirm
+            // that it includes the group's partition (KIP-890), and `verify_offset_commit` submits the call after that.
             ApiKey::TXN_OFFSET_COMMIT => {
                 let body: TxnOffsetCommitRequest = frame.read()?;
                 let producer = Producer { id: body.producer_id, epoch: body.producer_epoch };

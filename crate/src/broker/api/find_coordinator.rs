@@ -39,9 +39,9 @@ pub(crate) fn handle_find_coordinator(
     };
     let mut found: Vec<Coordinator> = keys.iter().map(coordinator).collect();
 
-    let is_malformed = !(GROUP..=SHARE).contains(&body.key_type);
     let mut response = FindCoordinatorResponse::default();
     if request.api_version < FIRST_BATCHED {
+        // These versions have the fields of their only coordinator at the top level of the response.
         let Some(only) = found.pop() else { return response };
         let text = match ErrorCode(only.error_code) {
             ErrorCode::NONE => "NONE",
@@ -54,7 +54,8 @@ pub(crate) fn handle_find_coordinator(
         response.host = only.host;
         response.port = only.port;
     } else {
-        if is_malformed {
+        let is_unknown_key_type = !(GROUP..=SHARE).contains(&body.key_type);
+        if is_unknown_key_type {
             for coordinator in &mut found {
                 coordinator.error_message = Some(INVALID_REQUEST_TEXT.to_string());
             }

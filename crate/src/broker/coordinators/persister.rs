@@ -207,11 +207,12 @@ impl Broker {
 
     pub(super) fn on_state_response(&mut self, cx: &mut Context<'_>, broker: i32, frame: Option<bytes::Bytes>) {
         let batch = self.coordinators.persister.remote.finish(broker, frame.is_some());
+        // All operations of a batch are of one kind, so the first tells how to decode the response.
         let mut results = batch
-            // All operations of a batch are of one kind, so the first tells how to decode the response.
             .first()
             .map(|first| state_requests::results(&first.operation, frame))
             .unwrap_or_default();
+
         for pending in batch {
             let index = results
                 .iter()
@@ -225,7 +226,8 @@ impl Broker {
         }
     }
 
-    /// Schedules a retry, or passes the result to the waiters and starts the share partition's next operation.
+    /// Schedules a retry, or passes the result to the waiters and starts the share partition's next operation. An error
+    /// that is not retried gets the message of Kafka's persister.
     fn finish_attempt(&mut self, cx: &mut Context<'_>, mut pending: Pending, mut result: StateResult) {
         if let Err((error, message)) = &mut result {
             let name = state_requests::name(&pending.operation);
@@ -247,6 +249,8 @@ impl Broker {
         }
 
         self.coordinators.persister.start_next(&pending.key);
+
+        // Each waiter needs its own key and result. `repeat_n` clones them for all waiters but the last.
         let copies = std::iter::repeat_n((pending.key, result), pending.waiters.len());
         for ((waiter, cause), (key, result)) in pending.waiters.into_iter().zip(copies) {
             match waiter {

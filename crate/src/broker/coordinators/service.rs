@@ -157,9 +157,11 @@ impl<S: Shard> Service<S> {
     }
 
     fn finish_part(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, token: RequestToken, result: PartResult<S>) {
-        // A token outside the range of every open call comes from `submit_direct`.
-        let call = self.calls.range_mut(..=token.0).next_back();
-        let Some((&first, call)) = call.filter(|(first, call)| token.0 - **first < call.results.len() as u64) else {
+        // Only the last call that starts at or before the token can contain it. A token that belongs to no open call
+        // comes from `submit_direct`.
+        let nearest_call = self.calls.range_mut(..=token.0).next_back();
+        let owning_call = nearest_call.filter(|(first, call)| token.0 - **first < call.results.len() as u64);
+        let Some((&first, call)) = owning_call else {
             return self.direct_results.push_back((token.0, result));
         };
 
@@ -197,6 +199,7 @@ impl<S: Shard> Service<S> {
                 let is_empty = replica.log.log_end_offset() == 0;
                 self.drive(cx, host, |runtime, env| {
                     runtime.on_election(env.at.event, shard, leader_epoch, high_watermark);
+                    // An empty log has nothing to replay, so its shard is ready at once.
                     if is_empty {
                         runtime.finish_load(env, shard, 0);
                     }

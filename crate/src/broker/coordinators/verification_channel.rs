@@ -1,5 +1,8 @@
 //! Asks the transaction coordinator to add or verify a partition before a leader appends a transaction's first batch
 //! to it, for Produce and TxnOffsetCommit (KIP-890; `AddPartitionsToTxnManager`).
+//!
+//! Before it asks, the leader takes a verification guard. It checks this token again before the append, and so detects
+//! a transaction that ended while the coordinator's response was on its way.
 
 use super::{Call, Caller, InternalTopic, decode, send};
 use crate::broker::Broker;
@@ -28,6 +31,7 @@ pub(super) struct Verification {
     transactional_id: String,
     producer: Producer,
     partitions: Vec<TopicPartition>,
+    /// Whether the coordinator only checks that the partitions are in the transaction, instead of adding them.
     verify_only: bool,
     cause: EventId,
     waiter: Waiter,
@@ -86,10 +90,15 @@ impl Broker {
             .metadata
             .partition_key(InternalTopic::ConsumerOffsets.name(), shard)?;
 
+        // With verification disabled, only the leadership and the producer epoch are checked. If the coordinator must
+        // add the partition, it is asked in any case.
         if verify_only && !self.replicas.is_verification_enabled(&self.metadata.image) {
-            return self.replicas.check_verification(key, id, epoch, None).map(|()| None);
+            let no_guard = None;
+            self.replicas.check_verification(key, id, epoch, no_guard)?;
+            return Ok(None);
         }
 
+        // The leader adds the partition only under transaction.version 2, where each transaction has a new epoch.
         let bumps_epoch = !verify_only;
         let guard = self
             .replicas

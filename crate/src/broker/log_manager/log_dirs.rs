@@ -42,6 +42,7 @@ pub(crate) struct LogDir {
 }
 
 impl LogDir {
+    /// The names of the files and directories in this log directory.
     pub fn names(&self, disk: &dyn Disk) -> Result<Vec<String>, DiskError> {
         disk.list(self.directory())
     }
@@ -109,6 +110,9 @@ impl LogDir {
     }
 
     /// Writes the final checkpoints and the clean shutdown marker. Call it after all logs were closed cleanly.
+    ///
+    /// The cleaner checkpoint is not written again, because closing a log does not change it. It is written whenever a
+    /// compaction pass ends.
     pub fn close(&self, disk: &mut dyn Disk, broker_epoch: i64) -> Result<(), DiskError> {
         let prefix = &self.prefix;
         write_offset_checkpoint(disk, &format!("{prefix}{RECOVERY_POINT_CHECKPOINT}"), &self.recovery_points)?;
@@ -137,7 +141,7 @@ fn write_if_changed(
 pub(crate) struct LogDirs {
     /// The directories, in the order of `log.dirs`.
     pub all: Vec<LogDir>,
-    /// Storage errors that have not been handled yet.
+    /// Storage errors that have not been handled yet, the latest last.
     failures: Vec<LogError>,
 }
 
@@ -199,12 +203,13 @@ impl LogDirs {
         self.all.iter().filter(|log_dir| log_dir.is_offline)
     }
 
-    /// Queues a storage error. It is handled, by taking its directory offline, before any other work.
+    /// Records that a storage operation has failed. Before any other work, the server takes the error from
+    /// [`Self::next_failure`], and takes its directory offline.
     pub fn failed(&mut self, error: impl Into<LogError>) {
         self.failures.push(error.into());
     }
 
-    /// Runs `write` on a directory unless it is offline, and queues any error.
+    /// Runs `write` on a directory unless it is offline, and passes any error to [`Self::failed`].
     pub fn write_if_online(&mut self, dir_index: usize, write: impl FnOnce(&mut LogDir) -> Result<(), DiskError>) {
         let log_dir = self.all.get_mut(dir_index).filter(|log_dir| !log_dir.is_offline);
         if let Some(Err(error)) = log_dir.map(write) {
@@ -212,6 +217,7 @@ impl LogDirs {
         }
     }
 
+    /// Takes the latest storage error that has not been handled yet.
     pub fn next_failure(&mut self) -> Option<LogError> {
         self.failures.pop()
     }

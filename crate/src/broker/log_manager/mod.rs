@@ -97,7 +97,9 @@ impl LogManager {
 
         let directory = log_dir.directory_of(topic, key.1);
         let vacated = vacate(cx, &mut self.rng, log_dir.directory(), &directory);
-        if vacated == Ok(false) {
+        // On a file system that ignores case, the path can lead to the log of another topic.
+        let is_name_taken = vacated == Ok(false);
+        if is_name_taken {
             log_dir.lost.insert(key);
             cx.out.note(Note::LogNameTaken { directory });
             return Ok(None);
@@ -237,6 +239,7 @@ impl LogManager {
         broker_epoch: i64,
         previous_broker_epoch: i64,
     ) -> Result<(), String> {
+        // The recovery points are collected afresh, from the logs that are closed below.
         for log_dir in &mut self.dirs.all {
             log_dir.recovery_points = Checkpoint::new();
         }
@@ -259,22 +262,25 @@ impl LogManager {
                     log_dir.recovery_points.insert(key, end);
                 }
                 Err(error) => {
+                    // An offline directory gets no clean shutdown marker, so the next start recovers its logs.
                     log_dir.is_offline = true;
                     failure.get_or_insert(error);
                 }
             }
         }
 
-        // A broker that has registered has an epoch, and writes its checkpoints and a new clean shutdown marker.
         for log_dir in self.dirs.online() {
             let closed = if let Err(error) = cx.disk.finish_deferred(log_dir.directory()) {
                 Err(error)
             } else if broker_epoch >= 0 {
+                // The broker has registered, so it writes its checkpoints and a marker with its new epoch.
                 log_dir.close(cx.disk, broker_epoch)
             } else if log_dir.clean_shutdown && !self.loading.is_recovering() {
                 // The broker stopped before it registered, so the logs are unchanged since the previous clean shutdown.
+                // Loading has removed that shutdown's marker, which is now restored.
                 write_clean_shutdown(cx.disk, &log_dir.prefix, previous_broker_epoch)
             } else {
+                // The logs may still need recovery, so the directory gets no marker.
                 Ok(())
             };
             failure = failure.or(closed.err());

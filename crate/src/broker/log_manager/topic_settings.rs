@@ -11,6 +11,7 @@ use super::cleanup_config::{cleanup_config, predates_cleanup};
 
 #[derive(Clone)]
 pub(crate) struct TopicSettings {
+    /// The values of the topic's configs.
     pub topic: TopicConfig,
     pub log: LogConfig,
     pub cleanup: CleanupConfig,
@@ -38,11 +39,12 @@ impl LogManager {
         };
         let cached = self.last_settings.take().filter(|settings| settings.source == source);
         let settings = cached.unwrap_or_else(|| {
-            let config = self.topic_config(image, &topic.name);
-            let log = self.log_config(image, &config);
-            let configs = image.topic_configs(&topic.name, &self.config);
-            let (cleanup, is_cleanup_suspended) = cleanup_config(configs, source.predates_cleanup);
-            TopicSettings { topic: config, log, cleanup, is_cleanup_suspended, source }
+            let topic_config = self.topic_config(image, &topic.name);
+            let log = self.log_config(image, &topic_config);
+            // The cleanup settings are read from the layers of topic and broker configs, not from the resolved values.
+            let layers = image.topic_configs(&topic.name, &self.config);
+            let (cleanup, is_cleanup_suspended) = cleanup_config(layers, source.predates_cleanup);
+            TopicSettings { topic: topic_config, log, cleanup, is_cleanup_suspended, source }
         });
         self.last_settings.insert(settings)
     }

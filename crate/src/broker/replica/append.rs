@@ -108,6 +108,7 @@ impl ReplicaManager {
             self.purgatory.touch(key);
         }
 
+        // The log rolls before it looks for a duplicate, so even a discarded batch can have started a new segment.
         if !appended.duplicate || appended.rolled.is_some() {
             self.schedule_storage_tasks(cx, key);
         }

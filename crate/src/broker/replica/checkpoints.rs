@@ -27,8 +27,9 @@ pub(super) struct CheckpointTasks {
     high_watermarks_due: Option<Instant>,
     /// When the recovery points, log start offsets and cleaner offsets are written next.
     logs_due: Option<Instant>,
-    /// Deleted logs that the durable files may still list.
+    /// The deleted logs that the files may list after a crash. A name stays here until the rewritten files are durable.
     deleted_names: BTreeSet<(String, i32)>,
+    /// The number of logs deleted since the files were last rewritten, whether or not that write is durable yet.
     deletions_since_write: usize,
 }
 
@@ -42,6 +43,8 @@ impl CheckpointTasks {
         self.deletions_since_write += 1;
     }
 
+    /// Whether the files need a rewrite to drop a deleted log. If they were rewritten but are not durable yet, this is
+    /// false, although the log is still in `deleted_names`.
     pub fn lists_deleted_logs(&self) -> bool {
         self.deletions_since_write > 0
     }
@@ -146,7 +149,7 @@ impl ReplicaManager {
         }
     }
 
-    /// Checkpoints each log's start offset and recovery point.
+    /// Checkpoints each log's recovery point, start offset and cleaner offset.
     fn checkpoint_logs(&mut self, cx: &mut Context<'_>) {
         for dir_index in 0..self.logs.dirs.all.len() {
             let points = self.checkpoint_of(dir_index, |partition| Some(partition.log.recovery_point()));

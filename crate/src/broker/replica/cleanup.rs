@@ -177,6 +177,7 @@ impl ReplicaManager {
         }
 
         let due_ms = retention_due_ms?;
+        // An expired log with committed records has returned above, so this one has none that wait for removal.
         if has_expired {
             return None;
         }

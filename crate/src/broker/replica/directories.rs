@@ -37,8 +37,9 @@ impl ReplicaManager {
         let mut directories: Vec<Directory> = Vec::new();
         for ((topic_id, partition_index), log_dir) in hosted.chain(lost) {
             let Some(id) = log_dir.and_then(|log_dir| log_dir.id) else { continue };
-            let registration = image.partition(topic_id, partition_index);
-            if registration.is_none_or(|known| known.directory(self.config.node_id) == Some(id)) {
+            // A partition that is no longer in the metadata, or whose directory is already recorded, needs no report.
+            let Some(registration) = image.partition(topic_id, partition_index) else { continue };
+            if registration.directory(self.config.node_id) == Some(id) {
                 continue;
             }
 

@@ -61,6 +61,21 @@ impl StorageTasks {
             cx.out.emit(EffectKind::Flush { file, token });
         }
     }
+
+    /// Whether `purpose` still waits for a flush of the partition `key` that is queued or in flight.
+    fn has_pending_flush(&self, key: PartitionKey, purpose: FlushPurpose) -> bool {
+        let mut pending = self
+            .flushes
+            .range((key, FlushToken(0))..=(key, FlushToken(u64::MAX)))
+            .map(|(_, purpose)| *purpose);
+        match purpose {
+            // A recovery point covers all records before it, so it also waits for the flushes of lower recovery points.
+            FlushPurpose::RecoveryPoint(up_to) => {
+                pending.any(|other| matches!(other, FlushPurpose::RecoveryPoint(offset) if offset <= up_to))
+            }
+            FlushPurpose::Cleaning | FlushPurpose::Awaited => pending.any(|other| other == purpose),
+        }
+    }
 }
 
 impl ReplicaManager {
@@ -87,6 +102,12 @@ impl ReplicaManager {
     }
 
     /// Handles the result of one file's fsync. If it was the last one for its purpose, continues what waited for it.
+    ///
+    /// After a failed fsync, and before any other work, the server takes the log directory offline and closes its
+    /// partitions. So two of the purposes can continue as after a success:
+    ///
+    /// - The recovery point advances only in memory, because no checkpoint is written to an offline directory.
+    /// - The next slice of the cleaning pass finds its partition gone, and lets the cleaner start on another log.
     pub fn partition_flushed(
         &mut self,
         cx: &mut Context<'_>,
@@ -98,10 +119,10 @@ impl ReplicaManager {
         self.storage.start_flushes(cx);
         let Some(purpose) = self.storage.flushes.remove(&(key, token)) else { return };
 
-        match result {
-            // A segment or log that was deleted meanwhile need not be flushed.
-            Ok(()) | Err(DiskError::NotFound { .. }) => {}
-            Err(error) if self.partitions.contains_key(&key) => {
+        if let Err(error) = result {
+            // A segment or partition that was deleted meanwhile need not be flushed, so its error is ignored.
+            let is_deleted = matches!(error, DiskError::NotFound { .. }) || !self.partitions.contains_key(&key);
+            if !is_deleted {
                 self.logs.dirs.failed(error);
                 // The records are not durable, so they must not be acknowledged. The requests that wait for them fail
                 // when the partition goes offline.
@@ -109,24 +130,17 @@ impl ReplicaManager {
                     return;
                 }
             }
-            Err(_) => {}
         }
 
-        // A purpose is fulfilled when the last of its files is flushed.
-        let mut pending = self
-            .storage
-            .flushes
-            .range((key, FlushToken(0))..=(key, FlushToken(u64::MAX)))
-            .map(|(_, purpose)| *purpose);
+        if self.storage.has_pending_flush(key, purpose) {
+            return;
+        }
         match purpose {
             FlushPurpose::RecoveryPoint(up_to) => {
-                if !pending.any(|other| matches!(other, FlushPurpose::RecoveryPoint(offset) if offset <= up_to))
-                    && let Some(partition) = self.partitions.get_mut(&key)
-                {
+                if let Some(partition) = self.partitions.get_mut(&key) {
                     partition.log.mark_flushed(up_to);
                 }
             }
-            FlushPurpose::Cleaning | FlushPurpose::Awaited if pending.any(|other| other == purpose) => {}
             FlushPurpose::Cleaning => cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG)),
             FlushPurpose::Awaited => self.complete_awaited_flush(cx, image, key),
         }

@@ -140,9 +140,11 @@ impl ReplicaManager {
                 supports_epoch_bump,
             });
 
-        if producer_epoch > state.producer_epoch
-            || (producer_epoch == state.producer_epoch && sequence < state.lowest_sequence)
-        {
+        // The producer may have a verification here already. It keeps that guard, and the state tracks the lowest
+        // sequence of its newest epoch.
+        let is_newer_epoch = producer_epoch > state.producer_epoch;
+        let is_earlier_batch = producer_epoch == state.producer_epoch && sequence < state.lowest_sequence;
+        if is_newer_epoch || is_earlier_batch {
             state.producer_epoch = producer_epoch;
             state.lowest_sequence = sequence;
         }
@@ -241,6 +243,7 @@ impl ReplicaManager {
 
         // With transaction.version 2, a marker has a higher epoch than the transaction that it ends. A marker with the
         // same epoch as the open transaction is therefore a late copy of the previous transaction's marker (KIP-1228).
+        // The exception is the highest epoch, which cannot be incremented.
         let bumps_epoch = marker.transaction_version >= 2 && producer_epoch != i16::MAX;
         if bumps_epoch && partition.has_open_transaction(producer_id, producer_epoch) {
             return Err(ErrorCode::INVALID_PRODUCER_EPOCH);

@@ -54,10 +54,11 @@ impl SharePartition {
         offset: i64,
         reader: &mut BatchReader<'_>,
     ) -> Result<(Records, Vec<AcquiredRecords>), LogError> {
+        // The group limits the records in flight. At that limit, only those already in flight can be delivered again.
         let room = config.max_record_locks - self.ranges.in_flight();
-        // At the limit, only the records that are already in flight can be delivered.
         let end = if room > 0 { i64::MAX } else { self.ranges.end_offset() };
-        limits.max_records = limits.max_records.min(if room > 0 { room } else { end - offset });
+        let deliverable = if room > 0 { room } else { end - offset };
+        limits.max_records = limits.max_records.min(deliverable);
 
         self.skip_compacted(out, offset, reader.base_offset());
         let offset = offset.max(reader.base_offset());
@@ -91,11 +92,9 @@ impl SharePartition {
         let mut selected = Vec::new();
         while limits.max_records > 0 && offset < end {
             let rest = self.ranges.at_or_after(offset);
-            let Some(batch) = rest
-                .first()
-                .filter(|range| range.first <= offset)
-                .map(|range| range.batch)
-            else {
+            let containing_range = rest.first().filter(|range| range.first <= offset);
+            let Some(batch) = containing_range.map(|range| range.batch) else {
+                // `offset` is in a hole, which ends at the next range.
                 let hole_end = rest.first().map_or(end, |range| range.first);
                 if !self.add_batches(limits, offset, hole_end, reader) {
                     break;
@@ -132,9 +131,10 @@ impl SharePartition {
     /// Creates in-flight batches for the records in the hole `first..end`, up to the log batch in which `max_records`
     /// is reached. Returns false if the read ends before the hole.
     fn add_batches(&mut self, limits: AcquireLimits, mut first: i64, end: i64, reader: &mut BatchReader<'_>) -> bool {
-        let last = reader
-            .read_through(end.min(first.saturating_add(limits.max_records)) - 1)
-            .min(end - 1);
+        // The read ends with a whole log batch, which may reach beyond `max_records`, but must stay within the hole.
+        let last_wanted = end.min(first.saturating_add(limits.max_records)) - 1;
+        let last = reader.read_through(last_wanted).min(end - 1);
+
         for base_offset in reader.base_offsets(first, last) {
             if !limits.is_record_limit && base_offset - first >= limits.batch_size.max(1) {
                 self.ranges.fill(first, base_offset - 1);
@@ -188,12 +188,17 @@ fn select_in_batch(
     let mut count = 0;
     let mut is_throttled = false;
     for range in available {
+        // This is the count that the records will have after this delivery.
         let delivery_count = range.delivery_count.saturating_add(1);
+        // Each delivery beyond the threshold halves the number of records that are delivered together.
         let halvings = i32::from(delivery_count) - i32::from(throttle_threshold(config));
-        if delivery_count == config.delivery_count_limit && delivery_count > 2 {
-            // A last attempt is delivered alone.
+        // The threshold is at least 2, so the first two deliveries are never throttled, even if one is the last.
+        let is_last_attempt = delivery_count == config.delivery_count_limit && delivery_count > 2;
+        if is_last_attempt {
+            // A last attempt is delivered alone. If records are selected already, this quota ends the loop below.
             quota = 1;
         } else if halvings > 0 && !is_throttled {
+            // Only the first throttled range of the batch lowers the quota.
             is_throttled = true;
             // As in Kafka, the reduced size is ignored if that many records of the batch are already selected.
             let reduced_size = (range.batch.size >> halvings.min(63)).max(1);
@@ -207,7 +212,8 @@ fn select_in_batch(
             break;
         }
 
-        // Adjacent ranges of this batch with the same delivery count become one entry.
+        // Adjacent ranges of this batch with the same delivery count become one entry. While `count` is 0, the previous
+        // entry belongs to another batch.
         let first_offset = range.first;
         let last_offset = range.first + taken - 1;
         match selected

@@ -150,21 +150,23 @@ impl ShareHandler<'_> {
     fn has_enough(&self, cx: &Context<'_>, request: &ShareRequest, fetch: &Fetch) -> bool {
         let mut available = 0;
         self.reads(request, fetch).iter().any(|(key, read)| {
-            let replica = self.replicas.led_partition(*key).ok();
-            let bytes = replica.and_then(|replica| readable_bytes(cx, replica, read, fetch.min_bytes));
-            available += bytes.unwrap_or(fetch.min_bytes);
+            // A partition that this broker no longer leads, or whose bytes are not counted, ends the wait by itself.
+            let Ok(replica) = self.replicas.led_partition(*key) else { return true };
+            let Some(bytes) = readable_bytes(cx, replica, read, fetch.min_bytes) else { return true };
+            available += bytes;
             available >= fetch.min_bytes
         })
     }
 
     fn finish_fetch(&mut self, cx: &mut Context<'_>, request: &mut ShareRequest, mut fetch: Fetch) {
-        // If the session's epoch has changed, a request on another connection has overtaken this one. This one then
-        // acquires nothing, because the client would not read the records, and they would stay locked.
+        // If the session's epoch has changed, a later request on another connection has overtaken `request`. Nothing is
+        // acquired then, because the client would not read the records, and they would stay locked.
         let session = self.shares.sessions.open.get(&request.session);
         match session.map(|session| session.epoch) {
             Some(epoch) if epoch == request.epoch => self.acquire_all(cx, request, &mut fetch),
             // The session was opened again or closed.
             Some(INITIAL_EPOCH | FINAL_EPOCH) | None => return,
+            // The session has advanced. That is an error, except for the request that opened the session.
             Some(_) => {
                 request.error = (request.epoch != INITIAL_EPOCH).then_some(ErrorCode::INVALID_SHARE_SESSION_EPOCH);
                 return;
@@ -190,7 +192,9 @@ impl ShareHandler<'_> {
                 .shares
                 .partitions
                 .get_mut(&(*key, Arc::clone(&request.session.group)));
-            partition.and_then(|partition| partition.last_read_offset.replace(read.offset)) == Some(read.offset)
+            let Some(partition) = partition else { return false };
+            let previous_offset = partition.last_read_offset.replace(read.offset);
+            previous_offset == Some(read.offset)
         });
         self.acquire_each(cx, request, fetch, &unmoved);
         self.acquire_each(cx, request, fetch, &moved);
@@ -203,6 +207,7 @@ impl ShareHandler<'_> {
         fetch: &mut Fetch,
         reads: &[(PartitionKey, ReadParams)],
     ) {
+        // Until a partition has returned records, a batch may exceed the byte limit.
         let mut min_one_batch = true;
         for &(key, read) in reads {
             match self.acquire(cx, request, key, ReadParams { min_one_batch, ..read }, fetch.limits) {
@@ -237,6 +242,7 @@ impl ShareHandler<'_> {
         let end = replica.read_limit(read.isolation);
         let out = &mut cx.out;
         if read.offset < replica.log.log_start_offset() {
+            // The records at the fetch offset have been deleted, so the group skips them.
             partition.skip_to(out, replica.log.log_start_offset());
         } else if read.offset < end && limits.max_records > 0 {
             match replica
@@ -244,6 +250,7 @@ impl ShareHandler<'_> {
                 .batch_reader(&*cx.disk, read.offset, read.max_bytes, end)?
             {
                 None => partition.skip_compacted(out, read.offset, end),
+                // The first batch exceeds the byte limit, and is left for a later fetch.
                 Some(reader) if reader.is_oversized() && !read.min_one_batch => {}
                 Some(mut reader) => {
                     (data.records, data.acquired_records) =
@@ -257,8 +264,9 @@ impl ShareHandler<'_> {
         if partition.ranges.in_flight() >= request.config.max_record_locks {
             partition.advance_start_offset(out);
         }
-        self.shares
-            .check_expiry_by(data.acquired_records.first().map(|_| lock.expiry));
+        if !data.acquired_records.is_empty() {
+            self.shares.check_expiry_by(Some(lock.expiry));
+        }
         Ok(data)
     }
 }

@@ -192,6 +192,7 @@ impl ShareHandler<'_> {
             .iter_mut()
             .find(|(_, request)| request.id.conn == conn);
         if let Some((&token, request)) = waiting {
+            // The connection's delayed fetch is given up. Acknowledgements that are being stored still complete.
             request.fetch = None;
             self.respond_if_complete(cx, token);
         }
@@ -207,6 +208,7 @@ impl ShareHandler<'_> {
             .keys_where(&|partition| groups.contains(&*partition.name.group))
         {
             self.release(cx, &key, TransitionCause::SessionClosed, &|_| true);
+            // A partition with a read or write in progress is only marked, and is unloaded when those are complete.
             match self.shares.partitions.get_mut(&key) {
                 Some(partition) if !partition.operations.is_empty() => partition.is_unused = true,
                 _ => {

@@ -202,8 +202,12 @@ impl ShareHandler<'_> {
                 .results
                 .retain(|_, data| data.acknowledge_error_code != ErrorCode::NONE.0);
         }
-        self.shares
-            .check_expiry_by(is_renew_ack.then(|| cx.now() + request.config.record_lock_duration));
+
+        // Renewed locks expire one lock duration from now.
+        if is_renew_ack {
+            self.shares
+                .check_expiry_by(Some(cx.now() + request.config.record_lock_duration));
+        }
     }
 
     fn validate(&self, key: PartitionKey, batches: &[AcknowledgementBatch], is_renew_ack: bool) -> Option<ErrorCode> {

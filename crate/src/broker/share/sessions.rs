@@ -83,7 +83,9 @@ impl Session {
             self.partitions.retain(|other| *other != key);
             self.partitions.push(key);
         }
-        self.unreported.remove(&key) || has_records
+
+        let was_unreported = self.unreported.remove(&key);
+        was_unreported || has_records
     }
 }
 

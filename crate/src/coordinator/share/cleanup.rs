@@ -42,8 +42,10 @@ impl ShareShard {
         }
     }
 
+    /// Deletes the records that precede every share partition's latest snapshot. If the shard has no share partitions,
+    /// deletes the records before its last tombstone.
     fn prune(&mut self, cx: &mut Context<'_>) {
-        // Finds the topics that were deleted while the shard was not loaded, or could not append.
+        // Watching all topics again finds those that were deleted while the shard was not loaded, or could not append.
         self.watched_topics
             .extend(self.partitions.keys().map(|key| key.topic_id));
         self.delete_state_of_deleted_topics(cx);
@@ -56,11 +58,9 @@ impl ShareShard {
     fn snapshot_cold_partitions(&mut self, cx: &mut Context<'_>) {
         // A snapshot of a cold partition, one without recent writes, keeps its creation time and gets a new write time.
         // If every partition's last snapshot is of that kind, nothing has changed since the last run.
-        let is_idle = self
-            .partitions
-            .values()
-            .all(|stored| stored.current.create_timestamp != stored.current.write_timestamp);
-        if is_idle {
+        let has_cold_snapshot =
+            |stored: &StoredState| stored.current.create_timestamp != stored.current.write_timestamp;
+        if self.partitions.values().all(has_cold_snapshot) {
             return;
         }
 

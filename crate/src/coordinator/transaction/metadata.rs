@@ -165,6 +165,7 @@ impl TransactionMetadata {
     /// Checks that the producer may write to the current transaction, or begin one.
     pub fn check_writer(&self, producer: Producer) -> Result<(), ErrorCode> {
         if self.state.is_prepared() && producer == self.next_producer() {
+            // The producer starts its next transaction, and must wait until the previous one is complete.
             Err(ErrorCode::CONCURRENT_TRANSACTIONS)
         } else if producer.id != self.producer.id {
             Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING)
@@ -199,6 +200,7 @@ impl TransactionMetadata {
         new_id: NewProducerId<'_>,
     ) -> Result<Option<Self>, ErrorCode> {
         let bumps_epoch = client_version >= EPOCH_BUMP_VERSION;
+        // The request has the producer's old id, which the end of the previous transaction has just replaced.
         let is_rotated = bumps_epoch && self.was_rotated_from(producer) && self.producer.epoch == 0;
         if bumps_epoch && self.state.is_prepared() && producer == self.next_producer() {
             // This request is for the producer's next transaction, and must wait until the previous one is complete.
@@ -214,9 +216,12 @@ impl TransactionMetadata {
         let is_retry = is_rotated || epoch_after_end == Some(self.producer.epoch);
         let prepared = if commit { State::PrepareCommit } else { State::PrepareAbort };
         let prepare = |new_id| self.prepare(prepared, client_version, now_ms, new_id).map(Some);
+
         match (self.state, commit) {
             (State::Ongoing, _) if is_current => prepare(new_id),
+            // A retry is recognized only in a prepared or complete state, so here any other epoch is fenced.
             (State::Ongoing | State::Empty, _) if !is_current => Err(ErrorCode::PRODUCER_FENCED),
+            // A retry that asks for the same outcome waits while the markers are written, and then succeeds.
             (State::PrepareCommit, true) | (State::PrepareAbort, false) if is_retry => {
                 Err(ErrorCode::CONCURRENT_TRANSACTIONS)
             }
@@ -225,6 +230,7 @@ impl TransactionMetadata {
             (State::Empty | State::CompleteCommit | State::CompleteAbort, false) if bumps_epoch && is_current => {
                 prepare(new_id)
             }
+            // The epoch is valid, but there is no open transaction to end, or the retry asks for the opposite outcome.
             _ if is_current || is_retry => Err(ErrorCode::INVALID_TXN_STATE),
             _ => Err(ErrorCode::PRODUCER_FENCED),
         }

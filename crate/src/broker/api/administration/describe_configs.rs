@@ -262,8 +262,10 @@ pub(crate) fn handle_list_config_resources(
         let names: Vec<String> = match kind {
             TOPIC_RESOURCE => metadata.image.topic_ids.keys().cloned().collect(),
             BROKER_RESOURCE | BROKER_LOGGER_RESOURCE => live().map(|broker| broker.broker_id.to_string()).collect(),
+            // A group or a client metrics subscription is listed if it has configs.
             _ => {
-                let of_kind = metadata.image.configs.keys().filter(|(of, _)| *of == kind);
+                let resources = metadata.image.configs.keys();
+                let of_kind = resources.filter(|(resource_type, _)| *resource_type == kind);
                 of_kind.map(|(_, name)| name.clone()).collect()
             }
         };

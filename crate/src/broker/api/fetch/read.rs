@@ -209,8 +209,8 @@ impl FetchHandler<'_> {
         };
         let read = self.replicas.read(cx.disk, key, params)?;
 
-        // Only the first partition with data may exceed the size limit (KIP-74). Otherwise an oversized batch waits for
-        // the next fetch.
+        // Only the first partition with data may exceed the size limit (KIP-74). In a later partition, a first batch
+        // that is over the limit is left for the next fetch, so that partition returns no records.
         let fits = min_one_batch || !read.first_entry_incomplete;
         if params.isolation == Isolation::TxnCommitted && fits && read.records.is_some() {
             let aborted = self

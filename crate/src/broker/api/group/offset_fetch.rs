@@ -11,53 +11,70 @@ use crate::wire::messages::offset_fetch::{
 };
 use crate::wire::{ErrorCode, Uuid};
 
-const FIRST_WITH_GROUP_ERROR: i16 = 2;
-const FIRST_BATCHED: i16 = 8;
-const FIRST_WITH_TOPIC_IDS: i16 = 10;
+/// The first version whose response has an error code for the whole group. Before it, each partition has the error.
+const FIRST_VERSION_WITH_GROUP_ERROR: i16 = 2;
+/// The first version with several groups per request.
+const FIRST_BATCHED_VERSION: i16 = 8;
+const FIRST_VERSION_WITH_TOPIC_IDS: i16 = 10;
+
+/// What is kept of one group's request until its shard responds.
+struct RequestedGroup {
+    request: OffsetFetchRequestGroup,
+    /// The error responses for the topic ids that do not exist. The shard does not see these topics.
+    unknown_topics: Vec<OffsetFetchResponseTopics>,
+}
 
 pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
     let version = api.version;
     let require_stable = body.require_stable;
-    let by_id = version >= FIRST_WITH_TOPIC_IDS;
-    let groups = if version >= FIRST_BATCHED { body.groups } else { vec![single_group(body)] };
+    let by_id = version >= FIRST_VERSION_WITH_TOPIC_IDS;
+    let groups = if version >= FIRST_BATCHED_VERSION { body.groups } else { vec![single_group(body)] };
 
-    // `requested` keeps each group's request, with the error responses for its unknown topic ids.
     let mut parts = Vec::new();
-    let mut requested = Vec::new();
+    let mut requested_groups = Vec::new();
     for mut group in groups {
-        let unknown = if by_id { resolve_topic_ids(&mut group, api.image) } else { Vec::new() };
-        requested.push((group.clone(), unknown));
+        let unknown_topics = if by_id { resolve_topic_ids(&mut group, api.image) } else { Vec::new() };
+        requested_groups.push(RequestedGroup { request: group.clone(), unknown_topics });
         parts.push(api.part(api.shard_of(&group.group_id), Operation::FetchOffsets { group, require_stable }));
     }
 
     Call::many(parts, move |results, image| {
         let mut groups = results
             .into_iter()
-            .zip(&requested)
-            .map(|(result, (request, unknown))| match result {
-                Ok(GroupResponse::FetchOffsets(group)) if group.error_code != 0 => {
-                    failed_group(request, group.error_code, version)
-                }
-                Ok(GroupResponse::FetchOffsets(mut group)) => {
-                    if by_id {
-                        add_topic_ids(&mut group, image);
-                    }
-                    group.topics.extend(unknown.iter().cloned());
-                    group
-                }
-                // Older Java consumers treat COORDINATOR_NOT_AVAILABLE as fatal in this response.
-                Err(ErrorCode::COORDINATOR_NOT_AVAILABLE) => {
-                    failed_group(request, ErrorCode::NOT_COORDINATOR.0, version)
-                }
-                other => failed_group(request, error_code(&other), version),
-            });
+            .zip(&requested_groups)
+            .map(|(result, requested)| group_response(result, requested, image, version));
 
-        if version >= FIRST_BATCHED {
+        if version >= FIRST_BATCHED_VERSION {
             OffsetFetchResponse { groups: groups.collect(), ..Default::default() }
         } else {
             single_response(groups.next().unwrap_or_default())
         }
     })
+}
+
+/// Converts a shard's result to one group's part of the response.
+fn group_response(
+    result: Result<GroupResponse, ErrorCode>,
+    requested: &RequestedGroup,
+    image: &MetadataImage,
+    version: i16,
+) -> OffsetFetchResponseGroup {
+    let request = &requested.request;
+    match result {
+        Ok(GroupResponse::FetchOffsets(group)) if group.error_code != 0 => {
+            failed_group(request, group.error_code, version)
+        }
+        Ok(GroupResponse::FetchOffsets(mut group)) => {
+            if version >= FIRST_VERSION_WITH_TOPIC_IDS {
+                add_topic_ids(&mut group, image);
+            }
+            group.topics.extend(requested.unknown_topics.iter().cloned());
+            group
+        }
+        // Older Java consumers treat COORDINATOR_NOT_AVAILABLE as fatal in this response.
+        Err(ErrorCode::COORDINATOR_NOT_AVAILABLE) => failed_group(request, ErrorCode::NOT_COORDINATOR.0, version),
+        other => failed_group(request, error_code(&other), version),
+    }
 }
 
 /// Fills in the name of each requested topic from its id. Removes the topics whose id is unknown, and returns error
@@ -87,7 +104,7 @@ fn add_topic_ids(group: &mut OffsetFetchResponseGroup, image: &MetadataImage) {
 
 fn failed_group(request: &OffsetFetchRequestGroup, error_code: i16, version: i16) -> OffsetFetchResponseGroup {
     let mut group = OffsetFetchResponseGroup { group_id: request.group_id.clone(), error_code, ..Default::default() };
-    if version < FIRST_WITH_GROUP_ERROR {
+    if version < FIRST_VERSION_WITH_GROUP_ERROR {
         group.topics = request
             .topics
             .iter()

@@ -123,18 +123,15 @@ impl PendingProduce {
         let known = if version >= FIRST_BY_ID { image.topic_by_id(data.topic_id) } else { image.topic(&data.name) };
         let (name, topic_id) = known.map_or((&data.name, data.topic_id), |topic| (&topic.name, topic.id));
 
-        let is_first = self
-            .topics
-            .first()
-            .is_none_or(|first| first.topic_id == topic_id && first.name == *name);
-        let position = if is_first {
-            0
-        } else {
-            *positions
-                .entry((topic_id, name.as_str()))
-                .or_insert(self.topics.len())
+        let is_first_topic = match self.topics.first() {
+            Some(first) => first.topic_id == topic_id && first.name == *name,
+            None => true,
         };
-        if position == self.topics.len() {
+        let end = self.topics.len();
+        let position = if is_first_topic { 0 } else { *positions.entry((topic_id, name.as_str())).or_insert(end) };
+
+        // A topic that the request has not named before has the position after the last entry.
+        if position == end {
             self.topics
                 .push(TopicBatches { name: name.clone(), topic_id, partitions: Vec::new() });
         }

@@ -112,6 +112,7 @@ impl ProduceHandler<'_> {
                     .replicas
                     .start_verification(key, producer_id, epoch, sequence, bumps_epoch, now_ms)
                 {
+                    // The transaction is already open in this partition.
                     Ok(None) => {}
                     Ok(guard) => {
                         partition.guard = guard;

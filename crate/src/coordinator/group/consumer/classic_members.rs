@@ -97,10 +97,12 @@ impl Draft {
             .update_member(cx.image, shard.metadata_version, &member_id, member)
             .map_err(code)?;
         if replaces_consumer && self.can_downgrade(&cx.shared.settings) {
+            // The group becomes a classic group, which takes the members' existing targets as their assignments.
             self.reconcile(cx.image, &member_id, subscription_changed, Some(&reported));
             let needs_rebalance = self.state() != GroupState::Stable;
             shard.downgrade(cx, &self, needs_rebalance)?;
         } else {
+            // The group stays a consumer group, and takes the same steps as for a ConsumerGroupHeartbeat.
             self.update_targets(cx);
             self.reconcile(cx.image, &member_id, subscription_changed, Some(&reported));
             self.resolve_regexes(cx, shard.loaded_at_offset);

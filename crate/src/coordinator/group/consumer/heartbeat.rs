@@ -128,6 +128,8 @@ impl Draft {
             let current = &mut self.edit().member_mut(&request.member_id).current;
             current.epoch = STATIC_LEAVE_EPOCH;
             current.revoking.clear();
+            // Each partition has the epoch in which the member received it. The next run starts at the join epoch, and
+            // owns the partitions from then on.
             current.assigned.values_mut().for_each(|epoch| *epoch = JOIN_EPOCH);
             self.commit(shard, cx)
         } else {

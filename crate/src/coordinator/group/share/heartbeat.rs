@@ -77,9 +77,11 @@ impl GroupShard {
         // the retry could then reset state that members already use.
         let may_retry = age_ms >= cx.shared.settings.share_initialize_retry_interval_ms
             && !self.state_calls.iter().any(|(_, call)| call.group_id == group.id);
+
         let mut missing = group.subscribed_partitions(cx.image);
         missing.retain(|id| {
-            !group.partitions.initialized.contains(id) && (may_retry || !group.partitions.initializing.contains(id))
+            let is_in_progress = !may_retry && group.partitions.initializing.contains(id);
+            !group.partitions.initialized.contains(id) && !is_in_progress
         });
 
         let operation = StateOperation::Initialize { state_epoch: group.epoch, start_offset: NO_START_OFFSET };
