@@ -62,6 +62,7 @@ impl Coordinator {
         match self.state {
             State::Known { node, .. } => {
                 let ready = network.ready_or_wake(node, outbox);
+                // That check has begun to connect, unless the node is still in its reconnect backoff.
                 self.state = State::Known { node, contacted: !network.is_disconnected(node) };
                 return ready.then_some(node);
             }

@@ -403,7 +403,8 @@ impl Metadata {
 
     /// Applies a Metadata response.
     pub fn update(&mut self, update: Update, response: MetadataResponse, now_ms: i64, event: EventId) {
-        // Topics that were added while the request was in flight need another update.
+        // Topics that were added while the request was in flight need another update. This flag makes that update due
+        // for every kind of client, although only a producer's request is then partial.
         self.need_partial = update.request_version < self.request_version;
         self.last_refresh_ms = now_ms;
         self.attempts = 0;
@@ -472,7 +473,8 @@ impl Metadata {
             self.nodes = brokers.collect();
         }
 
-        // `reported` must describe the same topics as the cache, so those that were kept get their old descriptions.
+        // `reported` must describe the same topics as the cache. A cached topic that the response omits therefore
+        // keeps its old description, and a topic that is not cached has none.
         let omitted = self
             .reported
             .topics

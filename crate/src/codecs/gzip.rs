@@ -88,9 +88,11 @@ fn inflate_member(bytes: &mut &[u8], out: &mut Vec<u8>, limit: usize) -> Result<
     let mut length = start;
     loop {
         if length == out.len() {
+            // The decompressed size is unknown, so the buffer grows fourfold, starting from the size of the input.
             let wanted = out.len().max(bytes.len()).saturating_mul(4).max(1024);
             // Allow one byte over the limit, to distinguish output of exactly `limit` bytes from larger output.
-            out.resize(wanted.min(limit.saturating_add(1)).max(length), 0);
+            let allowed = limit.saturating_add(1);
+            out.resize(wanted.min(allowed).max(length), 0);
         }
 
         let window = out.get_mut(start..).unwrap_or_default();

@@ -47,7 +47,7 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
         // A block is preceded by its length in four bytes, which are filled in last.
         let length_at = out.len();
         let start = length_at + 4;
-        let compressed = if level == FAST_LEVEL {
+        let compressed_size = if level == FAST_LEVEL {
             out.resize(start + get_maximum_output_size(block.len()), 0);
             // Cannot fail: the buffer has the worst-case size.
             compress_into(block, out.get_mut(start..).unwrap_or_default()).unwrap_or(usize::MAX)
@@ -58,9 +58,10 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
             compressed.len()
         };
 
-        let length = if compressed < block.len() {
-            out.truncate(start + compressed);
-            compressed as u32
+        // A block that compression has not shortened is stored uncompressed instead.
+        let length = if compressed_size < block.len() {
+            out.truncate(start + compressed_size);
+            compressed_size as u32
         } else {
             out.truncate(start);
             out.extend_from_slice(block);
@@ -88,7 +89,7 @@ fn take_header(bytes: &mut &[u8]) -> Result<FrameHeader, Refused> {
         return Err(Refused::Corrupt);
     }
 
-    let descriptor = *bytes;
+    let from_descriptor = *bytes;
     let [flags, block_descriptor] = take(bytes)?;
     let block_bytes_max = match block_descriptor {
         0x40 => 64 << 10,
@@ -106,7 +107,10 @@ fn take_header(bytes: &mut &[u8]) -> Result<FrameHeader, Refused> {
     if flags & CONTENT_SIZE != 0 {
         take::<8>(bytes)?;
     }
-    let descriptor = descriptor.get(..descriptor.len() - bytes.len()).unwrap_or_default();
+
+    // The descriptor is everything between the magic number and the checksum.
+    let descriptor_size = from_descriptor.len() - bytes.len();
+    let descriptor = from_descriptor.get(..descriptor_size).unwrap_or_default();
     let [checksum] = take(bytes)?;
     if checksum != descriptor_checksum(descriptor) {
         return Err(Refused::Corrupt);

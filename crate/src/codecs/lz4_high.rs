@@ -91,6 +91,7 @@ pub fn compress_block(input: &[u8], level: i32) -> Vec<u8> {
             at += 1;
             continue;
         };
+        // Lazy matching: give up this match for as long as the next byte starts a longer one.
         while let Some(next) = chains.longest(best.at + 1).filter(|next| next.length > best.length) {
             best = next;
         }

@@ -79,7 +79,11 @@ impl<T> Chunks<T> {
     #[inline(never)]
     pub fn before(&self, at: Position) -> Option<Position> {
         match at.parts() {
-            (chunk, 0) => Some(Position::new(chunk.checked_sub(1)?, self.chunks.get(chunk - 1)?.len() - 1)),
+            // Before a chunk's first item comes the last item of the previous chunk.
+            (chunk, 0) => {
+                let previous = chunk.checked_sub(1)?;
+                Some(Position::new(previous, self.chunks.get(previous)?.len() - 1))
+            }
             _ => Some(Position(at.0 - 1)),
         }
     }
@@ -151,7 +155,8 @@ impl<T> Chunks<T> {
             // allocates room for one item and not for a vector's default of four.
             None => self.chunks = vec![Vec::with_capacity(1)],
             Some(full) if full.len() == CHUNK_ITEMS_MAX => {
-                // An append starts a new chunk, so that ascending keys leave full chunks behind.
+                // A full chunk is split in half, unless the item goes after its end. The item then starts a new chunk,
+                // so that ascending keys leave full chunks behind.
                 let kept = if index == CHUNK_ITEMS_MAX { index } else { CHUNK_ITEMS_MAX / 2 };
                 let rest = full.split_off(kept);
                 self.chunks.insert(chunk + 1, rest);
@@ -176,6 +181,7 @@ impl<T> Chunks<T> {
         self.len -= 1;
 
         if items.is_empty() {
+            // `at` was the start of this chunk, so it is now the start of the next one.
             self.chunks.remove(chunk);
             return item;
         }

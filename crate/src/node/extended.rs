@@ -136,10 +136,11 @@ pub enum ExtendedAdminCommand {
     DeleteGroup {
         group: String,
     },
-    /// Reply: `Offsets`.
+    /// Fetches all offsets of a group. An error of any partition fails the call. Reply: `Offsets`.
     ListGroupOffsets {
         group: String,
     },
+    /// Commits offsets for a group. An error of any partition fails the call.
     AlterGroupOffsets {
         group: String,
         offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
@@ -166,15 +167,15 @@ pub enum ExtendedAdminCommand {
         operations: Vec<i8>,
         validate_only: bool,
     },
-    /// Fetches a group's offsets, of all partitions if `partitions` is `None`. Reply: `Offsets`, with −1 for a
-    /// partition that has none.
+    /// Fetches a group's offsets, of all partitions if `partitions` is `None`. Unlike `ListGroupOffsets`, it omits a
+    /// partition with an error. Reply: `Offsets`, with −1 for a partition that has none.
     #[non_exhaustive]
     FetchGroupOffsets {
         group: String,
         partitions: Option<Vec<TopicPartition>>,
         require_stable: bool,
     },
-    /// Reply: `PartitionErrors`.
+    /// Commits offsets like `AlterGroupOffsets`, but reports the error of each partition. Reply: `PartitionErrors`.
     #[non_exhaustive]
     CommitGroupOffsets {
         group: String,

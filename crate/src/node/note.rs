@@ -1,5 +1,8 @@
 //! Diagnostic events that a node emits. Notes carry typed values; the presentation layer turns them into text in the
 //! user's language. Notes are not delivered to programs.
+//!
+//! The index of a variant is part of the trace hash, so new variants go at the end. That is why the variants of one
+//! subject are not all together.
 
 use super::{CallId, ConnId, EventId, TopicPartition};
 
@@ -184,6 +187,7 @@ pub enum Note {
         partition: TopicPartition,
         offset: i64,
     },
+    // --- log directories ---
     /// A log directory failed and stays offline until the broker restarts.
     LogDirFailed {
         log_dir: String,
@@ -197,11 +201,12 @@ pub enum Note {
     StrayLog {
         directory: String,
     },
+    // --- trace ---
     /// Records an earlier event as a cause of this one, where no effect links the two.
     FollowsFrom {
         event: EventId,
     },
-    // --- group coordinator ---
+    // --- group and transaction coordinators ---
     /// A group has a new state or generation, or its coordinator has loaded it.
     GroupStateChanged {
         group: String,
@@ -304,6 +309,7 @@ pub enum Note {
     RecordsPolled {
         records: u32,
     },
+    // --- log directories ---
     /// The file system ignores case, and has this directory under another spelling. The replica stays offline.
     LogNameTaken {
         directory: String,

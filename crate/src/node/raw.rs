@@ -40,28 +40,42 @@ pub enum RawResponse {
 }
 
 /// A field of the request or of its batch that a script can set. See [`RawField::ALL`] for the accepted values.
+///
+/// Most values overwrite the field of the same name in the request, or in the header of a valid batch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum RawField {
     Version,
     Acks,
     Partition,
+    /// The producer id.
     Pid,
+    /// The producer epoch.
     Epoch,
+    /// The base sequence.
     Sequence,
+    /// How many records the batch really has.
     Count,
     BaseOffset,
+    /// A number to add to the batch's length field.
     LengthPlus,
     LeaderEpoch,
     Magic,
+    /// Whether the checksum is right or wrong.
     Crc,
     Attributes,
     LastOffsetDelta,
+    /// The number of records that the batch's header declares.
     RecordsCount,
     MaxTimestamp,
+    /// The timestamp of every record.
     Timestamp,
+    /// How far the records' timestamp is ahead of the client's clock. `Timestamp` takes precedence.
     AheadMs,
+    /// Whether the records have a key.
     Key,
+    /// The size in bytes to which a batch of one record is padded.
     Size,
+    /// What the partition's `records` field holds: the batch, or a malformed variant of it.
     Records,
 }
 

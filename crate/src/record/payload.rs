@@ -93,6 +93,7 @@ fn schema_id(bytes: &[u8]) -> Option<u32> {
 impl Payload {
     /// Guesses the format of `bytes`. The text stands for at most `bytes_max` of them.
     pub fn new(bytes: &[u8], bytes_max: usize) -> Payload {
+        // Four or eight bytes are shown as a number only if they are not text, as `abcd` is.
         if let Some((format, text)) = as_number(bytes)
             && as_text(bytes, bytes_max).is_none()
         {
@@ -128,9 +129,10 @@ pub(crate) fn display_text(bytes: &[u8]) -> String {
     let padding = bytes.iter().rev().take_while(|byte| **byte == b'.').count();
     // A single dot is kept, because it may end a sentence. So is a value that has only dots.
     let is_padded = padding > 1 && padding < bytes.len();
-    let end = if is_padded { bytes.len() - padding } else { bytes.len() };
+    // In binary data, a trailing byte that equals a dot is not padding.
     let is_text = as_text(bytes, TEXT_BYTES_MAX).is_some();
-    let text = Payload::new(if is_text { &bytes[..end] } else { bytes }, TEXT_BYTES_MAX).into_label();
+    let end = if is_padded && is_text { bytes.len() - padding } else { bytes.len() };
+    let text = Payload::new(&bytes[..end], TEXT_BYTES_MAX).into_label();
 
     if text.chars().count() <= TEXT_CHARS_MAX {
         return text;

@@ -74,11 +74,12 @@ impl TraceHash {
     }
 
     // The small numbers below are the tags of the variants. Changing one changes every trace's hash.
-    // An `EventKind::Handled` has the tag 0. It is hashed in two parts, since its node consumes the input.
 
+    /// Hashes the first part of an `EventKind::Handled`, before the node consumes the input. `effects` hashes the rest.
     pub(super) fn handled(&mut self, process: u32, input: &Input) {
-        // The lowest byte is the tag.
-        self.word(u64::from(process) << 8);
+        // One word holds the process and, in its lowest byte, the tag of `Handled`.
+        const HANDLED_TAG: u64 = 0;
+        self.word((u64::from(process) << 8) | HANDLED_TAG);
         self.input(input);
     }
 
@@ -140,8 +141,8 @@ impl TraceHash {
     /// Hashes the postcard encoding of a value, which is platform-independent.
     fn serialized<T: Serialize>(&mut self, value: &T) {
         // This cannot fail: the flavor is infallible and the types are plain data.
-        if let Err(never) = postcard::serialize_with_flavor(value, HashFlavor(self)) {
-            debug_assert!(false, "{never}");
+        if let Err(error) = postcard::serialize_with_flavor(value, HashFlavor(self)) {
+            debug_assert!(false, "{error}");
         }
     }
 

@@ -351,7 +351,11 @@ impl<M: Machine> World<M> {
 
         if !peer_needs_reset {
             self.remove_if_finished(connection);
-        } else if !is_silent && let Some(at) = self.arrival(connection, side, self.now) {
+            return;
+        }
+
+        // A host without power sends no RST now. Once the power is back, it responds with one to the peer's data.
+        if !is_silent && let Some(at) = self.arrival(connection, side, self.now) {
             self.queue
                 .push(at, Some(cause), Item::Reset { connection, side: opposite(side) });
         }

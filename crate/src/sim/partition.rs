@@ -67,6 +67,8 @@ impl<M: Machine> World<M> {
     pub(super) fn restore_power(&mut self, host: ProcessId, by: EventId) {
         self.schedule_retransmissions(|_, receiver| receiver == host, by);
 
+        // A power cut sets aside only SYNs. Data on an old connection was lost when it arrived, at `first_missed_at`,
+        // so only the RST for its retransmission is scheduled here.
         for (connection, tcp) in self.connections.iter() {
             for (side, end) in tcp.ends.iter().enumerate() {
                 if end.process == host

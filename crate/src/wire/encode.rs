@@ -114,7 +114,8 @@ fn write_tags(
 ) -> Result<(), WireError> {
     writer.unsigned_varint(tagged_count + length_u32(unknown.len() as u64)?);
     let mut last: Option<u32> = None;
-    // Tables list tagged fields in any order, so each step looks for the lowest tag above the last one written.
+    // Tables list tagged fields in any order, so each step looks for the lowest known tag above the last one written.
+    // The unknown tags below it are written first.
     for _ in 0..tagged_count {
         let next = lowest_tag_above(writer.version, source, last);
         let Some((index, field, tag)) = next else { break };
@@ -233,6 +234,7 @@ fn write_null(writer: &mut Writer, field: &Field, ty: &Type) -> Result<(), WireE
         return Err(WireError::new(0, WireErrorKind::Null));
     }
     match ty {
+        // A null struct is marked by the byte −1. In a tagged field the marker is 0, which the next arm writes.
         Type::Struct(_) if !field.is_tagged() => writer.put(&(-1i8).to_be_bytes()),
         _ if writer.flexible && !field.old_encoding => writer.unsigned_varint(0),
         Type::String => writer.put(&(-1i16).to_be_bytes()),

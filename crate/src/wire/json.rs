@@ -111,62 +111,69 @@ impl<'a> Walk<'a> {
         all_default
     }
 
-    /// Writes the value of the consumed `node`, with its descendants. Returns whether it is the field's default.
+    /// Writes the value of the consumed `node`, with its descendants. Returns whether it is the field's default. A
+    /// float or a records field never counts as one.
     fn value(&mut self, node: &'a Node, field: &'static Field, ty: &'static Type) -> bool {
         let out = &mut self.out;
+        let defaults_to_empty = matches!(field.preset, Preset::Zero | Preset::Empty);
         match &node.value {
             Leaf::Struct => {
-                if let Type::Struct(table) = ty {
-                    return self.object(node.depth + 1, table);
-                }
+                let Type::Struct(table) = ty else { return false };
+                self.object(node.depth + 1, table)
             }
             Leaf::Array(count) => {
-                let Type::Array(item) = ty else { return false };
+                let Type::Array(item_type) = ty else { return false };
                 out.push('[');
-                while let Some(node) = self.next(node.depth + 1) {
-                    if node.label != Label::Item(0) {
+                while let Some(item) = self.next(node.depth + 1) {
+                    if item.label != Label::Item(0) {
                         self.out.push(',');
                     }
-                    self.value(node, &ITEM, item);
+                    self.value(item, &ITEM, item_type);
                 }
                 self.out.push(']');
-                return *count == 0 && matches!(field.preset, Preset::Zero | Preset::Empty);
+                *count == 0 && defaults_to_empty
             }
             Leaf::Null => {
                 out.push_str(if matches!(ty, Type::Records) { "0" } else { "null" });
-                return field.preset == Preset::Null;
+                field.preset == Preset::Null
             }
             Leaf::Bool(truth) => {
                 write_display(out, truth);
                 let preset_of_value = if *truth { Preset::Int(1) } else { Preset::Zero };
-                return field.preset == preset_of_value;
+                field.preset == preset_of_value
             }
             Leaf::Int(number) => {
                 write_display(out, number);
                 let is_zero_default = field.preset == Preset::Zero && *number == 0;
-                return is_zero_default || field.preset == Preset::Int(*number);
+                is_zero_default || field.preset == Preset::Int(*number)
             }
-            Leaf::Float64(number) => write_float(out, *number),
+            Leaf::Float64(number) => {
+                write_float(out, *number);
+                false
+            }
             Leaf::Uuid(id) => {
                 write_string(out, &id.to_string());
-                return *id == super::Uuid::ZERO;
+                *id == super::Uuid::ZERO
             }
             Leaf::Text(text) => {
                 write_string(out, text);
-                return text.is_empty() && matches!(field.preset, Preset::Zero | Preset::Empty);
+                text.is_empty() && defaults_to_empty
             }
             Leaf::Bytes { length } => {
+                // The node's range includes the length prefix, so the content is at its end.
                 let end = node.end as usize;
                 let bytes = self
                     .frame
                     .get(end.saturating_sub(*length as usize)..end)
                     .unwrap_or_default();
                 write_base64(out, bytes);
-                return bytes.is_empty() && matches!(field.preset, Preset::Zero | Preset::Empty);
+                bytes.is_empty() && defaults_to_empty
             }
-            Leaf::Records { length } => write_display(out, length),
+            Leaf::Records { length } => {
+                write_display(out, length);
+                false
+            }
         }
-        false
     }
 }
 

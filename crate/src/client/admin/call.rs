@@ -210,6 +210,7 @@ impl Call {
         };
 
         if !network.ready_or_wake(node, outbox) {
+            // That check has begun to connect, unless the node is still in its reconnect backoff.
             self.state = State::Unsent { contacted: !network.is_disconnected(node) };
             return Ok(false);
         }

@@ -330,7 +330,8 @@ fn describe_partition(partition: TopicPartition, attempt: &mut Attempt<'_>) -> A
         .partitions
         .into_iter()
         .find(|found| found.partition_index == partition.partition);
-    // A new topic may not have reached this broker yet.
+    // A new topic may not have reached this broker yet. So a missing partition is retried before the topic's error is
+    // checked, which would fail the call for an unknown topic.
     let found = found.ok_or(Failure::Retry)?;
 
     check(topic.error_code, None)?;

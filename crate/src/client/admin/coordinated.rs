@@ -62,7 +62,7 @@ pub(super) fn fetch_offsets(
     let done = attempt.send_to(group_route(group), group_offsets::fetch_request(group, partitions, require_stable))?;
     let entries =
         group_offsets::fetched_entries(done).map_err(|error| resend_or_fail(error, not_found_message(error, group)))?;
-    Ok(ExtendedReply::Offsets(entries.into_iter().flatten().collect()))
+    Ok(ExtendedReply::Offsets(entries.into_iter().filter_map(Result::ok).collect()))
 }
 
 fn send_commit<'a>(

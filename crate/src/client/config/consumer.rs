@@ -104,6 +104,7 @@ fn read(
     let isolation = keys.one_of("isolation.level", "read_uncommitted", &["read_committed", "read_uncommitted"])?;
     let reset_text = keys.string("auto.offset.reset", "latest");
     let reset_by_duration_ms = reset_text.strip_prefix("by_duration:").and_then(duration_ms);
+    // `OffsetReset` has no variant for a duration. Its value is unused if `reset_by_duration_ms` is set.
     let reset = if reset_by_duration_ms.is_some() { OffsetReset::None } else { offset_reset(&reset_text)? };
     let interceptors = keys.string("interceptor.classes", "");
 

@@ -181,6 +181,7 @@ fn check_protocol_keys(protocol: GroupProtocol, keys: &Reader<'_>) -> Result<(),
 fn assignors(strategy: &str) -> Result<Vec<Assignor>, ConfigError> {
     let mut assignors = Vec::new();
 
+    // The entries of `DEFAULT_ASSIGNORS` begin with "class ", which is how Java prints a class.
     let classes = strategy
         .split(',')
         .map(|class| class.trim().trim_start_matches("class "));

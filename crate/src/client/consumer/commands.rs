@@ -117,6 +117,7 @@ impl Consumer {
     }
 
     fn assign(&mut self, call: CallId, partitions: Vec<TopicPartition>, outbox: &mut Outbox<'_>) -> Started {
+        // In a group, assigning no partitions unsubscribes too.
         if self.group().is_some() && partitions.is_empty() {
             return self.unsubscribe(call, outbox);
         }
@@ -178,8 +179,10 @@ impl Consumer {
         check_offsets(&offsets).map(|()| group_offsets::without_epochs(&offsets))
     }
 
-    /// Starts a commit. `commitAsync()` returns or throws at once, while `commitSync()` replies when it has finished.
-    /// The two calls also throw through different replies, so `offsets` is passed with any error of its validation.
+    /// Starts a commit. `commitAsync()` returns at once, while `commitSync()` replies when the commit has finished.
+    ///
+    /// `offsets` is an error if they are invalid. That error is thrown here, because the reply depends on the call:
+    /// `commitAsync()` throws with `Reply::Threw`, and `commitSync()` with `Reply::Failed`.
     pub(super) fn commit(
         &mut self,
         kind: CommitKind,

@@ -119,9 +119,12 @@ impl CompletedFetch {
                 continue;
             }
 
+            // The current batch has no more records that can be read.
             match &self.failure {
+                // A new failure is only stored, because the batch may have readable records before the bad one.
                 None => self.failure = self.next_batch(config).err(),
                 Some(failure) if taken.is_empty() => return Err(failure.clone()),
+                // The failure stays stored, and the next call returns it.
                 Some(_) => break,
             }
         }

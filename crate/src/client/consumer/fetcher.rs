@@ -265,11 +265,14 @@ impl Consumer {
                 }
                 Ok(()) => self.buffer.push_front(fetch),
                 Err(exception) => {
-                    // Unreadable records stay buffered until the application seeks past them.
+                    // Unreadable records stay buffered until the application seeks past them. A fetch with an error
+                    // code is dropped: the position has not moved, so the next request fetches the same offset again.
                     if !fetch.error.is_error() {
                         self.buffer.push_front(fetch);
                     }
-                    if collected.records.is_empty() && !collected.advanced {
+
+                    let has_result = !collected.records.is_empty() || collected.advanced;
+                    if !has_result {
                         return Err(exception);
                     }
                     break;

@@ -182,6 +182,7 @@ impl Consumer {
                     let set_by = self.subscription.get(&partition).map(|assigned| assigned.set_by);
                     self.subscription.set(&partition, state, set_by.unwrap_or_default());
                 }
+                // If the node does not support the request, the partition stays marked until the call times out.
                 Lookup::Call(call) => {
                     for query in self.offsets_calls.iter_mut().filter(|query| query.call == *call) {
                         query.in_flight.insert(partition.clone());

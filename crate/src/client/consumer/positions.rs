@@ -31,14 +31,17 @@ impl Consumer {
         let missing = self.subscription.in_state(needs_reset);
 
         let timestamp = self.reset_timestamp(outbox);
-        // Without a reset policy, the partitions return to `Initializing`, so that the next call checks them again.
+        let next_state = match timestamp {
+            Some(timestamp) => FetchState::reset_to(timestamp),
+            // There is no reset policy, so this call throws below. The next call checks the partitions again.
+            None => FetchState::Initializing,
+        };
         for partition in &missing {
             let set_by = self
                 .subscription
                 .get(partition)
                 .map_or(outbox.event(), |assigned| assigned.set_by);
-            self.subscription
-                .set(partition, timestamp.map_or(FetchState::Initializing, FetchState::reset_to), set_by);
+            self.subscription.set(partition, next_state, set_by);
         }
 
         if timestamp.is_none() && !missing.is_empty() {

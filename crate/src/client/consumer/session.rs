@@ -108,6 +108,7 @@ impl FetchSession {
             return false;
         }
 
+        // A response must not name a partition that is not in the session.
         let has_extra = returned.iter().any(Option::is_none);
         if self.is_full() {
             // A full response must list exactly the requested partitions. It may also create a session.

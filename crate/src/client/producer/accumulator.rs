@@ -3,7 +3,8 @@
 //! The accumulator owns every batch until it is removed; queues and requests hold only batch ids.
 //!
 //! 1. `append` adds a record to the last batch of its partition's queue, or to a new batch. A record without a
-//!    partition goes to the topic's **sticky** partition, which changes after about batch.size bytes.
+//!    partition goes to the topic's **sticky** partition, which changes after about batch.size bytes. If the last
+//!    batch still has room at that point, the switch is **deferred**, normally until that batch is full or drained.
 //! 2. `ready` finds the nodes that lead a partition whose first batch can be sent.
 //! 3. `drain` takes the first batches off the queues of one node, for one Produce request.
 //! 4. A rejected batch returns to its queue through `reenqueue`, or in smaller parts through `split`.
@@ -277,13 +278,14 @@ impl Accumulator {
                 let leader = metadata.leader(&partition);
                 let front = queue.front().and_then(|id| self.batches.get_mut(id));
                 if let (Some(queue_lengths), Some(leader)) = (&mut queue_lengths, leader) {
-                    // The partitioner must not choose a partition whose batches wait for an unavailable leader.
                     let timeout_ms = self.settings.availability_timeout_ms;
                     let is_unavailable = self
                         .latencies
                         .get(&leader)
                         .is_some_and(|latency| latency.exceeds(timeout_ms));
-                    if front.is_none() || !is_unavailable {
+                    // The partitioner chooses only among the partitions in `queue_lengths`.
+                    let waits_for_unavailable_leader = front.is_some() && is_unavailable;
+                    if !waits_for_unavailable_leader {
                         queue_lengths.push(QueueLength { partition: *index, batches: queue.len() as u64 });
                     }
                 }

@@ -248,7 +248,7 @@ impl Producer {
         }
     }
 
-    /// Retries a batch that has an error, or else ends it.
+    /// Retries a batch that has an error, or else completes or fails it.
     fn on_batch_rejected(
         &mut self,
         id: BatchId,

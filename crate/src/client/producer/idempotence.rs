@@ -310,7 +310,8 @@ impl Idempotence {
                 let proves_gap = match self.unresolved.get(partition) {
                     // Only the batch that directly follows the unresolved sequence proves that there is a gap.
                     Some(after_unresolved) => sequence == *after_unresolved,
-                    // A plain retry can succeed if the sequence was reset, or an earlier batch is unacknowledged.
+                    // A gap is proven if the broker rejects even the sequence after the last acknowledged one. A batch
+                    // whose sequence has been reset since it was sent proves nothing, and is only retried.
                     None => !batch.sequence_was_reset && self.is_next_sequence(partition, sequence),
                 };
                 if proves_gap {
@@ -325,6 +326,7 @@ impl Idempotence {
     /// Like `can_retry`, but never bumps the epoch locally. `has_gap` means that an earlier batch failed permanently.
     pub fn can_retry_in_transaction(&self, batch: &ProducerBatch, error: ErrorCode, has_gap: bool) -> bool {
         match error {
+            // A retry can succeed only if an earlier batch is unacknowledged, and may still be written.
             ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER => {
                 !has_gap && !self.is_next_sequence(&batch.partition, batch.producer.base_sequence)
             }

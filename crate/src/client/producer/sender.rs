@@ -87,10 +87,10 @@ impl Producer {
         let Some(transactions) = &self.transactions else { return false };
         let Some(reason) = transactions.discard_reason() else { return false };
         let mut ids = self.accumulator.incomplete();
-        // A batch without a sequence has never been sent.
-        ids.retain(|id| {
-            transactions.is_fatal() || self.accumulator.batch(*id).is_some_and(|batch| !batch.has_sequence())
-        });
+        if !transactions.is_fatal() {
+            // A batch without a sequence has never been sent.
+            ids.retain(|id| self.accumulator.batch(*id).is_some_and(|batch| !batch.has_sequence()));
+        }
         self.abort(&ids, &reason, outbox)
     }
 
@@ -106,7 +106,8 @@ impl Producer {
         let retry_at_ms = now_ms.saturating_add(self.config.connection.retry_backoff_ms.max(1));
         let candidate = self.network.least_loaded_node(now_ms);
         let Some(node) = candidate.filter(|node| self.network.ready(*node, outbox)) else {
-            // If no node is even connecting, back off and refresh the metadata.
+            // `ready` has begun to connect if it could. If no node is even connecting, back off and refresh the
+            // metadata.
             if candidate.is_none_or(|node| self.network.is_unavailable(node, now_ms)) {
                 self.set_needs_id(retry_at_ms);
                 self.network.metadata.request_update();

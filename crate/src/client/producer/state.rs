@@ -15,7 +15,9 @@ pub(crate) struct BatchFill {
 
 impl BatchFill {
     pub(super) fn of(batch: &ProducerBatch, now_ms: i64) -> BatchFill {
-        BatchFill { bytes: batch.size_in_bytes(), age_ms: now_ms - batch.created_ms, is_sent: batch.is_closed() }
+        // A batch is closed, which means encoded, when it is first drained for a request.
+        let is_sent = batch.is_closed();
+        BatchFill { bytes: batch.size_in_bytes(), age_ms: now_ms - batch.created_ms, is_sent }
     }
 }
 

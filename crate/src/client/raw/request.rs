@@ -155,8 +155,10 @@ fn batch(produce: &RawProduce, wall_ms: i64) -> Vec<u8> {
 /// Pads the value of a batch's only record so that the batch is `size` bytes long. A larger batch is left unchanged.
 fn pad_value(value: &mut Vec<u8>, key: Option<&[u8]>, size: usize) {
     let size_with = |value: &[u8]| RECORD_BATCH_OVERHEAD + record_size(0, 0, key, Some(value), std::iter::empty());
-    // Padding can lengthen the varint length prefixes of the value and the record, so trim any excess.
     value.resize(value.len() + size.saturating_sub(size_with(value)), b'x');
+
+    // Padding can lengthen the varint length prefixes of the value and the record, so trim any excess. Only the
+    // padding is trimmed, never the original value.
     while size_with(value) > size && size > RECORD_BATCH_OVERHEAD && value.last() == Some(&b'x') {
         value.pop();
     }

@@ -287,6 +287,7 @@ impl<'a> Translator<'a> {
 
         let set = match CharacterSet::perl(letter.to_ascii_lowercase()) {
             Some(set) => set,
+            // The remaining letter is `p`. The name of its class is in braces, or is one character as in `\pL`.
             None if self.skip("{") => {
                 let name = self.take_until("}").ok_or(INVALID_RANGE)?;
                 self.named_set(name, CharacterSet::unicode)?

@@ -30,14 +30,15 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
         return sticky_general::assign(members, partitions, previous.collect(), rack_aware);
     }
 
-    let mut quotas = Quotas::new(members.len(), partitions.len());
-    let in_rack = |(partition, owner): &(&TopicPartition, usize)| {
+    // If racks matter, a member with a rack may keep only the partitions that have a replica in that rack.
+    let may_keep = |(partition, owner): &(&TopicPartition, usize)| {
         !rack_aware
             || partitions
                 .get(*partition)
                 .is_some_and(|racks| members[*owner].matches(racks))
     };
-    quotas.keep(members, previous.filter(in_rack).collect());
+    let mut quotas = Quotas::new(members.len(), partitions.len());
+    quotas.keep(members, previous.filter(may_keep).collect());
 
     let mut unassigned: Vec<_> = partitions
         .iter()
@@ -46,6 +47,7 @@ pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owne
     // Partitions with few members in their racks have the least choice, so they are assigned first.
     unassigned.shared_sort_by_key(|(_, racks)| members.iter().filter(|member| member.is_in(racks)).count());
 
+    // Prefer a member in the rack of a replica, then take any.
     if rack_aware {
         quotas.assign_round_robin(&mut unassigned, |member, racks| members[member].is_in(racks));
     }

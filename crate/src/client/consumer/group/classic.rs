@@ -286,7 +286,9 @@ impl ClassicMember {
             return Step::release_if_any(RebalanceEvent::Lost, owned);
         }
 
-        if cx.config.assignors != [Assignor::CooperativeSticky] {
+        // A member is cooperative only if all its assignors are. CooperativeStickyAssignor is the only such assignor.
+        let is_eager = cx.config.assignors != [Assignor::CooperativeSticky];
+        if is_eager {
             return Step::Release(RebalanceEvent::Revoked, owned);
         }
 

@@ -181,12 +181,13 @@ impl Group {
         cx: &mut Context<'_, '_>,
     ) -> Result<(), Exception> {
         let mut new = Subscribed::new(to, has_listener, cx.config)?;
-        let changes_kind = match &self.subscribed {
+        let mixes_kinds = match &self.subscribed {
             // Without a subscription, any partitions were assigned manually.
             None => !cx.subscription.is_empty(),
+            // A list of topics cannot replace a pattern, nor a pattern a list.
             Some(old) => old.pattern.is_some() != new.pattern.is_some(),
         };
-        if changes_kind {
+        if mixes_kinds {
             return Err(illegal_state(MUTUALLY_EXCLUSIVE));
         }
 

@@ -125,15 +125,18 @@ impl ShareConsumer {
     /// Ends the running `poll()`, if there is one, once it has records, has failed or has timed out.
     pub(super) fn advance_poll(&mut self, outbox: &mut Outbox<'_>) {
         let Some(poll) = self.consumer.poll.clone() else { return };
-        let has_records = self.consumer.check_failures().and_then(|()| self.collect());
-        if has_records == Ok(true) {
-            return self.end_poll(outbox);
-        }
+        let collected = self.consumer.check_failures().and_then(|()| self.collect());
+        let poll_failure = match collected {
+            Ok(true) => return self.end_poll(outbox),
+            Ok(false) => None,
+            Err(failure) => Some(failure),
+        };
 
         // There is no record to return, but there may be gaps or an unreadable batch to acknowledge.
         self.queue_acknowledged(CommitKind::Async, outbox);
         self.needs_records |= self.buffer.is_empty() && !self.is_renewing();
-        if let Some(failure) = has_records.err().or_else(|| self.fetch_failure.take()) {
+
+        if let Some(failure) = poll_failure.or_else(|| self.fetch_failure.take()) {
             self.consumer.fail_poll(&poll, failure, outbox);
         } else if self.consumer.network.reached(poll.deadline_ms, outbox) {
             self.end_poll(outbox);
@@ -166,9 +169,9 @@ impl ShareConsumer {
                 break;
             }
 
-            // Merge with what this poll already has of the partition. That fails if the offsets are out of order or
-            // from another leader, as after an expired lock or a leader change. They then wait for the next poll,
-            // unless this poll has no record yet.
+            // Merge `next` with the records of its partition that are already in `polled`. The merge fails if the
+            // offsets are out of order, as after an expired lock, or come from another leader. `next` then waits for
+            // the next poll, unless this poll has no record yet.
             let same_partition = self
                 .polled
                 .iter_mut()
@@ -220,10 +223,13 @@ impl ShareConsumer {
         let Some(commit) = &mut self.commit else { return };
 
         let kind = CommitKind::Sync(commit.call);
-        if self.pending.iter().any(|pending| pending.kind == kind) {
+        let is_unfinished = self.pending.iter().any(|pending| pending.kind == kind);
+        if is_unfinished {
             if !self.consumer.network.reached(commit.deadline_ms, outbox) {
                 return;
             }
+
+            // The call has timed out. The watcher gets that outcome for each unfinished partition.
             commit
                 .failure
                 .get_or_insert_with(|| exception(ErrorCode::REQUEST_TIMED_OUT));

@@ -47,20 +47,28 @@ impl Session {
     /// Replaces the session's partitions. `topics` is the request so far, with the partitions that have
     /// acknowledgements. This adds the new partitions to it, and returns the partitions that the broker must forget.
     pub fn update(&mut self, partitions: Vec<Source>, topics: &mut Vec<FetchTopic>) -> Vec<ForgottenTopic> {
-        // The broker's session would have the old partitions, and any that the request names, even if only to
-        // acknowledge. Those of them that are not in `partitions` must be forgotten.
-        let mut named = topics.clone();
+        // Unless it forgets them, the broker keeps the old partitions, and adds any that the request names only to
+        // acknowledge records.
+        let mut kept_by_broker = topics.clone();
         for source in &self.partitions {
-            add_partition(&mut named, source, Vec::new());
-        }
-        for source in partitions.iter().filter(|source| !self.partitions.contains(source)) {
-            add_partition(topics, source, Vec::new());
+            add_partition(&mut kept_by_broker, source, Vec::new());
         }
 
+        let added = partitions.iter().filter(|source| !self.partitions.contains(source));
+        for source in added {
+            add_partition(topics, source, Vec::new());
+        }
         self.partitions = partitions;
-        let forgotten = named.into_iter().map(|FetchTopic { topic_id, partitions, .. }| {
-            let indexes = partitions.iter().map(|partition| partition.partition_index);
-            let is_unwanted = |index: &i32| !self.partitions.iter().any(|kept| kept.is_partition(topic_id, *index));
+
+        let forgotten = kept_by_broker.into_iter().map(|topic| {
+            let topic_id = topic.topic_id;
+            let indexes = topic.partitions.iter().map(|partition| partition.partition_index);
+            let is_unwanted = |index: &i32| {
+                !self
+                    .partitions
+                    .iter()
+                    .any(|wanted| wanted.is_partition(topic_id, *index))
+            };
             ForgottenTopic { topic_id, partitions: indexes.filter(is_unwanted).collect(), ..Default::default() }
         });
         forgotten.filter(|topic| !topic.partitions.is_empty()).collect()

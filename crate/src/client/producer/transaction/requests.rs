@@ -88,6 +88,8 @@ impl Transactions {
             // The coordinator does not know of this transaction, so it ends without a request.
             self.end_transaction(network);
         }
+
+        // The state is `Initializing` after `initTransactions()`, or if `end_transaction` needs an epoch bump.
         (self.state == State::Initializing).then_some(TxnRequest::Init)
     }
 
@@ -330,6 +332,7 @@ impl TxnRequest {
     /// The exception for a non-retriable error that an abort recovers from, or `None` if the error is fatal.
     fn abortable_exception(&self, error: ErrorCode) -> Option<Exception> {
         match (self, error) {
+            // An abort cannot recover from a failed initialization, nor from a failed abort.
             (TxnRequest::Init | TxnRequest::End { commit: false }, _) => None,
             (TxnRequest::CommitOffsets(..), ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION) => {
                 let reason = exception(error).message;
@@ -362,6 +365,7 @@ impl TxnRequest {
             (TxnRequest::Init, _) => "Unexpected error in InitProducerIdResponse;",
             (TxnRequest::CommitOffsets(..), _) => "Unexpected error in TxnOffsetCommitResponse:",
             (_, ErrorCode::INVALID_TXN_STATE | ErrorCode::INVALID_PRODUCER_ID_MAPPING) => return exception(error),
+            // Only an abort gets here, because this error is abortable for a commit.
             (TxnRequest::End { .. }, ErrorCode::TRANSACTION_ABORTABLE) => {
                 return Exception::new("KafkaException", "Failed to abort transaction".to_owned())
                     .caused_by(exception(error));

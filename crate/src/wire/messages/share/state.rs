@@ -10,13 +10,13 @@ message! {
         topics: Vec<InitializeStateData>,
     }
 
-    /// An element of [`InitializeShareGroupStateRequest::topics`].
+    /// The partitions of one topic to initialize.
     pub struct InitializeStateData {
         topic_id: Uuid,
         partitions: Vec<InitializePartition>,
     }
 
-    /// An element of [`InitializeStateData::partitions`].
+    /// The new state epoch and start offset of one partition.
     pub struct InitializePartition {
         partition: i32,
         state_epoch: i32,
@@ -28,13 +28,13 @@ message! {
         results: Vec<TopicResult>,
     }
 
-    /// An element of [`InitializeShareGroupStateResponse::results`].
+    /// The results for one topic, in a response to an initialization, a write or a deletion.
     pub struct TopicResult {
         topic_id: Uuid,
         partitions: Vec<PartitionResult>,
     }
 
-    /// An element of [`TopicResult::partitions`].
+    /// The error, if any, for one partition.
     pub struct PartitionResult {
         partition: i32,
         error_code: i16,
@@ -47,13 +47,13 @@ message! {
         topics: Vec<ReadStateData>,
     }
 
-    /// An element of [`ReadShareGroupStateRequest::topics`].
+    /// The partitions of one topic whose state or summary is requested.
     pub struct ReadStateData {
         topic_id: Uuid,
         partitions: Vec<ReadPartition>,
     }
 
-    /// An element of [`ReadStateData::partitions`].
+    /// One partition to read, with the epoch of its leader.
     pub struct ReadPartition {
         partition: i32,
         leader_epoch: i32,
@@ -64,13 +64,13 @@ message! {
         results: Vec<ReadStateResult>,
     }
 
-    /// An element of [`ReadShareGroupStateResponse::results`].
+    /// The states of the partitions of one topic.
     pub struct ReadStateResult {
         topic_id: Uuid,
         partitions: Vec<PartitionState>,
     }
 
-    /// An element of [`ReadStateResult::partitions`].
+    /// The stored state of one partition, or the error of reading it.
     pub struct PartitionState {
         partition: i32,
         error_code: i16,
@@ -80,7 +80,7 @@ message! {
         state_batches: Vec<StateBatch>,
     }
 
-    /// An element of [`PartitionState::state_batches`].
+    /// A range of offsets that have the same delivery state and delivery count.
     pub struct StateBatch {
         first_offset: i64,
         last_offset: i64,
@@ -94,13 +94,13 @@ message! {
         topics: Vec<WriteStateData>,
     }
 
-    /// An element of [`WriteShareGroupStateRequest::topics`].
+    /// The changes to the partitions of one topic.
     pub struct WriteStateData {
         topic_id: Uuid,
         partitions: Vec<WritePartition>,
     }
 
-    /// An element of [`WriteStateData::partitions`].
+    /// The changes to the state of one partition.
     pub struct WritePartition {
         partition: i32,
         state_epoch: i32,
@@ -121,13 +121,13 @@ message! {
         topics: Vec<DeleteStateData>,
     }
 
-    /// An element of [`DeleteShareGroupStateRequest::topics`].
+    /// The partitions of one topic whose state is to be deleted.
     pub struct DeleteStateData {
         topic_id: Uuid,
         partitions: Vec<DeletePartition>,
     }
 
-    /// An element of [`DeleteStateData::partitions`].
+    /// One partition whose state is to be deleted.
     pub struct DeletePartition {
         partition: i32,
     }
@@ -148,13 +148,13 @@ message! {
         results: Vec<ReadStateSummaryResult>,
     }
 
-    /// An element of [`ReadShareGroupStateSummaryResponse::results`].
+    /// The summaries of the partitions of one topic.
     pub struct ReadStateSummaryResult {
         topic_id: Uuid,
         partitions: Vec<PartitionSummary>,
     }
 
-    /// An element of [`ReadStateSummaryResult::partitions`].
+    /// The state of one partition without its batches, or the error of reading it.
     pub struct PartitionSummary {
         partition: i32,
         error_code: i16,
