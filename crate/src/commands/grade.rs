@@ -72,17 +72,20 @@ impl Grade<'_> {
     /// Checks one answer, whose first file is the program. The error says why there is no verdict.
     fn verdict(self, files: &[Source]) -> Result<Verdict, Message> {
         let mut data_sets = self.lesson.data_sets(self.variant);
+
+        // Each data set has an experiment of its own, so the stand-ins of all of them are removed from the program.
         let mut text = files[0].text.clone();
         for DataSet { experiment, exercise, .. } in &data_sets {
             text = experiment.without_jvm_stand_ins(&exercise.client, &text);
         }
 
-        let others: Vec<Source> = files[1..]
+        // The checker takes only the program's text, so the answer's other files are added to each experiment.
+        let other_files: Vec<Source> = files[1..]
             .iter()
             .map(|file| Source::new(file_name(&file.name).to_owned(), &file.text, ""))
             .collect();
         for DataSet { experiment, exercise, .. } in &mut data_sets {
-            experiment.add_answer_files(&exercise.client, &text, &others);
+            experiment.add_answer_files(&exercise.client, &text, &other_files);
         }
 
         // `source` is the index of the file that has the error.

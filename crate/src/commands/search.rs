@@ -237,7 +237,9 @@ impl Dictionary<'_> {
                 .split(|c| !is_latin(c) && !"._='-".contains(c))
                 .next()
                 .unwrap_or(text);
-            return word.trim_end_matches(|c| !is_latin(c)).len().max(listed.unwrap_or(0));
+            let word_length = word.trim_end_matches(|c| !is_latin(c)).len();
+            // An ignored word or a synonym is longer than that if it is a phrase of several words.
+            return word_length.max(listed.unwrap_or(0));
         }
 
         // The text begins with a Chinese character.

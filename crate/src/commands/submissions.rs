@@ -116,19 +116,20 @@ fn with_dependencies(file: &JavaFile<'_>, all: &[Option<JavaFile<'_>>]) -> Vec<S
 /// The answers among the submissions. A file with only classes is part of each program that uses it. If no program uses
 /// it, it is an answer itself.
 pub(super) fn answers(submissions: &[Submission]) -> Vec<Answer<'_>> {
+    // Both lists have one entry for each submission. One that is no readable Java file has `None`, and no sources.
     let files = Vec::from_iter(submissions.iter().map(JavaFile::of));
-    let sources = Vec::from_iter(files.iter().map(|file| match file {
+    let source_lists = Vec::from_iter(files.iter().map(|file| match file {
         Some(file) => with_dependencies(file, &files),
         None => Vec::new(),
     }));
     let is_used = |path: &str| {
         // The first source of each list is the file itself.
-        let mut dependencies = sources.iter().flat_map(|sources| sources.iter().skip(1));
+        let mut dependencies = source_lists.iter().flat_map(|sources| sources.iter().skip(1));
         dependencies.any(|used| used.name == path)
     };
 
     let mut answers = Vec::new();
-    for ((Submission { path, content }, file), sources) in submissions.iter().zip(&files).zip(&sources) {
+    for ((Submission { path, content }, file), sources) in submissions.iter().zip(&files).zip(&source_lists) {
         if let SubmissionContent::Unreadable(why) = content {
             answers.push(Answer { path, files: Err(why) });
         } else if file.as_ref().is_some_and(|file| file.is_program || !is_used(path)) {

@@ -237,17 +237,17 @@ impl Viewer {
         Ok(())
     }
 
-    /// Adds a run as a new branch, and switches to it. `shared` is the number of events that it has in common with the
-    /// current branch.
-    fn add_branch(&mut self, run: Run, shared: u64, acted: Option<Acted>) {
+    /// Adds a run as a new branch, and switches to it. `shared_events` is the number of events that the run has in
+    /// common with the current branch.
+    fn add_branch(&mut self, run: Run, shared_events: u64, acted: Option<Acted>) {
         // The parent is the nearest branch, starting with the current one, that began no later than the new one.
         let parent = self
             .ancestors()
-            .find(|branch| self.branches[*branch as usize].shared_events() <= shared);
-        let event = run.action_event().unwrap_or(shared);
+            .find(|branch| self.branches[*branch as usize].shared_events() <= shared_events);
+        let action_event = run.action_event().unwrap_or(shared_events);
         let differs = parent.and_then(|parent| {
             let parent_story = self.branches[parent as usize].run.story();
-            Difference::first(run.story(), parent_story, shared, event)
+            Difference::first(run.story(), parent_story, shared_events, action_event)
         });
 
         self.current = self.branches.len() as u32;

@@ -101,7 +101,8 @@ fn bound(broker: BrokerConfigs<'_>, name: &str) -> Option<i64> {
 /// The names of the broker keys that bound a group key. For `consumer.session.timeout.ms` they are
 /// `group.consumer.min.session.timeout.ms` and `group.consumer.max.session.timeout.ms`. Such keys may not exist.
 fn bounds_of(name: &str) -> (String, String) {
-    let (kind, rest) = name.split_once('.').unwrap_or((name, ""));
-    let rest = if rest == "num.standby.replicas" { "standby.replicas" } else { rest };
-    (format!("group.{kind}.min.{rest}"), format!("group.{kind}.max.{rest}"))
+    let (kind, setting) = name.split_once('.').unwrap_or((name, ""));
+    // The bound of `streams.num.standby.replicas` lacks the `num`: it is `group.streams.max.standby.replicas`.
+    let setting = if setting == "num.standby.replicas" { "standby.replicas" } else { setting };
+    (format!("group.{kind}.min.{setting}"), format!("group.{kind}.max.{setting}"))
 }

@@ -178,6 +178,7 @@ pub(super) fn parse_listeners(
             return Err(invalid(Message::verbatim("Each listener must have a different name")));
         }
         let has_same_address = |listener: &Listener| listener.address.port == port && listener.address.host == host;
+        // Port 0 stands for any free port, so several listeners may have it.
         if port != 0 && listeners.iter().any(has_same_address) {
             return Err(invalid(Message::verbatim("Each listener must have a different port")));
         }

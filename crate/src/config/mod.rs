@@ -290,11 +290,11 @@ fn validated_keys(properties: &BTreeMap<String, String>) -> Result<BTreeMap<&'st
             key: name.clone(),
             nearest: BROKER_KEYS.nearest(name).unwrap_or_default(),
         })?;
-        let checked = value::check(&key, value)?;
+        let canonical = value::check(&key, value)?;
 
-        // Normalize the case of booleans and remove duplicates from lists.
-        let has_spellings = matches!(key.kind, Type::Boolean | Type::List);
-        given.insert(key.name, if has_spellings { checked } else { value.trim().to_string() });
+        // A boolean is stored in lower case, and a list without duplicates. Any other value keeps its spelling.
+        let is_normalized = matches!(key.kind, Type::Boolean | Type::List);
+        given.insert(key.name, if is_normalized { canonical } else { value.trim().to_string() });
     }
     Ok(given)
 }
@@ -321,9 +321,9 @@ fn parse_log_dirs(values: &Values<'_>) -> Result<Vec<String>, ConfigError> {
 }
 
 fn parse_roles(values: &Values<'_>) -> Result<ProcessRoles, ConfigError> {
-    let roles = values.required(broker_key!("process.roles" as Option<Vec<String>>))?;
-    let roles: Vec<&str> = roles.iter().map(String::as_str).collect();
-    let roles = ProcessRoles { broker: roles.contains(&"broker"), controller: roles.contains(&"controller") };
+    let names = values.required(broker_key!("process.roles" as Option<Vec<String>>))?;
+    let has_role = |role: &str| names.iter().any(|name| name == role);
+    let roles = ProcessRoles { broker: has_role("broker"), controller: has_role("controller") };
     if roles.broker || roles.controller { Ok(roles) } else { Err(ConfigError::Missing { key: "process.roles" }) }
 }
 

@@ -6,7 +6,7 @@
 //! | Validator | Accepts |
 //! |---|---|
 //! | `-` | anything |
-//! | `>=1`, `1..9` | a number in this range |
+//! | `>=1`, `1..9` | a number in this range; a prefix of `-1` and a vertical bar also allows −1 |
 //! | `in:a,b`, `IN:a,b` | one of these choices; `IN` ignores case |
 //! | `list` | a list without empty elements |
 //! | `in!:a,b`, `list!` | what `in` and `list` accept, except for an empty list |
@@ -173,6 +173,7 @@ fn check_valid(key: &Key, parsed: &str) -> Result<(), ConfigError> {
 
 /// Why a number violates a rule such as `>=1`, `1..9` or `-1|1..9`, if it does.
 fn out_of_range(rule: &str, parsed: &str) -> Option<String> {
+    // `NaN` is a valid double but no `Decimal`, so it violates no rule.
     let number = Decimal::parse(parsed)?;
     let compare_with = |bound| Decimal::parse(bound).map(|bound| number.compare(&bound));
     if let Some(low) = rule.strip_prefix(">=") {

@@ -34,6 +34,7 @@ impl Arguments {
         for field in fields {
             match field.value.split_once('=') {
                 Some((flag, value)) if flag_name(flag).is_some() => split.extend([Field::new(flag), Field::new(value)]),
+                // A flag is stored without the quotes that it was written with. Any other field keeps its spelling.
                 _ if flag_name(&field.value).is_some() => split.push(Field::new(&field.value)),
                 _ => split.push(field.clone()),
             }

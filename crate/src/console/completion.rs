@@ -96,6 +96,7 @@ impl Completer<'_> {
             .map(|name| format!("{directory}{name}"))
             .collect();
 
+        // Without `node`, the disk is that of the first broker which has a path that begins with the word.
         let node_files = self.files.on_nodes(self.cluster);
         if let Ok(container) = node_files.container_for(node, &[&format!("{word}*")]) {
             for name in container.list(directory) {

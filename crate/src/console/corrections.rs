@@ -34,7 +34,8 @@ impl Corrector<'_> {
     /// A tool that has succeeded is corrected in two cases: its topic or group is a placeholder such as `<topic>`, or
     /// it resets `--all-topics` of a group that does not exist.
     pub fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
-        // Such a variable already has its hint. It is no placeholder, so an example value would not correct it.
+        // The user has assigned the variable, but its value has not reached this command, and a hint has already said
+        // why. The variable is no placeholder, so an example value would not correct the command.
         if call.unset_variable.is_some_and(UnsetVariable::has_value_elsewhere) {
             return Outcome::default();
         }

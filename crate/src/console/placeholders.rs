@@ -22,8 +22,11 @@ pub(super) fn is_placeholder_of(flag: &str, value: &str) -> bool {
     }
 
     match flag {
+        // A topic's name is ASCII.
         "topic" | "t" | "entity-name" | "topic-list" => value.contains(|c: char| c.is_alphabetic() && !c.is_ascii()),
+        // These take a number, or a word in lower case such as `earliest`.
         "offset" | "time" => !value.contains(|c: char| c.is_ascii_digit() || c.is_ascii_lowercase()),
+        // Every value of these has a digit.
         "partitions" | "partition" | "replication-factor" | "max-messages" | "to-offset" | "shift-by"
         | "to-datetime" | "by-duration" => !value.contains(|c: char| c.is_ascii_digit()),
         _ => false,

@@ -111,6 +111,7 @@ impl NodeCommands<'_> {
 
     /// Runs `kafka-server-start`. Each properties file stands for one node, and adds a broker if there is none left.
     pub fn start_server(&mut self, call: &Call<'_>) -> CommandResult {
+        // An operand with `=` is the value of an `--override`, and not the file.
         let Some(path) = call.operands().into_iter().find(|operand| !operand.contains('=')) else {
             return Err(message!("sh-usage", usage = "kafka-server-start server-N.properties").into());
         };

@@ -168,8 +168,11 @@ impl Shell<'_> {
         let variables = &self.console.variables;
         let mut hidden = BTreeMap::new();
 
+        // Bash expands the words before it assigns, so `$NAME` is the variable's earlier value, if it has one.
+        // A command without words is an ordinary assignment.
+        let any_directory = "";
         for (name, _) in &command.assignments {
-            if !command.words.is_empty() && variables.get(name, "").is_none() {
+            if !command.words.is_empty() && variables.get(name, any_directory).is_none() {
                 hidden.insert(name.clone(), Unset::AssignedInFront);
             }
         }

@@ -66,6 +66,7 @@ impl Shell<'_> {
     /// A tool's environment, with the files that its arguments name. The outcome has the hints about those files, and a
     /// limit if one of them is missing.
     pub fn environment(&self, kind: ToolKind, args: &[String], input: Option<&str>) -> Check<(Environment, Outcome)> {
+        // `Process::boot` replaces this seed with the one that the simulator gives the tool's process.
         let seed = 0;
         let mut environment = Environment::new(seed);
         let mut outcome = Outcome::default();
@@ -106,13 +107,15 @@ impl Shell<'_> {
             return Ok(());
         }
 
-        // The flags may be abbreviated, down to `--repl` and `--p`.
+        // The tool accepts any unambiguous prefix of a flag, so the limit must recognize those too. The second
+        // argument of `abbreviated` is the length of the shortest prefix that counts.
         let assigned = arguments
-            .abbreviated("replica-assignment", 4)
+            .abbreviated("replica-assignment", "repl".len())
             .map(|assignment| assignment.split(',').count() as i64);
         let counted = arguments
-            .abbreviated("partitions", 1)
+            .abbreviated("partitions", "p".len())
             .and_then(|count| count.parse().ok());
+        // Either flag gives the topic's total number of partitions. Only those that it does not have yet are new.
         let Some(wanted) = assigned.max(counted) else { return Ok(()) };
 
         let existing = arguments

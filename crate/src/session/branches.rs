@@ -69,8 +69,8 @@ impl Session {
     /// Replaces the journal's timed actions with those that the replay could take. Call this when a replay has become
     /// ready.
     ///
-    /// The actions may come from a share link, whose texts wait in `unapplied`. The first that was not taken then gives
-    /// the link's error.
+    /// The actions may come from a share link. `unapplied` then has their texts, in the same order. The texts of the
+    /// taken actions are removed from it. If any remain, `link_error` says why the first of them was not taken.
     pub(super) fn keep_taken_actions(&mut self, taken: Vec<Entry>) -> Result<(), Localized<SessionError>> {
         self.unapplied.drain(..taken.len().min(self.unapplied.len()));
         let journal = &mut self.branches[self.current].journal;
@@ -101,6 +101,7 @@ impl Session {
         if self.current > 0 {
             self.branches.remove(self.current);
         }
+        // Keep the index valid in case `switch_to` fails.
         self.current = 0;
         let previous = self
             .previous
@@ -128,8 +129,8 @@ impl Session {
                 return self.show(self.journal().with_knob(&self.lesson, name, value)?);
             }
             UserAction::Setting { target, key, value } => {
-                // The replay checks the other settings before it starts. It cannot check that of a Java program's
-                // client, which does not exist until the program creates it.
+                // The replay checks every setting before it starts, except a setting of a client that a Java program
+                // creates, because that client does not exist yet. So such a setting is checked here.
                 if let (Target::Client { name }, Ok(run)) = (&target, self.run()) {
                     let setting = Setting { client: name.clone(), key: key.clone(), value: value.clone() };
                     run.frontier()
@@ -170,6 +171,8 @@ impl Session {
 
         let entries = self.replay.act(intervention);
         let timed: Vec<Placement> = entries.into_iter().map(Placement::Named).collect();
+        // The current branch is changed only if none of it is lost: nothing has been computed after the position, the
+        // action has replaced no other action, and there is no narration to return to.
         let has_added_action = timed.len() > self.journal().timed.len();
         let extends_branch = is_at_newest_instant && has_added_action && !self.is_narrated();
         if extends_branch {

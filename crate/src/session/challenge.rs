@@ -81,6 +81,7 @@ impl Discarded {
         Discarded {
             records: history.is_summarized,
             processed_records: summaries.any(|counts| counts.processed > 0),
+            // The oldest history that the run keeps is from before the warm-up, until the run discards events.
             events: run.oldest_history().events > history.first_event,
         }
     }

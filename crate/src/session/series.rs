@@ -58,9 +58,11 @@ impl Session {
         let mut series = Series::default();
         let mut lag: BTreeMap<&str, Vec<i64>> = BTreeMap::new();
         for us in instants.filter(|us| (0..=run.end()).contains(us)) {
+            // `sample` returns the last sample at or before an instant, or else the oldest that is still kept. So it
+            // returns `None` only if the run has no sample at all, and then no instant has a value.
             let Some(now) = run.sample(us) else { break };
             let Some(before) = run.sample(us - step.max(RATE_SPAN_US_MIN)) else { break };
-            // An instant before the oldest sample that is still kept has no value.
+            // An instant before the oldest sample has no value, but later instants may have one.
             if now.us > us {
                 continue;
             }

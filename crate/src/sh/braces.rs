@@ -42,6 +42,7 @@ impl Group {
                 [b'}', ..] if depth > 0 => depth -= 1,
                 _ if depth > 0 => {}
                 [b',', ..] => commas.push(index),
+                // A range needs an end, so the dots of `{a..}` do not count.
                 [b'.', b'.', next, ..] if *next != b'}' => has_dots = true,
                 [b'}', ..] if has_dots || !commas.is_empty() => return Some(Group { open, commas, close: index }),
                 _ => {}

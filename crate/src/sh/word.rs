@@ -77,16 +77,15 @@ impl Word {
             .unwrap_or_default()
     }
 
-    /// Turns the word's typographic dashes into hyphens, up to the first quote: `–topic` becomes `--topic`.
+    /// Turns the word's typographic dashes into hyphens: `–topic` becomes `--topic`.
     ///
-    /// A dash that is the whole value of a property, as in `key.separator=—`, stays.
+    /// The repair stops at the first text that is quoted, or whose dash is the value of a property. That text and the
+    /// rest of the word stay as they are.
     pub(super) fn with_hyphens(&self) -> Word {
         let mut word = self.clone();
         for (index, part) in word.parts.iter_mut().enumerate() {
             let Part::Text(text) = part else { continue };
-            let is_unquoted = self.before_quotes().contains(text.as_str());
-            let is_property_value = text.trim_end_matches(is_dash).ends_with('=') && !text.starts_with(is_dash);
-            if !is_unquoted || is_property_value {
+            if !self.precedes_quotes(text) || has_dash_as_value(text) {
                 break;
             }
 
@@ -97,6 +96,14 @@ impl Word {
             }
         }
         word
+    }
+
+    /// Whether the text of one of the word's parts was written before the first quote. In `a–b'c–d'`, that is true of
+    /// `a–b`, and false of `c–d`.
+    ///
+    /// A part does not remember its position, so this is an approximation: it searches the source for the text.
+    fn precedes_quotes(&self, text: &str) -> bool {
+        self.before_quotes().contains(text)
     }
 
     /// The word's text with the quotes removed, and no variable set. Returns `None` if it has a command substitution.
@@ -154,6 +161,15 @@ impl Word {
         expansion.add_word(self, scope)?;
         Ok(expansion.current.unwrap_or_default())
     }
+}
+
+/// Whether the text is a property whose value has only dashes, as in `key.separator=—`. The user means such a dash.
+///
+/// The value may also be empty, because the rest of it is in the word's next part.
+fn has_dash_as_value(text: &str) -> bool {
+    // An option such as `–topic=` is no property, and its own dash needs the repair.
+    let is_option = text.starts_with(is_dash);
+    !is_option && text.trim_end_matches(is_dash).ends_with('=')
 }
 
 /// Whether the text is a long option whose two hyphens typesetting has joined to one long dash, as in `–topic`.

@@ -165,10 +165,10 @@ fn facts(run: &Run<'_>, length: Length) -> String {
     let facts = &run.report.facts;
     // The last column is shown only if some fact has a published figure.
     let headings = ["fact", "kind", "value", "expected", "holds", "published"];
-    let columns = if facts.iter().any(|fact| fact.book.is_some()) { headings.len() } else { headings.len() - 1 };
-    let mut table = table::new(&headings[..columns]);
-    let from_value_to_published = 2..=5;
-    table::wrap(&mut table, from_value_to_published, CELL_WIDTH);
+    let column_count = if facts.iter().any(|fact| fact.book.is_some()) { headings.len() } else { headings.len() - 1 };
+    let mut table = table::new(&headings[..column_count]);
+    let value_column = 2;
+    table::wrap(&mut table, value_column..=column_count - 1, CELL_WIDTH);
 
     let mut values = ValueFormatter { length, has_shortened: false };
     for (fact, declared) in facts.iter().zip(&run.variant.experiment.facts) {
@@ -206,7 +206,7 @@ fn facts(run: &Run<'_>, length: Length) -> String {
             holds.to_string(),
             published,
         ];
-        table.add_row(&row[..columns]);
+        table.add_row(&row[..column_count]);
     }
 
     table::text(&table) + if values.has_shortened { " (--full shows the shortened values)\n" } else { "" }

@@ -17,6 +17,7 @@ impl Files {
     /// What `ls` prints for a path. Returns `None` if the path is on a node's disk, or does not exist.
     pub fn ls_text_files(&self, cluster: &dyn ClusterAccess, path: &str, is_long: bool) -> Option<String> {
         let absolute = self.absolute(path);
+        // The log directory is among the known paths, but its entries are on a node's disk.
         if absolute == LOG_DIRS[0] {
             return None;
         }

@@ -58,6 +58,7 @@ fn regex_of_pattern(pattern: &str) -> String {
             '?' => expression += "[^/]",
             '[' if let Some((_, after)) = chars.as_str().split_once(']') => {
                 expression += "[^/]";
+                // A bracket expression can end in several brackets, as `[[:digit:]]` and `[]]` do.
                 chars = after.trim_start_matches(']').chars();
             }
             c => expression += &regex_lite::escape(&c.to_string()),
@@ -183,6 +184,9 @@ impl Files {
     /// Reads the files into the outcome's `stdout`, as `cat` does. `program` is the name in an error.
     ///
     /// A path that is not a text file of the console is looked up on the disk of `node`, or else of any broker.
+    ///
+    /// A missing file gives `Err`, and a segment file gives `Ok` with a refusal that has no text. Both make `cat` fail.
+    /// They differ for `cp` and `<`, which stop at an `Err`, but after an `Ok` continue with the empty text.
     pub fn read(
         &self,
         cluster: &dyn ClusterAccess,

@@ -27,7 +27,7 @@
 //!
 //! `console` and `shell` both enter a line into a terminal. They differ only for a line that kills or starts a
 //! container, such as `docker kill`: that takes simulated time under `shell`, and none under `console`. So `shell` is
-//! written only for such a line.
+//! written only for such a line. When such a line is read after `console`, it becomes `Control::ConsoleWithoutDelays`.
 
 use std::fmt::Display;
 

@@ -97,6 +97,7 @@ impl Parser {
         let is_short_option = starts_with_option(source) && source.chars().count() <= 3;
         let repairs_dashes = !is_text || is_short_option;
         written.word.is_declaration = is_export && is_name(name) && after.starts_with('=');
+        // The parser's `with_hyphens` also records the repair, which needs the word's position in the line.
         if repairs_dashes {
             written.word = self.with_hyphens(&written.word);
         }
@@ -116,6 +117,7 @@ impl Parser {
             self.refuse(&source, message!("sh-use-words"));
         }
 
+        // Brace expansion parses its words anew from the original spelling, so their dashes need repairing again.
         for word in expanded {
             words.push(if repairs_dashes { word.with_hyphens() } else { word });
         }

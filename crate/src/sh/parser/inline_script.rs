@@ -68,6 +68,7 @@ fn sets_variable(script: &str, name: &str) -> bool {
         let (first, after) = split_name(command);
         let (second, _) = split_name(after.trim_start());
 
+        // A script that ends at the `=` has not set the variable yet. That is the text before `$A` in `A=$A`.
         let is_assignment = first == name && after.starts_with('=') && after.len() > 1;
         is_assignment || (first == "for" && second == name)
     })

@@ -135,9 +135,11 @@ impl Parser {
         Some(c)
     }
 
+    /// Whether the keyword comes next as a whole word, so that `do` does not match `docker`.
     fn is_at_keyword(&self, keyword: &str) -> bool {
         let Some(after) = self.rest().strip_prefix(keyword) else { return false };
         let is_delimiter = |c: char| c.is_whitespace() || ";&|<>)".contains(c);
+        // A closing parenthesis needs no delimiter after it, as in `$(pwd)/bin`.
         keyword == ")" || after.chars().next().is_none_or(is_delimiter)
     }
 

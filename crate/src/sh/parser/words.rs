@@ -72,10 +72,11 @@ impl Parser {
         if repaired.parts != word.parts
             && let Some(start) = self.source.text[..self.source.at].rfind(&word.source)
         {
-            // The repair changes only the text before the first quote.
-            let written = word.before_quotes();
-            let plain = Word { source: written.to_owned(), ..Word::text(written) }.with_hyphens();
-            self.repair(Repair::Dash, start..start + written.len(), &plain.unexpanded().unwrap_or_default());
+            // Only the source before the first quote is edited. Its replacement comes from repairing that source as one
+            // plain text, so that any variable or escape in it keeps its spelling.
+            let unquoted = word.before_quotes();
+            let plain = Word { source: unquoted.to_owned(), ..Word::text(unquoted) }.with_hyphens();
+            self.repair(Repair::Dash, start..start + unquoted.len(), &plain.unexpanded().unwrap_or_default());
         }
         repaired
     }
@@ -299,6 +300,10 @@ impl Parser {
 /// Whether `rest` begins with a backslash that separates two parts of a Windows path. `before` is the path up to there.
 fn is_path_separator(before: &str, rest: &str) -> bool {
     let Some(after) = rest.strip_prefix('\\') else { return false };
+    let precedes_name = after.starts_with(|c: char| c.is_alphanumeric() || c == '_');
+
+    // After a drive such as `C:`, the word is certainly a path. So every backslash separates, as in `C:\logs\*.log`,
+    // unless it escapes a double quote.
     let has_drive = matches!(before.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic());
-    after.starts_with(|c: char| c.is_alphanumeric() || c == '_') || (has_drive && !after.starts_with('"'))
+    precedes_name || (has_drive && !after.starts_with('"'))
 }

@@ -132,7 +132,8 @@ impl Admin<'_> {
         changes: &[ConfigChange<'_>],
     ) -> Step<()> {
         self.call("incrementalAlterConfigs", |attempt| {
-            let request = requests::alter_configs(resource_type, name, changes, Some(""));
+            let value_of_deleted_key = Some("");
+            let request = requests::alter_configs(resource_type, name, changes, value_of_deleted_key);
             let broker = broker.map(|id| attempt.broker(id)).transpose()?;
             let response: IncrementalAlterConfigsResponse = attempt.send(broker.as_ref(), request)?;
             response

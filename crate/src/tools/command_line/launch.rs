@@ -115,6 +115,7 @@ fn after_prefix<'a>(word: &str, args: &'a [String]) -> Option<&'a [String]> {
     }
 
     let next = args.first()?;
+    // A wrapper with an option, as in `bash -c …`, is itself the program.
     let is_wrapper = WRAPPERS.contains(&name) && !next.starts_with('-');
     let is_assignment = word.split_once('=').is_some_and(|(variable, _)| is_name(variable));
     (is_wrapper || is_assignment).then_some(args)

@@ -252,25 +252,28 @@ impl ConsoleConsumer {
 
         let mut text = Vec::new();
         let mut acknowledgements = Vec::new();
-        let mut count = 0;
-        while count < records.len() && self.failure.is_none() && self.max_messages != Some(self.processed) {
-            let record = &records[count];
-            let delivery = Delivery { record, batches, count: delivery_counts.get(count).copied() };
+        // How many of the records have been printed or have failed. It is also the index of the next one.
+        let mut handled = 0;
+        while handled < records.len() && self.failure.is_none() && self.max_messages != Some(self.processed) {
+            let record = &records[handled];
+            let delivery = Delivery { record, batches, count: delivery_counts.get(handled).copied() };
             let acknowledge =
                 |kind| Command::Acknowledge { partition: record.partition.clone(), offset: record.offset, kind };
             match self.format(delivery, &mut text, console) {
                 Ok(kind) => acknowledgements.extend(kind.map(acknowledge)),
                 Err(exception) => self.fail(exception),
             }
-            count += 1;
+            handled += 1;
             self.processed += 1;
         }
 
         // `--max-messages` or an error may have left records unprinted. Seek back to them, because closing commits the
         // positions.
-        self.call_all(self.rewind_calls(&records[count..]));
+        self.call_all(self.rewind_calls(&records[handled..]));
+
+        // With flow control, the terminal's confirmation decides: acknowledge the records, or seek back to all of them.
         if self.flow_control && !text.is_empty() {
-            self.state = State::Writing { acknowledgements, rewind: self.rewind_calls(records), count: count as u64 };
+            self.state = State::Writing { acknowledgements, rewind: self.rewind_calls(records), count: handled as u64 };
         } else {
             self.call_all(acknowledgements);
         }

@@ -59,6 +59,7 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         rows.extend(plan_rows(&id, plan));
     }
 
+    // If there is no group at all, the CSV form prints an empty line, in place of a table with only its headings.
     if options.has("export") || ids.is_empty() {
         // If the command names only one group, the CSV leaves out the group, which is the first column.
         let first_column = if options.values("group").len() == 1 { 1 } else { 0 };

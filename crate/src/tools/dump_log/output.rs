@@ -98,7 +98,7 @@ impl<'a, 'b> Output<'a, 'b> {
 
     pub fn print_findings(&mut self) -> Result<(), Failure> {
         for ((finding, path), mut lines) in std::mem::take(&mut self.findings) {
-            // This kind is listed from the last mismatch to the first, as in Kafka's tool.
+            // Kafka's `DumpLogSegments.dumpIndex` collects these in a map that is sorted by descending offset.
             if finding == Finding::IndexMismatch {
                 lines.reverse();
             }

@@ -29,6 +29,7 @@ pub fn update(verb: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> 
         let outcome = match &results {
             Ok(results) => match results.iter().find(|entry| entry.feature == *feature) {
                 Some(entry) => result(entry.error_code, entry.error_message.as_deref()),
+                // From version 2 on, a response has no result for each feature, and only its top-level error counts.
                 None => Ok(()),
             },
             Err(exception) => Err(exception.clone()),

@@ -176,8 +176,9 @@ impl Consumer {
     ) -> Step<()> {
         match (input, &mut self.lookup) {
             (Input::Command(_, Command::Console(ConsoleInput::Interrupt)), _) => {
-                // If there are no offsets to commit, kcat exits without closing the client.
                 self.is_done = true;
+                // Closing the client commits its offsets. During the lookup, or if there are no offsets to commit, kcat
+                // exits at once instead.
                 let has_offsets_to_commit = self.group.is_some() || matches!(self.start, Start::Stored);
                 if self.lookup.is_some() || !has_offsets_to_commit {
                     console.exit(0);
@@ -312,6 +313,7 @@ impl Consumer {
                 self.print(&records, &batches, console)?;
             }
             (Some(Command::EndOffsets { .. }), Reply::Offsets(ends)) => self.on_end_offsets(ends),
+            // The other calls that return offsets are `BeginningOffsets` and `OffsetsForTimes`.
             (_, Reply::Offsets(starts)) => self.on_start_offsets(starts),
             (Some(Command::Position { partition }), Reply::Offset(offset)) => {
                 self.report_end(&partition, offset, console)

@@ -217,6 +217,7 @@ fn describe_partitions(names: &[String], limit: i32, admin: &mut Admin<'_>) -> S
                     .extend(topic.partitions);
             }
 
+            // The last page has no cursor. A cursor that has not advanced would repeat the same request for ever.
             if response.next_cursor.is_none() || response.next_cursor == request.cursor {
                 break;
             }

@@ -70,12 +70,13 @@ impl StepEvents<'_> {
     fn wait_for_poll(&self, mark: &MarkRow, name: &str) -> Option<Wait> {
         let member = self.lane_named(name)?;
         let calls = self.story.calls.get(&self.story.lanes.get(member)?.client?)?;
-        let (last_call, _) = calls.iter().rfind(|(began, _returned)| *began < mark.event)?;
+        let (last_call_event, _) = calls.iter().rfind(|(began, _returned)| *began < mark.event)?;
 
         let wait = self
             .client_limit(member, "max.poll.interval.ms")?
             .expired(WaitKind::Poll, name, mark.at);
-        let has_timed_out = self.run.at_event(*last_call) <= wait.from_us + WAIT_US_MIN;
+        // If the member has made a call since this wait would have begun, it was removed for another reason.
+        let has_timed_out = self.run.at_event(*last_call_event) <= wait.from_us + WAIT_US_MIN;
         has_timed_out.then_some(wait)
     }
 

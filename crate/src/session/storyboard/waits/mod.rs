@@ -129,6 +129,8 @@ fn timeouts(events: &StepEvents<'_>, last_decisions: &[Decision], first_us: i64)
     let ordinals = &events.ordinals;
     let mut waits = Vec::new();
 
+    // The history has a decision only once a broker has applied it, and the step may end before that. So the decisions
+    // that the controller has committed by the end of the step are examined too.
     let decisions = events
         .story
         .decisions

@@ -211,8 +211,9 @@ impl ProducerPerfTest {
                 if self.blocked_on == Some(call) {
                     self.blocked_on = None;
                 }
+                // Before the first send, the call that has returned is initTransactions or the first beginTransaction.
+                // The measurement leaves those out.
                 if self.sent_records == 0 {
-                    // The measurement starts after initTransactions.
                     self.total.start = now;
                     self.window.start = now;
                 }
