@@ -12,6 +12,18 @@ use crate::script::program::Program;
 
 pub(super) const ACKNOWLEDGEMENT_MODE: &str = "share.acknowledgement.mode";
 
+/// The loop of every added consumer's program.
+const POLL_LOOP: &str = "\
+repeat forever:
+  poll 500 ms
+  for each record:
+    handle";
+
+/// The lines that end the body of [`POLL_LOOP`] if the consumer commits manually. They begin with a line break.
+const MANUAL_COMMIT: &str = r#"
+  commit_sync
+    on error: print "{class}: {message}""#;
+
 impl Client {
     pub(super) fn group_member(name: &str, group: &str, config: &BTreeMap<String, String>) -> Client {
         let mut config = config.clone();
@@ -68,6 +80,8 @@ impl Acknowledgement {
         if self == Acknowledgement::Implicit {
             return source;
         }
+
+        // The line is indented like `handle`, so that it runs for each record.
         format!("{source}\n    acknowledge({})", self.name())
     }
 }
@@ -80,9 +94,8 @@ pub(super) fn commits_manually(config: &BTreeMap<String, String>) -> bool {
 
 /// The text of an added consumer's program. It commits after each poll unless the client does that by itself.
 pub(super) fn consumer_source(topics: &[String], config: &BTreeMap<String, String>) -> String {
-    let commit =
-        if commits_manually(config) { "\n  commit_sync\n    on error: print \"{class}: {message}\"" } else { "" };
-    format!("subscribe({})\nrepeat forever:\n  poll 500 ms\n  for each record:\n    handle{commit}", topics.join(", "))
+    let commit = if commits_manually(config) { MANUAL_COMMIT } else { "" };
+    format!("subscribe({})\n{POLL_LOOP}{commit}", topics.join(", "))
 }
 
 /// Whether the program is the generated `source`, so that a control may replace it. An experiment file can have such a

@@ -179,6 +179,7 @@ fn next_process(cluster: &SimulatedCluster) -> ProcessId {
 
 fn start_gateway(cluster: &mut SimulatedCluster, at: Instant, gateway: Gateway) {
     let name = format!("gateway-{}", next_process(cluster).0);
+    // All gateways have the host name 127.0.0.1, but each process needs a name of its own.
     let spec = ProcessSpec { name, ..ProcessSpec::named("127.0.0.1") };
     let process = cluster.add_process(spec, Member::gateway(gateway), None);
     cluster

@@ -81,10 +81,11 @@ impl ClientFaults {
                 _ => continue,
             };
 
-            *phase = Phase::DownSince(now);
             let is_over = step == Step::Restart || restart.is_none();
             if is_over {
                 self.pending.remove(position);
+            } else {
+                *phase = Phase::DownSince(now);
             }
             return Some((index, step));
         }
@@ -108,6 +109,7 @@ impl Programs {
                     self.processes[owner].begin_after_boot(AfterBoot::RunProgram);
                 }
             } else if !self.processes[owner].is_running() {
+                // The step is a restart. It is skipped if the reader has restarted the program already.
                 self.processes[owner].begin_program();
             }
         }

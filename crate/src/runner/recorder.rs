@@ -366,7 +366,9 @@ impl Recorder {
     pub fn lacks_items_for(&self, expr: &Expr) -> bool {
         match expr {
             // The last item of a list is never dropped.
-            Expr::Call(Function::Last, list) if list.iter().all(|list| self.shortened.contains(list)) => false,
+            Expr::Call(Function::Last, arguments) if arguments.iter().all(|list| self.shortened.contains(list)) => {
+                false
+            }
             _ => self.shortened.contains(expr) || expr.children().into_iter().any(|child| self.lacks_items_for(child)),
         }
     }

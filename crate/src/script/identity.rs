@@ -90,9 +90,13 @@ pub(super) fn polled(measures: &Measures) -> Result<Vec<i64>, Ambiguous> {
 pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, Ambiguous> {
     let mut ids = DrainedIds { sends: drained.ids.clone(), originals: drained.ids.clone() };
     let groups = groups(sends);
-    // If no content is repeated, the ids are already exact. The runner stores the batches of the records that it has
-    // drained. Without batches, other code has built the measures, and its ids are taken as they are.
-    if groups.is_empty() || drained.batches.is_empty() {
+    // If no content is repeated, the ids are already exact.
+    if groups.is_empty() {
+        return Ok(ids);
+    }
+    // The runner always stores the batches of the records that it has drained. If there are none, other code has built
+    // the measures, and its ids are taken as they are.
+    if drained.batches.is_empty() {
         return Ok(ids);
     }
 

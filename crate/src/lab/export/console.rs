@@ -83,16 +83,16 @@ impl Export<'_> {
                 .collect(),
             ConsoleEventKind::Exited(_) => Vec::from_iter(clients.remove(terminal).map(ToolClient::close)),
             ConsoleEventKind::Started { .. } if self.fails_at_once(*terminal) => Vec::new(),
-            ConsoleEventKind::Started { kind, args, source } => {
+            ConsoleEventKind::Started { kind: tool, args, source } => {
                 let arguments = Arguments::new(args);
-                if let Some((group, changes)) = group_config_changes(*kind, &arguments) {
+                if let Some((group, changes)) = group_config_changes(*tool, &arguments) {
                     for (key, value) in changes.split(',').filter_map(|change| change.split_once('=')) {
                         self.configure_group(*at, group, key, value);
                     }
                     return Vec::new();
                 }
 
-                self.translate_tool(*terminal, *kind, &arguments).unwrap_or_else(|| {
+                self.translate_tool(*terminal, *tool, &arguments).unwrap_or_else(|| {
                     self.omit(*at, &format!("$ {source}"));
                     Vec::new()
                 })
@@ -100,10 +100,11 @@ impl Export<'_> {
         }
     }
 
-    /// Whether the tool that has just started in this terminal exits with status 1 before anything else happens there.
-    /// Other events at the very instant of its start do not count.
+    /// Whether the tool that has just started in this terminal exits with status 1, and the terminal has no other event
+    /// between the instant of that start and the exit.
     fn fails_at_once(&self, terminal: usize) -> bool {
         let (added, remaining) = self.lab.console.history().split_at(self.consoles.added_events);
+        // The event that is being translated already counts as added.
         let start = added.last();
 
         for event in remaining.iter().filter(|event| event.terminal == terminal) {
@@ -137,14 +138,15 @@ impl Export<'_> {
             ToolKind::Topics if arguments.has("alter") => {
                 Some(vec![Control::AddPartitions { topic, total: partitions? }])
             }
-            ToolKind::Configs if arguments.value("entity-type").is_none_or(|kind| kind == "topics") => {
+            ToolKind::Configs if arguments.value("entity-type").is_none_or(|entity| entity == "topics") => {
                 topic_config_changes(&topic, arguments)
             }
             _ => Some(vec![self.add_tool_client(terminal, kind, topic, arguments)?]),
         }
     }
 
-    /// Makes a console producer or consumer a client of the file, and returns the control that adds it.
+    /// Makes a console producer or consumer a client of the file, and returns the control that adds it. Returns `None`
+    /// for any other tool, and for a consumer with `--partition`.
     fn add_tool_client(
         &mut self,
         terminal: usize,

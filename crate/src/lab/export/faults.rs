@@ -98,6 +98,7 @@ impl NodeFaults {
                 }
                 NodeCommand::ShutDown => add(down(StopMode::Shutdown)),
                 NodeCommand::CutPower => add(down(StopMode::PowerCut { batches: None })),
+                // This is `Kill`. The remaining commands only end an outage.
                 _ => add(down(StopMode::Kill { dying })),
             }
         }

@@ -376,6 +376,7 @@ impl<'a> Export<'a> {
         }
 
         if at > Duration::ZERO {
+            // The results are ignored, because `add` fails only for `Resume` and `Reconnect`.
             self.faults
                 .add(Duration::ZERO, added.id, NodeCommand::ShutDown, Duration::ZERO)
                 .ok();

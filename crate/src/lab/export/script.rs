@@ -148,15 +148,18 @@ impl Script {
         }
     }
 
-    /// A script that continues the client's own program. The reader's actions can follow a program that has an endless
-    /// loop, or that `has_ended` and is not a consumer's. Otherwise, or if the program crashes, this returns `None`.
+    /// A script that continues the client's own program, so that the reader's actions can follow that program.
+    ///
+    /// That is possible if the program ends with an endless loop, or if it `has_ended` and is not a consumer's. Returns
+    /// `None` for any other program, and for one that has a `crash` statement.
     pub fn continuing(client: Client, program: Option<&Program>, has_ended: bool) -> Option<Script> {
         let Some(program) = program else { return Some(Script::new(client)) };
         let is_consumer = client.kind.is_consumer();
         let mut script = Script::new(client);
         script.load(program);
         if !program.interceptors.is_empty() || program.partitioner.is_some() {
-            // Interceptors and a partitioner must come first, and only once.
+            // `setup` is written again after each restart. It has the blocks of the interceptors and the partitioner,
+            // which a program may have only at its start, so it must not be repeated.
             script.setup.clear();
         }
 
@@ -344,7 +347,9 @@ impl Script {
         self.continue_until(now);
         match (command, self.status) {
             (ClientCommand::Restart, _) => self.restart(now),
-            (_, Status::Crashed(_)) | (ClientCommand::Close, Status::Closed) => {}
+            (_, Status::Crashed(_)) | (ClientCommand::Close, Status::Closed) => {
+                // A crashed client can only restart, and a closed one cannot close again.
+            }
             // The crash is written later: by a `restart` statement, which includes it, or else by `finish`.
             (ClientCommand::Crash, _) => self.status = Status::Crashed(now.at),
             (ClientCommand::Close, _) => {

@@ -58,9 +58,13 @@ pub enum RealEffect {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub enum RealInput {
+    /// The node has started, and accepts connections.
     Ready,
+    /// The node's process has exited with this code.
     Exited(i32),
+    /// The node has sent these bytes on the connection with this id.
     Received(u64, #[cfg_attr(target_arch = "wasm32", tsify(type = "Uint8Array"))] Bytes),
+    /// The connection with this id has closed.
     Closed(u64),
 }
 

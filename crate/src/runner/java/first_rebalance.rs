@@ -20,7 +20,7 @@ pub(super) struct FirstRebalance {
     /// The time by which its polls have returned before their timeouts. On Kafka they would have had no records, and
     /// would have blocked for that much longer.
     time_saved: Duration,
-    /// When the poll in progress times out.
+    /// When the poll in progress would return on Kafka at the latest.
     poll_deadline: Option<Instant>,
     /// Whether the program has made a poll that is not in a loop with a fixed count, and so may wait for records.
     has_waited: bool,
@@ -36,6 +36,7 @@ impl FirstRebalance {
         let is_classic = config
             .get("group.protocol")
             .is_none_or(|protocol| protocol.eq_ignore_ascii_case("classic"));
+        // A broker that does not set the delay has the shorter default of our clusters.
         let mut delays_ms = experiment
             .brokers()
             .filter_map(|node| node.config.get(INITIAL_REBALANCE_DELAY_KEY)?.parse().ok());
@@ -50,9 +51,11 @@ impl FirstRebalance {
             Command::Unsubscribe | Command::Close { .. } => self.stopped(now),
             Command::Poll { timeout } if self.is_subscribed => {
                 self.due_at.get_or_insert(now + DELAY);
+                // Even with a longer timeout, a poll on Kafka has its partitions after `DELAY`.
                 self.poll_deadline = Some(now + DELAY.min(*timeout));
                 self.has_waited |= !is_counted;
             }
+            // These two calls throw unless the partition is assigned.
             Command::Seek { .. } | Command::Position { .. } => self.is_relied_on |= self.is_too_early(now),
             _ => {}
         }
@@ -79,6 +82,10 @@ impl FirstRebalance {
     }
 
     /// Records that the consumer has unsubscribed or closed, or that the program has exited.
+    ///
+    /// A consumer that has received records here relies on the shorter delay if, on Kafka, it would have stopped before
+    /// its partitions were assigned. That can happen in two ways: it gives up at an empty poll, or its fixed number of
+    /// polls ends too early.
     pub fn stopped(&mut self, now: Instant) {
         if self.is_subscribed
             && let Some(last_records_at) = self.last_records_at
@@ -93,9 +100,10 @@ impl FirstRebalance {
         self.is_subscribed = false;
     }
 
-    /// Whether the program, which has not waited for anything, gets here before Kafka would assign its partitions.
+    /// Whether, on Kafka, the program would reach its current point before its partitions are assigned.
     ///
-    /// A rebalance listener runs inside a poll, and so never too early.
+    /// It would not if it has waited for records. Nor would it inside a poll: the program then runs only in a rebalance
+    /// listener, which is called once the partitions are assigned.
     fn is_too_early(&self, now: Instant) -> bool {
         let is_in_poll = self.poll_deadline.is_some();
         if !self.is_subscribed || self.has_waited || is_in_poll {

@@ -225,15 +225,17 @@ impl Java {
         }));
     }
 
-    /// Clears the output for a new start. After a crash, or an exit of a program that restarts automatically, the old
-    /// output moves to `earlier_output`. After any other exit, all old output is dropped.
+    /// Clears the output for a new start, and decides what becomes of the previous start's output.
     fn rotate_output(&mut self) {
         let output = std::mem::take(&mut self.output);
         match self.ending() {
+            // The process has exited by itself, and has no `restart_after`. All old output is dropped.
             Some(Ending::Exited { code: Some(_), .. }) if self.source.restart_after.is_empty() => {
                 self.earlier_output.clear()
             }
+            // The process was killed or stopped, or it has `restart_after`.
             Some(_) => self.earlier_output.push(output),
+            // The process is new, or has waited for a scheduled start.
             None => {}
         }
 

@@ -264,6 +264,7 @@ impl Progress {
 
     /// Records a replica's log start offset, or on the second call its log end offset.
     fn add_replica_offset(&mut self, partition: Option<TopicPartition>, offset: i64) -> Next {
+        // Neither `else` is expected: a `logs` query has a partition, and lists only its current replica's offsets.
         let Some(partition) = partition else { return self.next_replica(None) };
         let Some((node, log)) = self.current_replica() else { return self.next_replica(Some(partition)) };
 
@@ -280,6 +281,7 @@ impl Progress {
 
     /// Adds one fetch response to the replica's digest and leader epochs.
     fn add_fetched(&mut self, partition: Option<TopicPartition>, read: &ReplicaRead) -> Next {
+        // Neither `else` is expected: a `logs` query has a partition, and fetches only from its current replica.
         let Some(partition) = partition else { return self.next_replica(None) };
         let Some((node, log)) = self.current_replica() else { return self.next_replica(Some(partition)) };
 

@@ -111,7 +111,8 @@ impl Cursor {
         }
     }
 
-    /// Continues after the whole `if` statement, at the end of its branch that begins at `head`.
+    /// Skips the remaining `else` blocks of an `if` statement. `head` is the first step of the branch that has just
+    /// ended.
     pub fn skip_other_branches(&mut self, source: &Source, head: usize) {
         self.next_step = source.statement_end(head) + 1;
     }

@@ -42,6 +42,7 @@ pub(super) struct Script {
 enum State {
     #[default]
     Ready,
+    /// A pause until a fixed time, such as a `wait` or the interval of a loop.
     Waiting {
         until: Instant,
     },
@@ -185,6 +186,7 @@ impl Program for Script {
         Position {
             iteration: cursor.iteration(),
             is_endless: cursor.endless_head().is_some(),
+            // Between two iterations, the cursor's location is the head of the loop.
             is_in_iteration: cursor
                 .endless_head()
                 .is_some_and(|head| cursor.location().step != head),

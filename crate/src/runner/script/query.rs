@@ -21,7 +21,7 @@ use crate::wire::prefixed::{decode_key, decode_versioned};
 
 pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     Ok(match query {
-        Query::Group(id) => group(suffix.id(id), suffix, calls)?,
+        Query::Group(id) => describe_group(suffix.id(id), suffix, calls)?,
         Query::Transaction(id) => {
             let describe = AdminCommand::DescribeTransaction { transactional_id: suffix.id(id) };
             let transaction = call!(calls, Admin(describe) => Transaction);
@@ -34,7 +34,7 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
             ]
         }
         Query::TransactionLog(id) => vec![(Field::States, Value::Texts(transaction_states(&suffix.id(id), calls)?))],
-        Query::Markers(partition) => markers(suffix.partition(partition), calls)?,
+        Query::Markers(partition) => describe_markers(suffix.partition(partition), calls)?,
         Query::Position(partition) => {
             let offset = call!(calls, Command::Position { partition: suffix.partition(partition) } => Offset);
             vec![(Field::Offset, Value::Int(*offset))]
@@ -65,7 +65,7 @@ struct Committed<'a> {
 }
 
 /// Describes a group: its state, its members sorted by client id, and its offsets and lags sorted by partition.
-fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
+fn describe_group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
     // A share group's description has its offsets already. Any other group needs one more request.
     let offsets =
@@ -108,7 +108,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryR
 }
 
 /// Describes the commit and abort markers in a partition's log.
-fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
+fn describe_markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let (batches, high_watermark) = read_log(&partition, calls)?;
     let last_stable_offset = *call!(calls, Admin(AdminCommand::LastStableOffset { partition }) => Offset);
 
@@ -116,9 +116,10 @@ fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResu
         .iter()
         .filter_map(|batch| Some((batch, EndTransactionMarker::of(batch)?)))
         .collect();
-    let types = markers
-        .iter()
-        .map(|(_, marker)| if marker.committed { "COMMIT" } else { "ABORT" }.to_string());
+    let types = markers.iter().map(|(_, marker)| {
+        let name = if marker.committed { "COMMIT" } else { "ABORT" };
+        name.to_string()
+    });
     let producer_epochs = markers.iter().map(|(batch, _)| batch.producer_epoch().into());
 
     Ok(vec![

@@ -18,13 +18,15 @@ pub const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
 /// Any other brace, as in `{"id": 1}` or `{}`, is literal.
 pub fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
     let inside = text.strip_prefix('{')?;
+
+    // A header's name can have any character except braces, as in `{header(x.y)}`.
     if let Some((word, after)) = braced(text)
         && header_name(word).is_some()
     {
         return Some((word, Some(after)));
     }
 
-    // A placeholder may compute, as in `{i % 3}`.
+    // Any other placeholder begins with a letter. It may have operators, as in `{i % 3}`.
     let after = inside.trim_start_matches(|c| is_word(c) || " %+-*".contains(c));
     let word = &inside[..inside.len() - after.len()];
     let is_name = word.trim_start().starts_with(|c: char| c.is_ascii_alphabetic());

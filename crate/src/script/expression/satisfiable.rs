@@ -104,6 +104,7 @@ impl Analysis {
             Operator::Less => a.start() < b.end(),
             Operator::LessOrEqual => a.start() <= b.end(),
             Operator::Greater => a.end() > b.start(),
+            // The remaining comparison is `>=`.
             _ => a.end() >= b.start(),
         };
         (!is_possible).then(|| message!("never-in-range"))
@@ -155,6 +156,7 @@ pub(crate) fn opposite(comparison: Operator) -> Operator {
         Operator::Less => Operator::GreaterOrEqual,
         Operator::LessOrEqual => Operator::Greater,
         Operator::Greater => Operator::LessOrEqual,
+        // The remaining comparison is `>=`.
         _ => Operator::Less,
     }
 }

@@ -189,8 +189,7 @@ impl Parser<'_> {
             return expect_end(cursor);
         }
 
-        let is_on_line = cursor.clone().take_word("on") && cursor.rest()["on".len()..].starts_with(char::is_whitespace);
-        if is_on_line {
+        if is_on_line(cursor) {
             let is_below_invalid_statement = self.invalid_depth.is_some_and(|invalid_depth| depth > invalid_depth);
             return if is_below_invalid_statement { Ok(()) } else { self.callback(cursor, line_index, depth) };
         }
@@ -261,6 +260,7 @@ impl Parser<'_> {
             let end = self.program.steps.len() as u32;
             let Some(Step { line, what, .. }) = self.program.steps.get_mut(head as usize) else { continue };
             let is_empty = head + 1 == end;
+            // If the previous statement is invalid, an empty block is only its substitute, and gets no second error.
             if is_empty && self.invalid_depth.is_none() {
                 let message = message!("program-empty-block");
                 self.errors.push(ParseError { line: *line + 1, column: 1, message });
@@ -436,6 +436,12 @@ impl Program {
         let line = self.lines.get(step.line as usize).map_or("", String::as_str);
         Cursor::new(step.line + 1, line).parse_error(message)
     }
+}
+
+/// Whether the line at the cursor is an `on` line. `on` must be followed by a space, since `on=group(g)` is an
+/// assignment. The cursor must be past the line's indentation.
+fn is_on_line(cursor: &Cursor<'_>) -> bool {
+    cursor.clone().take_word("on") && cursor.rest()["on".len()..].starts_with(char::is_whitespace)
 }
 
 /// Whether a statement can have an `on` line of this kind. Only `subscribe` has a rebalance listener, and only a send

@@ -84,7 +84,8 @@ impl KafkaCalls {
                 clients.create(kind, config).map(|client| Data::Long(client as i64))
             }
             "order" => Ok(self.order(arguments, clients)?.to_data()),
-            // A client may connect without its SSL and SASL settings only to steplog's own cluster.
+            // The library calls this for a client that is configured with SSL or SASL. The client may connect without
+            // those settings only to steplog's own cluster, and the reader then gets a notice.
             "ignoresSecurity" => {
                 clients.activity().has_ignored_security = clients.is_own_cluster();
                 Ok(clients.is_own_cluster().to_data())

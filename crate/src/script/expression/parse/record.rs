@@ -14,11 +14,14 @@ impl Parser<'_, '_> {
         matches!(self.scope, Scope::Record { .. })
     }
 
-    /// Whether a name refers to the current record. A counter or a stored result of the same name hides it.
+    /// Whether a name is left to [`Parser::record_field`]: a field of the current record, a header, or `null`. A
+    /// counter or a stored result of the same name hides it.
     pub(super) fn is_of_record(&self, name: &str) -> bool {
         // `delivery_count(…)` is a function of narration, and not the record's field.
         let is_function = name == DELIVERY_COUNT && self.is_next("(");
         let is_field = !is_function && RECORD_FIELDS.iter().any(|(field, ..)| *field == name);
+        // Only `header(NAME)` is valid. Guesses such as `headers.retry` are included so that they get the error about
+        // a record's fields.
         let is_header = matches!(name.split('.').next(), Some(HEADER | "headers"));
         let is_result = name.split_once('.').is_some_and(|(result, _)| {
             self.names.answers.contains(&result) || self.names.kept.iter().any(|(kept, _)| *kept == result)
@@ -55,6 +58,8 @@ impl Parser<'_, '_> {
     pub(super) fn placeholder(&mut self, brace: usize) -> Result<Typed, ParseError> {
         let place = self.cursor.place();
         let name = self.cursor.run(is_identifier);
+        // Outside `for each record`, any braces are an error. For a record's field, such as `{key}`, `record_field`
+        // gives the more exact one.
         if !self.has_record() && !self.is_of_record(name) {
             return Err(self
                 .cursor
@@ -83,6 +88,7 @@ impl Parser<'_, '_> {
             return Ok((Expr::Null, Type::Text));
         }
 
+        // What remains must be `header(NAME)`.
         if name != HEADER || !self.cursor.take("(") {
             return Err(self
                 .cursor

@@ -153,7 +153,8 @@ impl<'a> Writer<'a> {
     ) -> Option<Java> {
         let (symbol, precedence) = java_operator(operator);
 
-        // The receiver of `equals` must not be null, so a nullable operand goes on the right: `"a".equals(key)`.
+        // The receiver of `equals` must not be null, so a nullable operand goes on the right: `"a".equals(key)`. A
+        // comparison with the literal `null` needs no `equals`, and keeps its order: `key == null`.
         let (a, b) = if a.is_nullable() && *b != Expr::Null { (b, a) } else { (a, b) };
         let has_null_literal = *a == Expr::Null || *b == Expr::Null;
         let left = translate(self, a)?;

@@ -105,6 +105,7 @@ fn needed_support(writer: &Writer<'_>, directory: &str, used: &mut Vec<String>) 
         collect_identifiers(&text, used);
 
         let lines = text.trim_end().lines().map(|line| with_margin("    ", line));
+        // Only a method or a class has a body in braces.
         let is_field = !text.contains('{');
         if is_field {
             support.fields.extend(lines);

@@ -69,8 +69,10 @@ pub(super) fn partition(topic: &str, partition: i32) -> String {
     format!("new TopicPartition({}, {partition})", string(topic))
 }
 
-/// The line without its comment, and with each byte of a string literal replaced by `"`. So a search for punctuation
-/// finds only code, and byte positions stay valid for the original line.
+/// The line without its comment, and with `"` in place of each byte that is in a string literal or is not ASCII. So a
+/// search for punctuation finds only code, and byte positions stay valid for the original line.
+///
+/// For example, `f("a, b"); // c` becomes `f(""""""); `.
 fn code(line: &str) -> String {
     let mut code = String::new();
     let mut quoted = false;
@@ -123,8 +125,9 @@ pub(super) fn layout(lines: &mut dyn Iterator<Item = &Line>) -> Vec<Line> {
 
 /// Where to break a line, or `None` if it fits or cannot be broken.
 ///
-/// Each possible position has a cost, which grows with the number of parentheses around it. The cheapest position
-/// within [`COLUMNS`] wins, and among equals the last. If there is none, the first position past that width is taken.
+/// Each possible position has a cost: its [`break_penalty`], plus 2 for each pair of parentheses around it. The
+/// cheapest position within [`COLUMNS`] wins, and among equals the last. If there is none, the first position past that
+/// width is taken.
 fn break_position(line: &str) -> Option<usize> {
     let code = code(line);
     if code.len() <= COLUMNS {

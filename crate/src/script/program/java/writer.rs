@@ -318,6 +318,7 @@ pub(super) fn text(template: &Template, scope: &Scope) -> String {
     while let Some((before, word, after)) = next_word(rest) {
         literal += before;
         rest = after;
+        // A template stores a literal `{` as a placeholder whose word is that brace.
         if word == BRACE {
             literal += BRACE;
             continue;

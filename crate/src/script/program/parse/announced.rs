@@ -32,6 +32,8 @@ impl<'a> Announced<'a> {
                 "create_partitions" if cursor.take("(") => {
                     let name = topic(&mut cursor);
                     cursor.take(",");
+                    // The topic gets a second entry, with its new total. A program may name a partition that any of
+                    // the entries has.
                     let exists = self.topics.iter().any(|(known, _)| *known == name);
                     if exists && let Ok(total) = cursor.run(is_word).parse() {
                         self.topics.push((name, total));
