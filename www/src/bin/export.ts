@@ -118,6 +118,7 @@ function linkOf({ name, seed, knobs, stepCount }: LessonInfo, { toml }: Experime
     link.set("step", String(integer("--step", step, 1, stepCount)));
   }
 
+  // `end` is always the last parameter. It tells the page that the link has not been cut short.
   if (toml === undefined && isPlayground(name)) return `${link.toString()}&mode=playground&at=${PLAYGROUND_US}&end=1`;
   return `${link.toString()}&end=1`;
 }

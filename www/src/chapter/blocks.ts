@@ -3,6 +3,9 @@
 //
 // A fence is any code block. A block is a fence that gets a Run button, and a listing is a block of Java.
 // A set-up is a hidden fence that runs before the next block. A lab is a `<step-lab>`, which provides a cluster.
+//
+// A fence's scope is the value of the attribute `data-step-commands` (`ALL_BLOCKS`) around it, or else the page's.
+// It is "off" if unmarked fences get no Run. Any other value gives them one, and may name their lab.
 
 import { hasKafkaCommand } from "../run/kafka-command.js";
 import { ALL_BLOCKS } from "./attributes.js";
@@ -24,7 +27,7 @@ const WRITTEN_FILE =
 /** A word of a command that may name a variable or a file. */
 const VARIABLE_OR_FILE = /\$\w+|[\w-]+(\.\w+)?/g;
 const TYPE_DECLARATION = /\b(class|interface|enum|record) \p{Lu}/u;
-/** What JSX and Python-Markdown write for the attribute without a value. */
+/** The values that JSX and Python-Markdown write for a `data-step-commands` that has none. They name no lab. */
 const NO_VALUE = ["true", ALL_BLOCKS];
 
 /** An element of the markup. */
@@ -108,7 +111,7 @@ function reasonToSkip(fence: Fence, scope: string, forKafka: Set<Fence>): Chapte
   return forKafka.has(fence) ? undefined : "shell";
 }
 
-/** `scope` is the value of `data-step-commands` that applies to the block. */
+/** The lab that a block names: by the `for` of its `<step-command>`, or else by its scope. Empty if it names none. */
 function labNameOf(command: Tag | undefined, scope: string): string {
   if (command) return command.getAttribute("for") ?? "";
   return NO_VALUE.includes(scope) ? "" : scope;

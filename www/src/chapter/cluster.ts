@@ -191,6 +191,7 @@ export class ChapterCluster {
 
   /** Stops the jobs that must not run beside this block, among them its own previous run. */
   async #prepareFor(block: Runnable): Promise<void> {
+    // A skip of no time waits for the moves that the run has queued, so that the jobs are observed after those.
     await this.run.skipUnseen(0);
     this.observe();
     await this.#letIdleBlocksCatchUp();

@@ -92,6 +92,7 @@ export function withQuotedColumns(printed: PrintedLine[], expected: string): Pri
   const quotedHeadings = patternsOf(expected)
     .map((line) => line.split(" "))
     .filter((words) => words.length > 1 && areHeadings(words));
+  // Whether the marked output has the label of a field such as `Leader: 1`. A field without a label counts as quoted.
   const isQuoted = (field: string): boolean => expected.includes(LABEL.exec(field)?.[0] ?? "");
 
   /** The indexes of the columns to keep in the current table. */

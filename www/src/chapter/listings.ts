@@ -61,7 +61,10 @@ export function compileBlock(
   return compiler.checkJava([...sources.slice(0, index + 1).reverse(), ...sources.slice(index + 1)], index);
 }
 
-/** Compiles those of a lab's blocks that are programs of its clients. If a client has several, the first is used. */
+/**
+ * Compiles those of a lab's blocks that are programs of its clients. If a client has several, the first is used.
+ * Only the first of these programs gets `args`, so a caller puts the block that the reader has started first.
+ */
 export function clientListings(compiler: Compiler, chapter: Chapter, blocks: Block[], args?: string[]): Listing[] {
   const isFirst = (block: Block, index: number): boolean =>
     block.client !== "" && blocks.findIndex(({ client }) => client === block.client) === index;

@@ -72,7 +72,8 @@ export class ProgramJob extends Job {
 
     if (!this.consumer) return { check, checks, program, received: undefined };
 
-    // A consumer that has no count yet may still be in its first poll.
+    // A consumer has no count until its first poll returns. If it still runs, or was stopped before then, it counts as
+    // having received 0 records. One that has ended by itself without a count may never have polled.
     const wasWaiting = this.isRunning || this.stop !== undefined;
     return { check, checks, program, received: program?.received ?? (wasWaiting ? 0 : undefined) };
   }

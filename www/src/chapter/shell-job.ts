@@ -194,7 +194,10 @@ export class ShellJob extends Job {
     return true;
   }
 
-  /** Finds a line in the block's text, after those that have been entered. Returns its number, from 1. */
+  /**
+   * Finds a line in the block's text, after those that have been entered. Returns its number, from 1. A line that is
+   * not in the text, such as one that the reader has typed, gets the number of the previous one.
+   */
   #advanceTo(line: string): number {
     const text = textOf(this.block);
     const written = this.#planned?.lines.find((planned) => planned.line === line)?.written ?? line;

@@ -23,7 +23,7 @@ import type { LeftOut } from "./plan/commands.js";
 
 const CTRL_C_STATUS = 130;
 const LEFT_OUT_SHOWN = 3;
-/** A block in another language may be meant for cmd or PowerShell. */
+/** The languages that promise a POSIX shell. A block in any other language may be meant for cmd or PowerShell. */
 const POSIX_SHELLS = ["sh", "bash", "zsh", "shell"];
 
 export interface Problem {
@@ -130,6 +130,7 @@ function commandProblems(command: CommandOutcome, isShown: IsShown, language: La
 
 /** Whether the console's repair of a command points to no mistake of the author. */
 function isHarmless(repair: CommandOutcome["repairs"][number], block: Marked): boolean {
+  // This syntax can be right in the shell that the block is meant for.
   if (repair === "windowsContinuation" || repair === "braces") return !POSIX_SHELLS.includes(block.language ?? "");
   // The plan has already left out each command that needs its placeholder's value.
   // So a remaining placeholder stands for something unimportant, such as a container's name.

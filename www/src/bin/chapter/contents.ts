@@ -53,10 +53,12 @@ function entriesOf(summary: MarkdownFile, files: MarkdownFile[]): MarkdownFile[]
 
     const chapter = chapterAt(href, summary);
     const entry = files.find(({ path }) => resolve(path) === chapter);
-    if (entry) entries.push(entry);
-    else if (chapter || existsSync(target))
+    if (entry) {
+      entries.push(entry);
+    } else if (chapter || existsSync(target)) {
+      // The file exists, but is not one of the Markdown files that have been read.
       printWarning(source.describe(link.place, say.entryNotRead(unescape(href))), language);
-    else {
+    } else {
       const names = files.map(({ path }) => relative(dirname(summary.path), path));
       const hint = didYouMean(unescape(href), names, commandMessages[language]);
       mistakes.push(source.describe(link.place, say.noSuchEntry(unescape(href), hint)));
@@ -73,6 +75,7 @@ function chapterAt(href: string, { project }: MarkdownFile): string | undefined 
     const path = project.findChapter(href);
     return path && resolve(path);
   } catch {
+    // The link names no chapter, or one that may not be published.
     return undefined;
   }
 }

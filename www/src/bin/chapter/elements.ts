@@ -150,6 +150,8 @@ export class Elements {
       const missing = missingNames(target, session);
       if (missing.length > 0) return [proseMessages[language].notInPicture(missing)];
 
+      // A link that sets knobs leads to another run of the lab, which must have no problems either. As in
+      // `#labProblems`, only the author's experiments are run, and an exercise is judged by its solution instead.
       if (!target.knobs || !isCustomExperiment(lab) || session.exercise()) return [];
       const problems = this.#runProblems(lab, session);
       return problems.map((problem) => chapterMessages[language].withKnobs(link.getAttribute("knobs") ?? "", problem));

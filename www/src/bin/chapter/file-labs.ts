@@ -126,7 +126,8 @@ export class FileLabs implements Host<MarkdownTag> {
         const path = project.find(lab.src);
         const dependsOnListing = !lab.experiment && (hasStrayListing || this.listingsOf(lab).length > 0);
         const isRemote = Boolean(lab.src) && !path;
-        if (!dependsOnListing && !isRemote) this.openLesson(lab).free();
+        const canOpen = !dependsOnListing && !isRemote;
+        if (canOpen) this.openLesson(lab).free();
         else if (path) project.readLab(path, listedClients);
       } catch (error) {
         this.file.report(lab.line, messageOf(error, this.language));
@@ -201,7 +202,12 @@ export class FileLabs implements Host<MarkdownTag> {
 /** Goes to a step of a lesson that has been computed. Without a step, it goes to where the lesson opens. */
 export function seekStep(session: engine.Session, step: number | "last" | undefined): void {
   const count = session.timeline().steps.length;
-  if (count > 0) session.seekStep(step === "last" ? count - 1 : Math.min(step ?? 0, count - 1));
-  else if (step === undefined) session.seek(session.lesson().opening?.us ?? 0);
+  if (count > 0) {
+    session.seekStep(step === "last" ? count - 1 : Math.min(step ?? 0, count - 1));
+    return;
+  }
+
+  // In a lesson without steps, any step that is asked for means the end of the run.
+  if (step === undefined) session.seek(session.lesson().opening?.us ?? 0);
   else session.seekEnd();
 }

@@ -119,6 +119,7 @@ function isUnknownAttribute(name: string, element: string): boolean {
   if (!/^\w+$/.test(name) || GLOBAL_ATTRIBUTES.includes(name)) return false;
 
   const known = ATTRIBUTES_BY_ELEMENT[element] ?? [];
+  // <step-command> accepts no other attribute. On other elements, only a name that resembles a known one is reported.
   if (element === "step-command") return !known.includes(name);
   return isMistyped(name, known);
 }

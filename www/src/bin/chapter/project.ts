@@ -117,6 +117,8 @@ export class Project {
 
     const beside = join(base, path);
     const folder = realpathSync(base);
+    // A path such as `/img/a.png` or `../img/a.png` is looked up as `img/a.png` in each site. Any other path keeps the
+    // chapter's folder within the site: `a.png` in `docs/guide` may be `docs/public/guide/a.png`.
     const startsAtSiteRoot = /^(\.\.)?\//.test(path);
 
     const candidates = [beside];
@@ -210,7 +212,7 @@ export class Project {
 
   /**
    * Throws unless a file may be published as text. Any file can pass for text, so hidden folders such as .git are
-   * refused.
+   * refused. The exception is .vitepress, the folder of a VitePress site's own sources.
    */
   checkText(path: string): void {
     this.#checkLocation(path);

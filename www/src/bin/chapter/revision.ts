@@ -22,8 +22,10 @@ const CONTEXT_LINES = 2;
 
 const isWildcard = (text: string): boolean => text.trim() === WILDCARD;
 const isBlank = (text: string): boolean => normalized(text) === "";
+/** Whether a written item, which may have wildcards, matches a printed one. */
 const fits = (pattern: string, text: string): boolean =>
   pattern.includes(WILDCARD) ? matches([{ text, isError: false }], pattern) : normalized(pattern) === normalized(text);
+/** Whether fewer than half of the characters of `a` must be edited to get `b`. */
 const isSimilar = (a: string, b: string): boolean => distance(normalized(a), normalized(b)) < normalized(a).length / 2;
 
 /** Revises a list of items, which are lines or words, so that it matches what was printed. */
@@ -199,6 +201,7 @@ export function revisedOutput(expected: string, outputs: PrintedLine[][]): strin
   for (const output of outputs) {
     const lines = revisedFor(expected, output);
     const kept = lines.filter((line) => written.includes(line)).length;
+    // An empty revision is chosen only if there is no other. The count of changes ignores the order of the lines.
     const changes = lines.every(isBlank) ? Infinity : Math.max(lines.length, written.length) - kept;
     if (changes > fewestChanges) continue;
 

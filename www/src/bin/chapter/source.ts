@@ -115,6 +115,8 @@ export class Source {
     const placeOf = (line: number): Place => ({ line: place.line, origin: { file, line } });
     const all = text.split("\n").map((text, index) => ({ text, ...placeOf(index + 1) }));
 
+    // Front matter is dropped from a Markdown file that `<!-- @include -->` or an import brings in as text. With a
+    // range it stays, so that the range counts from the file's first line.
     const dropsFrontMatter = ["comment", "import"].includes(include.syntax) && isChapter(file) && !include.range;
     const frontMatter = dropsFrontMatter ? this.#readFrontMatter(text, placeOf(1)) : undefined;
 
@@ -153,6 +155,8 @@ export class Source {
     const id = realpathSync(file) + include.region + (include.range?.join() ?? "");
     if (enclosing.includes(id)) throw new Error(this.say.includesItself(file));
 
+    // An imported partial is a Docusaurus file of its own. Other included lines become part of their includer's text,
+    // whose `#expandAll` converts any Docusaurus syntax in them afterwards.
     if (include.syntax === "import") return this.#expandAll(lines, [...enclosing, id]);
     return lines.flatMap((included) => this.#expandLine(included, [...enclosing, id]));
   }

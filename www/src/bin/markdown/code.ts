@@ -75,6 +75,7 @@ function addSnippetRule(markdown: MarkdownIt, source: Source): Map<Token, Snippe
     const included = snippet && source.snippet(snippet.include, source.placeOf(start));
     if (!included) return false;
 
+    // `dedent` drops a leading line break. So the text gets one, and an empty first line of the file stays.
     const texts = dedent(included.map(({ text }) => `\n${text}`).join("")).split("\n");
     const lines = included.map((line, index) => ({ ...line, text: texts[index] ?? "" }));
     const token = pushBlock(state, "snippet", start, start + 1);

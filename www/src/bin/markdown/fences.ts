@@ -15,7 +15,10 @@ export const FENCE = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)(?<fence>`{3,}|~{3,}
  */
 const INVISIBLE = /(?! )[\p{Cf}\p{Zs}]/gu;
 
-/** Whether a line opens a code block. It must have a language, since a fence without one may close a block instead. */
+/**
+ * Whether a line opens a code block. It must have a language, since a fence without one may close a block instead.
+ * If `marker` is given, such as three backticks, the line's fence must begin with it.
+ */
 function opens(line: string, marker = ""): boolean {
   const { fence, info = "" } = FENCE.exec(line)?.groups ?? {};
   return fence?.startsWith(marker) === true && /^\s*[\w{][^~]*$/.test(info);
@@ -57,6 +60,7 @@ function warnOfInvisible(source: Source): void {
 
     const visible = line.text.replace(INVISIBLE, "");
     const { indent = "", fence, info = "" } = FENCE.exec(visible)?.groups ?? {};
+    // The part of the line that must have no invisible character: a fence up to the end of its language, or a `<<<`.
     const markup = fence ? indent + fence + /^\s*[\w-]*/.exec(info)?.[0] : /^\s*<<</.exec(visible)?.[0];
     if (markup === undefined || first.index > markup.length) continue;
 

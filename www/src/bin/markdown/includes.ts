@@ -34,6 +34,7 @@ export function parseInclude(directive: string): Include {
     return { syntax: "comment", path, region, ...rangeOf(first, last) };
   }
 
+  // `path:5` selects only line 5, whereas `path:5:` has an empty `last`, and selects from line 5 to the end.
   const [, path = "", first, last = first, region = ""] = MDBOOK_INCLUDE.exec(directive) ?? [];
   return { syntax: "mdBook", path, region, ...rangeOf(first, last) };
 }
@@ -48,7 +49,8 @@ export function parseSnippet(
   const [, path, region = "", highlighted = "", language, title = ""] = SNIPPET.exec(line) ?? [];
   if (!path) return undefined;
 
-  // Prose can begin with these signs too, as in `<<< Back`.
+  // Prose can begin with these signs too, as in `<<< Back`. So a snippet must name a language, have a path with a
+  // folder or an extension, or name a file that exists.
   const isSnippet = Boolean(language) || /^\S*\/|\.\w+$/.test(path) || isFile(path);
   if (!isSnippet) return undefined;
 

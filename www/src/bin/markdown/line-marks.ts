@@ -64,6 +64,7 @@ function readNotation(lines: Line[], info: string): MarkedLine[] {
   for (const [index, line] of lines.entries()) {
     const notations = [...line.text.matchAll(NOTATION)];
     for (const [, kind = "", count = 1] of notations) {
+      // `[!code word:send]` highlights a word, and so marks no line.
       if (!kind.startsWith("word:")) remaining[elementOfNotation(kind)] = Number(count);
     }
 

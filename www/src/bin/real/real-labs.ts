@@ -56,7 +56,9 @@ export class RealLabs<L extends Lab> implements Host<L>, RunOwner {
   #accept(opened: Opened): Opened {
     const { session } = opened.kind === "shown" ? opened.run : opened;
     const obstacle = session.realObstacle();
-    if (!obstacle && (opened.kind === "hidden" || opened.kind === "scenario")) return opened;
+    // A copy of a lesson continues a simulated run, and a shown playground is already running in the simulator.
+    const startsAfresh = opened.kind === "hidden" || opened.kind === "scenario";
+    if (!obstacle && startsAfresh) return opened;
 
     session.free();
     throw this.refusal((say, language) => obstacle?.[language] ?? say.lesson);

@@ -157,7 +157,8 @@ function findResumption(
 function labeller(events: RecordEvent[]): (value: string) => string {
   const isLong = (text: string): boolean => text.length > VALUE_CHARACTERS_MAX;
   const long = [...new Set(events.flatMap(({ value }) => value ?? []))].filter(isLong).sort();
-  const shorten = long.length > 1 ? shortener(long) : String;
+  // A single long value has no other to be told from, and is only cut below.
+  const shorten = long.length > 1 ? shortener(long) : (value: string): string => value;
   return (value) => {
     const label = isLong(value) ? shorten(value) : value;
     return isLong(label) ? `${[...label].slice(0, VALUE_CHARACTERS_MAX).join("")}…` : label;

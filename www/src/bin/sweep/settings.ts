@@ -6,14 +6,15 @@ import type { Fault, Kind } from "./fault.js";
 
 export interface Sweep {
   command: string[];
-  /** `--setup` and `--check` are command lines for the shell. */
+  /** The value of `--setup`, a command line for the shell. */
   setup: string | undefined;
+  /** The value of `--check`, a command line for the shell. */
   check: string | undefined;
   /** The command never exits by itself. */
   isService: boolean;
   /**
-   * With `--strict`, harm fails the run without a fault too. A run with a fault also fails if a consumer has stopped or
-   * a committed offset has moved back, even if the check passes.
+   * With `--strict`, harm also fails the baseline, which is the run without a fault. A later run fails if a consumer
+   * has stopped or a committed offset has moved back, even if its check passes.
    */
   isStrict: boolean;
   idleMs: number;
@@ -28,7 +29,7 @@ export interface Sweep {
   /** The APIs that get faults. Empty for all. */
   apis: string[];
   runsMax: number;
-  /** The one fault to try, which replaces the first run and the plan. */
+  /** The one fault to try, which replaces the baseline and the plan. */
   only: Fault | undefined;
   /** Where reports and logs are saved. */
   directory: string;

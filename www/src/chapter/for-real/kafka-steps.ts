@@ -36,6 +36,7 @@ export interface JvmCompiler extends Compiler {
 }
 
 export async function planOfLab(session: Session): Promise<ClusterPlan> {
+  // The session only needs to be ready, so any progress is enough.
   await workUntil(session, () => true);
   const { brokerConfig, clients, topics: declared } = session.lesson();
   const { nodes, topics } = session.controls();
@@ -96,8 +97,8 @@ export function needsTopics(compiler: JvmCompiler, chapter: Chapter, block: Bloc
 }
 
 /**
- * The instructions for some blocks. The reader has asked for the last one, which gets `args`, and the others precede
- * it.
+ * The instructions for the block that the reader has asked for, which is the last of `blocks`, and for those that must
+ * run before it. `args` are the requested block's arguments.
  * `topics` are for a listing whose consumer subscribes to none.
  */
 export function blockSteps(

@@ -189,6 +189,7 @@ export class CommandReader {
 
     const commands = [];
     for (const [name, path] of options) {
+      // These are options such as `--command-config` and `--consumer.config`, but not a bare `--config KEY=VALUE`.
       if (!/.config$/.test(name)) continue;
 
       const text = givenProperties(this.#surroundings.fences, block, path);

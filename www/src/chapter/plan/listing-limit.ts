@@ -67,9 +67,11 @@ const codeOf = (text: string): string =>
 
 /** Whether an error about a method's result only shows that the listing is a part of a method. */
 function isPartOfMethod(text: string, { line }: CompileError): boolean {
+  // A method lacks its `return`, because the author has left out its body.
   const linesAtError = text.split("\n").slice(Math.max(0, line - OMITTED_BODY_LINES), line);
   if (OMITTED_BODY.test(linesAtError.join("\n"))) return true;
 
+  // A `return` has no method to return from. With `void` in the listing, it may be a mistake in such a method instead.
   const code = codeOf(text);
   const isReturn = /^\s*return\b/.test(code.split("\n")[line - 1] ?? "");
   return isReturn && !/\bvoid\b/.test(code);
@@ -78,8 +80,11 @@ function isPartOfMethod(text: string, { line }: CompileError): boolean {
 /** Why a listing cannot run, unless that is a mistake of its author. */
 export function listingLimit({ errors, causes, sources }: JavaCheck): Message | undefined {
   const [first] = errors;
-  // Using a class that Kafka has removed is a mistake, and any later errors only follow from it.
-  if (!first || (causes[0] === "removed" && !first.correction)) return undefined;
+  if (!first) return undefined;
+
+  // Using a class that Kafka has removed is a mistake, and any later errors only follow from it. If the compiler can
+  // correct that use, the later errors are still examined below.
+  if (causes[0] === "removed" && !first.correction) return undefined;
 
   const limited = errors.find((_, index) => causes[index] === "unsupported" || causes[index] === "omitted");
   if (limited) return limited.message;
@@ -101,7 +106,8 @@ export function transactionHalf({ calls }: JavaCheck): "begin" | "end" | undefin
 
 /**
  * A transaction that spans two listings cannot run, because each listing is a process of its own.
- * A half that no other listing completes is the author's mistake instead.
+ * `listing` has one half of a transaction, and is among `listings`. If no other listing has the other half, that is the
+ * author's mistake, and so no limit.
  */
 export function splitTransactionLimit(listing: JavaCheck, listings: JavaCheck[]): Message | undefined {
   const halves = listings.map(transactionHalf);
