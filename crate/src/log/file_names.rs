@@ -9,21 +9,25 @@ pub(super) const SNAPSHOT_SUFFIX: &str = ".snapshot";
 /// The suffixes of a segment's files, in the order of renaming and removal. The log comes first, because recovery drops
 /// indexes without a log.
 pub(super) const SEGMENT_SUFFIXES: [&str; 4] = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
+
 /// A *stage* of compaction or deletion is a second suffix after the file's own. The files of a live segment have none.
 pub(super) const NO_STAGE: &str = "";
-/// A compacted segment that is being written.
+/// The stage of a compacted segment that is being written.
 pub(super) const CLEANED_SUFFIX: &str = ".cleaned";
-/// A file that is removed after `file.delete.delay.ms`.
+/// The stage of a compacted segment that is complete and is about to replace the original segments.
+pub(super) const SWAP_SUFFIX: &str = ".swap";
+/// The stage of a file that is removed after `file.delete.delay.ms`.
 pub(super) const DELETED_SUFFIX: &str = ".deleted";
-/// The suffix of a directory that is to be deleted. [`STRAY_SUFFIX`] marks one that belongs to no known topic.
+
+/// The suffix of a directory that is to be deleted.
 pub const DELETE_SUFFIX: &str = "-delete";
+/// The suffix of a directory that belongs to no known topic.
 pub const STRAY_SUFFIX: &str = "-stray";
-/// The suffix of a future log, which replaces the current log after a move between log directories.
+/// The suffix of a future log's directory, which replaces the current log after a move between log directories.
 pub const FUTURE_SUFFIX: &str = "-future";
+
 /// The file name limit of common file systems.
 const NAME_BYTES_MAX: usize = 255;
-/// A compacted segment that is complete and is about to replace the original segments.
-pub(super) const SWAP_SUFFIX: &str = ".swap";
 
 /// The largest offset that is accepted from a file or a leader. Appends never reach it, and arithmetic on offsets up to
 /// it cannot overflow.

@@ -225,8 +225,10 @@ impl Log {
         Ok(must_roll)
     }
 
-    /// The age at which a segment is rolled, less a random jitter of up to `segment.jitter.ms`. The jitter is seeded
-    /// with the partition and the segment, so every call returns the same value for one segment.
+    /// The age at which a segment is rolled: `segment.ms`, less a random jitter of up to `segment.jitter.ms`. A
+    /// compacted log uses `max.compaction.lag.ms` if that is lower, because the active segment is never compacted.
+    ///
+    /// The jitter is seeded with the partition and the segment, so every call returns the same value for one segment.
     fn segment_ms(&self, segment: &Segment) -> i64 {
         let segment_ms = self.config.segment_ms;
         let cleanup = &self.cleanup;

@@ -147,7 +147,10 @@ impl Recovery {
                 Phase::Done => {
                     let mut log = Box::new(self.log.clone());
                     // A cleaner checkpoint above the log end offset is stale.
-                    if log.first_dirty_offset > Some(log.log_end_offset) {
+                    if log
+                        .first_dirty_offset
+                        .is_some_and(|offset| offset > log.log_end_offset)
+                    {
                         log.first_dirty_offset = Some(log.log_start_offset);
                     }
                     return Ok(Progress::Done(log, self.loaded));
@@ -235,7 +238,7 @@ impl Recovery {
             }
         }
 
-        // The step's budget is used up, so the next step continues the scan.
+        // If the step's budget is used up, the next step continues the scan. Otherwise the replay is complete.
         if *batches_left == 0 {
             return Ok(());
         }

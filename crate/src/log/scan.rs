@@ -107,6 +107,7 @@ impl Scan {
             return Ok(Next::Bad(error));
         }
 
+        // A whole header must fit into the bytes that were read, and also into the size that the batch declares.
         let Ok(header) = header.as_ref().try_into() else {
             return Ok(Next::Bad(BatchError::TooShort { size }));
         };

@@ -164,9 +164,10 @@ impl Segment {
             return Ok(last.offset >= self.base_offset);
         }
 
+        // An entry holds a batch's last offset, so the batch at the entry's position must not start after that offset.
         let Next::Batch(found) = self.scan_exact(last.position).next(disk)? else { return Ok(false) };
-        let first = found.header().base_offset();
-        Ok(first >= self.base_offset && first <= last.offset)
+        let batch_base_offset = found.header().base_offset();
+        Ok(batch_base_offset >= self.base_offset && batch_base_offset <= last.offset)
     }
 
     /// Reads the first and the largest timestamp from the file. Appends keep them up to date afterwards.

@@ -188,12 +188,13 @@ fn decode_entry(entry: &[u8]) -> Option<(i64, ProducerState)> {
         offset_delta: i32::from_be_bytes(field(entry, 22)?),
         timestamp: i64::from_be_bytes(field(entry, 26)?),
     };
-    let first_offset = i64::from_be_bytes(field(entry, 38)?);
+    let txn_first_offset = i64::from_be_bytes(field(entry, 38)?);
+    // An offset of −1 means that the producer has no open transaction, or no batch.
     let state = ProducerState {
         producer_epoch: i16::from_be_bytes(field(entry, 8)?),
         coordinator_epoch: i32::from_be_bytes(field(entry, 34)?),
         last_timestamp: newest.timestamp,
-        current_txn_first_offset: (first_offset >= 0).then_some(first_offset),
+        current_txn_first_offset: (txn_first_offset >= 0).then_some(txn_first_offset),
         batches: if newest.last_offset >= 0 { [newest].into() } else { Default::default() },
     };
     Some((i64::from_be_bytes(field(entry, 0)?), state))

@@ -258,7 +258,9 @@ impl Connections {
     fn next_request_of(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Option<(RequestId, RequestFrame)> {
         let connection = self.open.get_mut(&conn)?;
         if connection.is_muted() {
-            if !connection.paused && (connection.in_flight || connection.frames.buffered() > 0) {
+            // If the connection only waits for its send buffer or the next slice, reads continue until data arrives.
+            let has_pending_request = connection.in_flight || connection.frames.buffered() > 0;
+            if has_pending_request && !connection.paused {
                 connection.paused = true;
                 cx.out.emit(EffectKind::PauseReads(conn));
             }
@@ -285,6 +287,7 @@ impl Connections {
         connection.in_flight = true;
         connection.served += 1;
         if connection.served == REQUESTS_PER_SLICE {
+            // One slice unmutes all connections in `next_slice`, so only the first of them requests it.
             if self.next_slice.is_empty() {
                 cx.out.emit(EffectKind::Slice(SliceToken::SERVE_REQUESTS));
             }

@@ -160,6 +160,7 @@ impl Quorum {
         }
 
         let Role::Follower(following) = &mut self.role else { return Ok(true) };
+        // The download is taken out, and is put back only if more chunks must follow. Any other return ends it.
         let Some(mut download) = following.download.take() else { return Ok(true) };
         let Some(chunk) = metadata_partition!(body.topics, name, index) else { return Ok(false) };
         let is_next = chunk.snapshot_id == wire_id(download.snapshot) && chunk.position == download.bytes.len() as i64;

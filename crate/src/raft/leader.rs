@@ -150,12 +150,13 @@ impl LeaderState {
 
     /// The highest offset that a majority of the voters has reached; −1 if there is none.
     pub fn reached_by_majority(&self) -> i64 {
+        // The set sorts the end offsets. The voter's id keeps equal offsets from being merged.
         let ends: BTreeSet<(i64, i32)> = self
             .voters()
             .map(|replica| (replica.end_offset, replica.key.id))
             .collect();
 
-        // In ascending order, the voters from this position on are a majority.
+        // In ascending order, the voters from this position on are a majority. The offsets [5, 7, 9] give 7.
         let position = ends.len().saturating_sub(1) / 2;
         ends.iter().nth(position).map_or(-1, |(end, _)| *end)
     }
@@ -184,6 +185,7 @@ impl LeaderState {
 
     /// The other voters, by descending log end offset.
     pub fn successors(&self) -> Vec<i32> {
+        // The set sorts in ascending order, so the offsets are negated.
         let voters: BTreeSet<(i64, i32)> = self
             .other_voters()
             .map(|replica| (-replica.end_offset, replica.key.id))

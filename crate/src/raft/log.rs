@@ -84,13 +84,17 @@ impl MetadataLog {
 
         let latest = snapshots.last().copied();
         let uncommitted = records.into();
-        let mut log = MetadataLog { log, snapshots, written_bytes, uncommitted, flushing: None, next_token: 0 };
-        let last_epoch = log.log.leader_epochs().latest().map_or(0, |latest| latest.epoch);
-        if latest.is_some_and(|latest| (latest.epoch, latest.end_offset) > (last_epoch, log.end_offset())) {
+        let last_epoch = log.leader_epochs().latest().map_or(0, |entry| entry.epoch);
+        let log_end = (last_epoch, log.log_end_offset());
+        let is_behind_snapshot = latest.is_some_and(|snapshot| (snapshot.epoch, snapshot.end_offset) > log_end);
+
+        let mut metadata_log =
+            MetadataLog { log, snapshots, written_bytes, uncommitted, flushing: None, next_token: 0 };
+        if is_behind_snapshot {
             // The node crashed after it stored a downloaded snapshot and before it truncated the log.
-            log.restart_at(disk, from, now_ms)?;
+            metadata_log.restart_at(disk, from, now_ms)?;
         }
-        Ok(log)
+        Ok(metadata_log)
     }
 
     pub fn end_offset(&self) -> i64 {
@@ -196,8 +200,9 @@ impl MetadataLog {
         let known = self.log.leader_epochs().end_offset_for(epoch, end_offset);
         let known = known.unwrap_or(EpochEnd { epoch: self.last_epoch(), end_offset });
         match self.earliest_snapshot() {
-            // An epoch that ends exactly where the earliest snapshot does is older than the epoch cache. The records up
-            // to there are in the snapshot, so the snapshot's epoch is reported.
+            // For an epoch below all of its entries, the epoch cache returns that same epoch with the start of its
+            // first entry. If the earliest snapshot ends there, the records before are in the snapshot, so the
+            // snapshot's epoch is reported instead.
             Some(earliest) if known == (EpochEnd { epoch, end_offset: earliest.end_offset }) => {
                 EpochEnd { epoch: earliest.epoch, ..known }
             }
@@ -220,6 +225,7 @@ impl MetadataLog {
             }
         }
 
+        // Without a snapshot, an empty replica fetches the log from its start.
         if offset == 0 {
             return None;
         }

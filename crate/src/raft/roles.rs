@@ -59,11 +59,14 @@ impl Role {
         }
 
         let role = match (stored.leader, stored.voted) {
+            // This node was the leader.
             (Some(leader), _) if leader == config.node_id => {
                 Role::Resigned { election_due, unacknowledged: config.other_voters().collect(), successors: Vec::new() }
             }
+            // This node had voted for itself.
             (_, Some(voted)) if voted.id == config.node_id => Role::Candidate(Election::new(config, election_due)),
             (Some(leader), _) if config.voters.contains_key(&leader) => Role::Follower(FollowerState::new(config, now)),
+            // No leader is stored, or the stored leader is not a configured voter. The epoch and the vote are kept.
             _ => return (unattached, ElectionState { leader: None, ..stored }),
         };
         (role, stored)

@@ -231,8 +231,12 @@ impl Quorum {
             return Some(false);
         }
         if epoch > self.election.epoch || is_rejected {
-            return Some(self.maybe_transition(now, leader, epoch));
+            // If the response leads to a new role, that role's first request need not wait.
+            let has_changed_role = self.maybe_transition(now, leader, epoch);
+            return Some(has_changed_role);
         }
+
+        // The response is of the current epoch, and may name a leader that this node does not know yet.
         if self.election.leader.is_none() {
             self.maybe_transition(now, leader, epoch);
         }
@@ -249,6 +253,7 @@ impl Quorum {
         api_key: ApiKey,
         frame: &Bytes,
     ) -> Result<bool, QuorumError> {
+        // The status, and whether a vote was granted. The latter is used only for a Vote response.
         let response = match api_key {
             ApiKey::VOTE => read_response::<VoteResponse>(frame).map(|(body, status)| {
                 let voted = metadata_partition!(body.topics, topic_name, partition_index);

@@ -76,6 +76,7 @@ impl Router {
         role: Role,
         request: ControllerRequest,
     ) -> Result<(), ExitReason> {
+        // The request comes from `next_request_to_controller`, which has found a leader.
         let Some(leader) = self.quorum.leader() else { return Ok(()) };
         let Ok(frame) = RequestFrame::new(request.frame.clone()) else { return Ok(()) };
         let mut cx = cx.because([request.cause]);
@@ -88,6 +89,7 @@ impl Router {
             return self.handle_controller_request(&mut cx, token, &frame);
         }
 
+        // The quorum accepts only a configured voter as its leader, so the address is known.
         let Some(address) = self.config.voters.get(&leader) else { return Ok(()) };
         let channel = Channel::Controller(role, leader);
         // A client's request that the broker forwards is wrapped in an Envelope. The node's own is sent as it is.

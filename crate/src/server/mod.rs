@@ -209,9 +209,10 @@ impl Server<crate::disk::MemoryDisk> {
     /// Gives the disk the current value of `steplog.memory.max.bytes`.
     pub(crate) fn apply_memory_limit(&mut self) {
         let offset = self.metadata().map_or(0, |image| image.end_offset);
-        if self.memory_limit_offset.replace(offset) == Some(offset) {
+        if self.memory_limit_offset == Some(offset) {
             return;
         }
+        self.memory_limit_offset = Some(offset);
 
         let limit = self
             .configs()

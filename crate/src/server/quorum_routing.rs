@@ -59,7 +59,8 @@ impl Router {
             }
             QuorumEvent::Leader { leader, epoch } => {
                 cx.out.note(Note::QuorumLeader { leader, epoch });
-                // Close the connections to controllers other than the new leader, and to nodes that are not voters.
+                // Keep a connection to a controller if that is the leader, or while no leader is known. Keep a quorum
+                // connection if its node is a voter.
                 let voters = &self.config.voters;
                 self.peers.disconnect_unless(&mut cx.out, |channel| match channel {
                     Channel::Controller(_, node) => Some(node) == leader || leader.is_none(),

@@ -91,8 +91,10 @@ impl BatchFilter<'_> {
         let is_past_horizon = horizon.is_some_and(|horizon| horizon <= self.now_ms);
         records.retain(|record| {
             if batch.is_control_batch() {
+                // An obsolete marker stays until its delete horizon has passed.
                 !(is_obsolete && is_past_horizon)
             } else {
+                // Aborted data is removed at once.
                 !is_obsolete && self.retains(record, is_past_horizon)
             }
         });

@@ -90,13 +90,10 @@ impl Log {
     /// The segments from the one that holds [`Log::dirty_start`] on, without the active segment. There are none while
     /// the log may not be compacted.
     fn dirty_segments(&self) -> impl Iterator<Item = &Segment> {
-        let active = self.segment_base_offsets().next_back().unwrap_or(0);
-        let first = self
-            .segments
-            .range(..=self.dirty_start().unwrap_or(active))
-            .next_back();
+        let active_base = self.segment_base_offsets().next_back().unwrap_or(0);
+        let first_dirty_base = self.dirty_start().and_then(|start| self.floor_base_offset(start));
         self.segments
-            .range(first.map_or(active, |(base, _)| *base)..active)
+            .range(first_dirty_base.unwrap_or(active_base)..active_base)
             .map(|(_, segment)| segment)
     }
 

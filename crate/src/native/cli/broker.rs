@@ -132,7 +132,16 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 
     log_start(&config, arguments.memory);
     let write_buffer = Some(disk.buffer_appends());
-    serve(Server::new(config, disk, seed), Box::new(flush_on_file), |_| {}, write_buffer, routes, arguments.topics)
+    // Only a disk in memory has a limit that follows the dynamic configuration.
+    let configure_disk = |_: &mut Server<_>| {};
+    serve(
+        Server::new(config, disk, seed),
+        Box::new(flush_on_file),
+        configure_disk,
+        write_buffer,
+        routes,
+        arguments.topics,
+    )
 }
 
 fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
@@ -203,7 +212,7 @@ fn exit_with_parent(parent: i32) -> Result<(), String> {
     }
 }
 
-/// The core identifies directories by path, and reports these paths to tools.
+/// The server identifies directories by path, and reports these paths to tools.
 fn make_paths_absolute(config: &mut ServerConfig) -> io::Result<()> {
     for path in config.log_dirs.iter_mut().chain([&mut config.metadata_log_dir]) {
         *path = std::path::absolute(&path)?.display().to_string();
@@ -264,6 +273,7 @@ fn check_end(end: End) -> Result<(), String> {
              picks a free port.",
             if error.kind() == io::ErrorKind::AddrInUse { "the port is in use".to_owned() } else { error.to_string() }
         )),
+        // The user's third signal has forced the exit. That is a failure, but needs no message.
         End::Stopped => Err(String::new()),
     }
 }

@@ -177,9 +177,13 @@ fn copy_if_edited(path: &Path, program: &str) -> io::Result<Option<PathBuf>> {
     Ok(Some(backup))
 }
 
-/// Whether a file exists that has neither the first line of a generated program nor a checksum.
+/// Whether a file exists that `steplog java` has not written. An empty file does not count.
 fn is_foreign(path: &Path) -> bool {
-    let is_header = |line: &str| line.starts_with("// Client ") && line.contains(" of the steplog experiment ");
-    let is_ours = |text: &str| text.lines().next().is_none_or(is_header) || text.contains(CHECKSUM);
-    std::fs::read(path).is_ok_and(|bytes| !is_ours(&String::from_utf8_lossy(&bytes)))
+    let Ok(bytes) = std::fs::read(path) else { return false };
+    let text = String::from_utf8_lossy(&bytes);
+    let Some(first_line) = text.lines().next() else { return false };
+
+    let has_generated_header =
+        first_line.starts_with("// Client ") && first_line.contains(" of the steplog experiment ");
+    !has_generated_header && !text.contains(CHECKSUM)
 }

@@ -62,10 +62,10 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     };
     let Contents { batches, failure } = contents.map_err(Outcome::Wrong)?;
 
+    let has_failed_at_first_batch = batches.is_empty() && failure.is_some();
     if arguments.json {
         print(&format!("{}\n", to_json(&batches)));
-    // Otherwise print the tables, unless reading has failed before the first batch.
-    } else if !batches.is_empty() || failure.is_none() {
+    } else if !has_failed_at_first_batch {
         if batches.is_empty() {
             print("The log is empty.\n\n");
         }
@@ -264,6 +264,7 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
         let [keys, values, headers]: [u64; 3] = std::array::from_fn(|i| sum(&|batch| batch.keys_values_headers()[i]));
         let uncompressed = sum(&|batch| batch.unpacked());
         let compressed = sum(&|batch| batch.packed);
+        // The cells from "header" to "bytes". "fields" is what the records take besides keys, values and headers.
         let numbers = [
             (RECORD_BATCH_OVERHEAD * batches.len()).to_string(),
             (uncompressed - (keys + values + headers)).to_string(),

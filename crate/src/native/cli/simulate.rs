@@ -159,15 +159,23 @@ fn first_violation(rule: &RuleText, seeds: RangeInclusive<u64>) -> Option<(u64, 
 
     on_all_cores(seeds, |seed| {
         // After a violation, higher seeds are skipped. A lower seed that is still running may yet replace it.
-        if seed <= last_seed_to_try.load(Ordering::Relaxed)
-            && let Err(failure) = run(seed, Some(rule.rule)).inspect(|_| progress.inc(1))
-            && failure.breaks() == Some(rule.breaks)
-        {
-            last_seed_to_try.fetch_min(seed, Ordering::Relaxed);
-            let mut first = first.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
-            if first.as_ref().is_none_or(|(lowest, _)| seed < *lowest) {
-                *first = Some((seed, failure));
-            }
+        if seed > last_seed_to_try.load(Ordering::Relaxed) {
+            return;
+        }
+
+        let Err(failure) = run(seed, Some(rule.rule)) else {
+            progress.inc(1);
+            return;
+        };
+        // A failure counts only if it violates the guarantee that this rule protects.
+        if failure.breaks() != Some(rule.breaks) {
+            return;
+        }
+
+        last_seed_to_try.fetch_min(seed, Ordering::Relaxed);
+        let mut first = first.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        if first.as_ref().is_none_or(|(lowest, _)| seed < *lowest) {
+            *first = Some((seed, failure));
         }
     });
     progress.finish_and_clear();

@@ -152,14 +152,16 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
         let mut signal_exit_code = None;
         loop {
             let received = tokio::select! {
-            code = &mut exit => return Ok(signal_exit_code.unwrap_or(code.unwrap_or(1))),
-                            signal = signals.next() => signal,
-                        };
+                code = &mut exit => return Ok(signal_exit_code.unwrap_or(code.unwrap_or(1))),
+                signal = signals.next() => signal,
+            };
+
             // The first signal interrupts the tool, which then closes cleanly. A second signal exits at once, without
-            // waiting for the cluster or for a full pipe.
-            if let Some(code) = signal_exit_code.replace(SIGNALLED + received.number) {
+            // waiting for the cluster or for a full pipe. The exit code is always that of the first signal.
+            if let Some(code) = signal_exit_code {
                 return Ok(code);
             }
+            signal_exit_code = Some(SIGNALLED + received.number);
             input.send(ConsoleInput::Interrupt);
         }
     };

@@ -42,6 +42,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let mut lab = Lab::new(Arc::new(experiment), arguments.seed).map_err(Outcome::wrong)?;
 
     let mut store = Store::default();
+    // If the warm-up fails, its events are still printed, and its error is returned at the end.
     let warm_up = lab.warm_up(&mut store);
     if warm_up.is_ok() {
         let limit = lab.time_limit(arguments.until);

@@ -302,11 +302,11 @@ impl Directory {
     fn try_finish(&self, name: &str) -> io::Result<()> {
         loop {
             let state = locked(&self.state);
-            let Some(requested) = state.deferred.get(name) else { return Ok(()) };
-            // A staged file waits until all unstaged files are flushed.
+            let Some(wanted) = state.deferred.get(name) else { return Ok(()) };
+            // Choose the file for this round. If the wanted file is staged, all unstaged files come before it.
             let (next, deferred) = match state.first_unstaged() {
-                Some((unstaged, deferred)) if requested.is_staged() => (unstaged.clone(), *deferred),
-                _ => (name.to_owned(), *requested),
+                Some((unstaged, deferred)) if wanted.is_staged() => (unstaged.clone(), *deferred),
+                _ => (name.to_owned(), *wanted),
             };
             let file = self
                 .environment

@@ -361,7 +361,8 @@ impl Disk for FileDisk {
     }
 
     fn replace_deferred(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError> {
-        // An existing file is staged. A new one is written in place, but only if a power cut cannot tear it.
+        // An existing file is staged. A new file is written in place if it fits into one sector, which a power cut
+        // cannot tear. A larger new file is written durably at once.
         let exists = self.exists(path);
         if !exists && bytes.len() > SECTOR_BYTES {
             return self.replace(path, bytes);

@@ -125,6 +125,7 @@ impl NoteLog {
                 target: GROUP, group, member_id, generation,
                 partitions = partitions.iter().map(name).collect::<Vec<_>>().join(","), "Assignment changed"
             ),
+            // The group coordinator reports an altered start offset with this note too, and with leader epoch −1.
             Note::SharePartitionLoaded { group, partition, leader_epoch: ..0, start_offset } => {
                 info!(target: GROUP, group, partition = name(partition), start_offset, "Share group offset altered");
             }

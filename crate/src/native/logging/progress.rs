@@ -20,8 +20,8 @@ const DUPLICATE_MARGIN: Duration = Duration::from_ms(5_000);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Obstacle {
     NoController,
-    /// The controller does not accept this broker's registration, and has another with its id. As in Kafka, a session
-    /// outlasts even a controlled shutdown.
+    /// The controller does not accept this broker's registration, because a session with the same broker id is still
+    /// active. As in Kafka, a session outlasts even a controlled shutdown.
     SessionInUse,
 }
 

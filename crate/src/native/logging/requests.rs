@@ -204,20 +204,20 @@ impl RequestLog {
         let detail = detail.flatten();
 
         debug!(
-                    target: REQUEST,
-                    api,
-                    version = request.version,
-                    correlation_id = request.correlation_id,
-                    client_id = request.frame.as_ref().map(RequestFrame::client_id),
-                    %peer,
-                    request_bytes = request.frame.as_ref().map(|frame| frame.bytes().len()),
-        // The response's size is logged without its 4-byte length prefix.
-        response_bytes = response.map(|chunks| Slice::total_size(chunks).saturating_sub(4)),
-                    duration_us = now.since(request.received).0,
-                    error = error.map(ErrorCode::name),
-                    detail,
-                    "Request"
-                );
+            target: REQUEST,
+            api,
+            version = request.version,
+            correlation_id = request.correlation_id,
+            client_id = request.frame.as_ref().map(RequestFrame::client_id),
+            %peer,
+            request_bytes = request.frame.as_ref().map(|frame| frame.bytes().len()),
+            // The response's size is logged without its 4-byte length prefix.
+            response_bytes = response.map(|chunks| Slice::total_size(chunks).saturating_sub(4)),
+            duration_us = now.since(request.received).0,
+            error = error.map(ErrorCode::name),
+            detail,
+            "Request"
+        );
 
         if let Some(error) = error
             && !error.is_retriable()

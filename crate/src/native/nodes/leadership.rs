@@ -59,9 +59,10 @@ pub fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i
         _ => Err(brokers.timeout_message("the controller")),
     };
 
-    // The preferred replica is the first in the assignment.
-    let replaced = if before.replicas.contains(&broker) { broker } else { before.leader };
-    let others = before.replicas.into_iter().filter(|id| *id != replaced);
+    // The preferred replica is the first in the assignment. With leader 1 and replicas [1, 2, 3], a move to broker 3
+    // gives [3, 1, 2], and a move to broker 4 gives [4, 2, 3].
+    let left_out = if before.replicas.contains(&broker) { broker } else { before.leader };
+    let others = before.replicas.into_iter().filter(|id| *id != left_out);
     let replicas: Vec<i32> = [broker].into_iter().chain(others).collect();
     call(AdminCommand::Reassign { partition: partition.clone(), replicas: replicas.clone() })?;
     let is_reassigned = |view: &PartitionView| view.replicas == replicas && view.isr.contains(&broker);

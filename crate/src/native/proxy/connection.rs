@@ -264,6 +264,7 @@ impl<H: Hooks> Connection<H> {
                     () = self.stop.wait() => return Err(End::Stopped),
                 }
             }
+            // Write the extra copy here. The frame itself is written after the `match`.
             Some(FrameAction::SendAgain) => {
                 if let Some(id) = correlation_id {
                     self.duplicated.borrow_mut().insert(id, NextResponse::First);

@@ -116,8 +116,8 @@ impl Proxies {
         let permits = connection::permits();
 
         let mut routes: BTreeMap<Party, Routes> = BTreeMap::new();
-        for (client, node, listener) in links {
-            let Some(target) = address(node, listener) else { continue };
+        for (client, node, role) in links {
+            let Some(target) = address(node, role) else { continue };
             let socket = Listener::bind(LOOPBACK, 0)?;
             let proxy = Address { host: LOOPBACK.to_owned(), port: socket.port };
             routes
@@ -129,7 +129,7 @@ impl Proxies {
             let cut_links = Rc::clone(&cut_links);
             let target = Target { address: target, request_bytes_max: REQUEST_BYTES_MAX };
             tokio::task::spawn_local(connection::serve(socket, target, Arc::clone(&permits), move || LinkHooks {
-                link: (client.clone(), node, listener),
+                link: (client.clone(), node, role),
                 injector: Rc::clone(&injector),
                 cut_links: Rc::clone(&cut_links),
                 in_flight: RefCell::default(),
@@ -166,6 +166,7 @@ fn affected_links(experiment: &Experiment) -> BTreeSet<Link> {
         match &fault.what {
             FaultKind::Frame(fault) => _ = pairs.insert((fault.client.clone(), fault.node, fault.listener)),
             FaultKind::CutLink { between: [one, other], .. } => {
+                // Either party may open the connection, but only a node has listeners.
                 for (client, server) in [(one, other), (other, one)] {
                     let Party::Node(id) = server else { continue };
                     let nodes = experiment.cluster.nodes.iter();
@@ -190,6 +191,7 @@ struct LinkHooks {
 impl Hooks for LinkHooks {
     fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<Action> {
         let correlation_id = connection::correlation_id(direction, frame)?;
+        // A response does not name its API, so the API key is remembered from the request.
         let key = match direction {
             Direction::Request => {
                 let key = i16::from_be_bytes(*frame.first_chunk()?);

@@ -260,10 +260,13 @@ pub async fn leftovers(bootstrap: &str, experiment: &Experiment, suffix: &str) -
             }
             topics.join(", ").to_message()
         }
+        // The cluster cannot be reached, so the message describes the topics by their suffix.
         Err(_) => message!("run-mode-topics-with-suffix", suffix),
     };
 
-    let lines = vec![message!("run-mode-topics-left", topics, suffix), delete(format!(".*\\{suffix}"))];
+    // The suffix starts with a dot, which the backslash escapes: `.1a2b` gives the pattern `.*\.1a2b`.
+    let pattern = format!(".*\\{suffix}");
+    let lines = vec![message!("run-mode-topics-left", topics, suffix), delete(pattern)];
     Some(Message::joined(lines, "\n"))
 }
 

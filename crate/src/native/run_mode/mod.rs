@@ -197,10 +197,12 @@ async fn proxies(
 /// kind of each fault, because its process id is a placeholder.
 fn node_faults(experiment: &Experiment) -> impl Iterator<Item = (usize, Fault)> {
     (1..).zip(&experiment.faults).flat_map(|(number, fault)| {
-        let (start, end) = fault.what.start_and_end(|_| Some(ProcessId(0)), |_| None).unzip();
-        // A node that dies slowly is killed in the end.
+        let any_process = ProcessId(0);
+        // An experiment's fault has a start, such as a kill, and may have an end, such as the restart.
+        let (start, end) = fault.what.start_and_end(|_| Some(any_process), |_| None).unzip();
+        // A slow kill (`Die`) is followed by a `Kill`.
         let kill = match start {
-            Some(Fault::Die { .. }) => Some(Fault::Kill(ProcessId(0))),
+            Some(Fault::Die { .. }) => Some(Fault::Kill(any_process)),
             _ => None,
         };
         [start, kill, end.flatten()]

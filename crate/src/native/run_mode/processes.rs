@@ -258,6 +258,8 @@ fn log_contains(log: Vec<u8>, fetched: &[&[u8]]) -> bool {
         if missing.remove(&batch.bytes()[..]) {
             is_after_first_fetched = true;
         } else if is_after_first_fetched && !batch.is_transactional() {
+            // No consumer may skip this batch, so the fetched range ends here. Batches that are still missing fail the
+            // check.
             break;
         }
     }

@@ -82,6 +82,7 @@ impl<'a> Environment<'a> {
                 .entry("controller.quorum.voters".to_owned())
                 .or_insert((voters_for(controllers), source(variable)));
         }
+        // `listeners` is derived only from a variable's `advertised.listeners`, and not from the file's.
         if let Some((advertised, source @ Source::Environment { .. })) = given.get("advertised.listeners").cloned() {
             given
                 .entry("listeners".to_owned())

@@ -2,6 +2,9 @@
 //!
 //! A quota blocks or rejects as in Kafka. At the socket limit, a new connection replaces an idle one instead, so that
 //! forgotten sockets lock out neither clients nor other nodes.
+//!
+//! The *protected* listener is the inter-broker listener, if the broker has others too. As in Kafka, the broker-wide
+//! `max.connections` neither blocks nor closes its connections.
 
 use std::cell::RefCell;
 use std::collections::HashMap;

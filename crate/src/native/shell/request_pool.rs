@@ -104,21 +104,21 @@ impl<'a> Receiver<'a> {
     pub fn advance(&mut self, mut bytes: &[u8], now: Instant) {
         self.bytes_since_progress += bytes.len();
         loop {
-            // Skip the rest of the current frame, which ends its reservation. Then add one byte to the next frame's
-            // prefix.
+            // Skip what has arrived of the current frame's body. A complete frame releases its reservation.
             let skipped = self.remaining.min(bytes.len());
             self.remaining -= skipped;
             if self.remaining == 0 {
                 self.reservation = None;
             }
 
+            // Any further byte belongs to the next frame's size prefix, which is collected one byte per iteration.
             let Some((byte, rest)) = bytes[skipped..].split_first() else { break };
             bytes = rest;
             self.prefix[self.prefix_len] = *byte;
-            self.prefix_len = (self.prefix_len + 1) % self.prefix.len();
-            // The length has wrapped around to 0, so the prefix is complete.
-            if self.prefix_len == 0 {
+            self.prefix_len += 1;
+            if self.prefix_len == self.prefix.len() {
                 self.remaining = u32::from_be_bytes(self.prefix) as usize;
+                self.prefix_len = 0;
             }
         }
 
@@ -127,6 +127,7 @@ impl<'a> Receiver<'a> {
         }
     }
 
+    /// Restarts the stall timer. A connection without a reservation cannot stall, so its timer is cleared instead.
     fn record_progress(&mut self, now: Instant) {
         self.bytes_since_progress = 0;
         self.activity

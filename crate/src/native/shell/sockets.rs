@@ -249,6 +249,7 @@ impl<N> Core<N> {
             if writer.outbox.borrow().is_empty() {
                 writer.set_unread(0);
             }
+            // Held sends are reported as written in advance, so those bytes are not reported again.
             let up_to = writer.outbox.borrow().sent();
             if up_to > writer.reported_written.get() {
                 self.inputs.push_back(Input::Written { conn, up_to });

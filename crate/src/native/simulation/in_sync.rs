@@ -105,7 +105,8 @@ impl InSync {
                     view.on_metadata(in_sync_replicas);
                 }
 
-                // Every broker reports each change. Only the first report of a newer epoch counts.
+                // Every broker reports each change. Only the first report of a newer epoch counts. A state with an
+                // empty ISR, as before the partition's first report, accepts any epoch.
                 let is_known = *partition_epoch <= state.partition_epoch && !state.isr.is_empty();
                 if is_known {
                     return None;

@@ -116,6 +116,7 @@ struct Checker {
 
 impl Checker {
     fn new(lab: &Lab, log: Option<EventLog>) -> Checker {
+        // The check of `min.insync.replicas` applies only to `TOPIC`, whose producers all use acks=all.
         let mut min_isr = BTreeMap::new();
         for topic in &lab.experiment().topics {
             if topic.name == scenario::TOPIC

@@ -110,9 +110,11 @@ pub fn write(seed: u64, off: Option<Rule>) -> String {
     let mut scenario = Scenario::begin(seed, off);
     // One seed in six runs a scripted scenario. If a rule is disabled, it is the scenario that tests this rule.
     if scenario.rng.below(6) == 0 {
-        let story = stories::any(&mut scenario.rng);
-        let rule = Rule::ALL.iter().find(|text| Some(text.rule) == off);
-        return scenario.scripted(rule.map_or(story, |rule| rule.name));
+        // The story is drawn even if a disabled rule replaces it, so that the later draws stay the same.
+        let random_story = stories::any(&mut scenario.rng);
+        // The story that tests a rule has the rule's name.
+        let disabled = Rule::ALL.iter().find(|text| Some(text.rule) == off);
+        return scenario.scripted(disabled.map_or(random_story, |rule| rule.name));
     }
 
     let producers = scenario.randomize();

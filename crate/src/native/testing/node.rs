@@ -51,8 +51,8 @@ pub struct TestNode {
 /// One run of a node, from its start to its end.
 #[derive(Debug)]
 struct Run {
-    /// Resumes the node, and is present while it is paused. Dropping it kills the node, and must precede dropping
-    /// `handle`, which joins the thread.
+    /// Present while the node is paused. Sending resumes the node, and dropping the sender kills it. It is declared
+    /// before `handle` so that it is dropped first, because dropping `handle` joins the node's thread.
     resume: Option<Sender<()>>,
     jobs: Sender<Job>,
     handle: Handle,

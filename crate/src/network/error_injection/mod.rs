@@ -105,8 +105,14 @@ impl ErrorInjector {
 
         let Some((error, failing)) = error else { return Some(request) };
         let failure = Failure { request, error, failing };
+        // A request with acks=0 gets no response, so its failure closes the connection.
+        if !failure.request.expects_response() {
+            return None;
+        }
+
         let (substitute, respond) = match failure.request.api_key() {
-            _ if !failure.request.expects_response() => return None,
+            // The broker must get these requests, so that the share session stays valid. After a session error the
+            // client opens a new session anyway.
             ApiKey::SHARE_FETCH if !share::is_session_error(error) => share::fetch(&failure, &mut self.suspended)?,
             ApiKey::SHARE_ACKNOWLEDGE if !share::is_session_error(error) => share::acknowledge(&failure)?,
             _ if failure.failing.is_empty() => (failure.placeholder()?, FAIL_WHOLE),

@@ -5,6 +5,9 @@
 //!
 //! A ShareFetch reads every partition of its session, listed or not. So the substitute removes the failing partitions
 //! from the session. They are then called suspended, and [`resume`] adds them back in the next ShareFetch.
+//!
+//! [`Partitions`] identifies a topic by an id and a name. These two APIs have only topic ids, so the name is always
+//! empty here.
 
 use bytes::Bytes;
 
@@ -82,14 +85,16 @@ fn unknown_leader() -> LeaderIdAndEpoch {
 /// Plans the failure of a ShareFetch, and records in `suspended` the partitions that it removes from the session.
 pub(super) fn fetch(failure: &Failure, suspended: &mut Partitions) -> Plan {
     let mut request: ShareFetchRequest = failure.request.read()?;
+    // A failure that lists no partitions affects the whole request.
     if failure.failing.is_empty() {
-        // The whole request fails, so the substitute acknowledges nothing and acquires nothing.
+        // The substitute acknowledges nothing and acquires nothing.
         let partitions = request.topics.iter_mut().flat_map(|topic| &mut topic.partitions);
         partitions.for_each(|partition| partition.acknowledgement_batches.clear());
         return Some((failure.substitute(&ShareFetchRequest { max_records: 0, ..request })?, FAIL_WHOLE));
     }
 
     remove_failing(&mut request.topics, &failure.failing);
+    // A failing partition that the client forgets itself is not suspended, so it is not added back later.
     suspended.clone_from(&failure.failing);
     remove_forgotten(suspended, &request);
     for (&(topic_id, _), indexes) in &suspended.0 {
@@ -108,16 +113,17 @@ fn fetch_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: ShareFetchResponse = failure.decode(response)?;
     let acknowledged = acknowledged(&request.read()?, failing);
 
-    // A partition has separate error codes for its fetch and for its acknowledgements.
-    let code_if = |fails: bool| if fails { error.0 } else { ErrorCode::NONE.0 };
     if response.error_code != 0 {
         return request.response(&response);
     }
 
+    // A partition has separate error codes for its fetch and for its acknowledgements.
+    let code_if = |fails: bool| if fails { error.0 } else { ErrorCode::NONE.0 };
+    let fails_fetch = Scope::of(ApiKey::SHARE_FETCH, *error) == Scope::Partitions;
     for (&(topic_id, _), indexes) in &failing.0 {
         let failed = indexes.iter().map(|&partition_index| PartitionData {
             partition_index,
-            error_code: code_if(Scope::of(ApiKey::SHARE_FETCH, *error) == Scope::Partitions),
+            error_code: code_if(fails_fetch),
             acknowledge_error_code: code_if(acknowledged.contains(topic_id, "", partition_index)),
             current_leader: unknown_leader(),
             ..Default::default()
@@ -132,8 +138,10 @@ fn fetch_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     request.response(&response)
 }
 
+/// Plans the failure of a ShareAcknowledge.
 pub(super) fn acknowledge(failure: &Failure) -> Plan {
     let mut request: ShareAcknowledgeRequest = failure.request.read()?;
+    // A failure that lists no partitions affects the whole request.
     if failure.failing.is_empty() {
         return Some((failure.substitute(&ShareAcknowledgeRequest { topics: Vec::new(), ..request })?, FAIL_WHOLE));
     }

@@ -357,7 +357,8 @@ impl Node {
                 .map_err(|error| format!("cannot start node {id}: {error}"));
         }
 
-        // If the oldest pending command is a restart, it has started the current process. Only a later restart waits.
+        // `pending` is in the order of entry. A restart at its front has already started the current process, so only
+        // a restart behind another command, as in `[Kill, Restart]`, is still waiting for an exit.
         let is_restart_waiting = self.pending.iter().skip(1).any(|verb| *verb == Verb::Restart);
         let is_stopping = self
             .pending
@@ -394,14 +395,12 @@ impl Node {
         self.is_paused = false;
 
         let mut responses = Vec::new();
-        for verb in std::mem::take(&mut self.pending) {
+        for (index, verb) in std::mem::take(&mut self.pending).into_iter().enumerate() {
             match verb {
                 Verb::Kill => responses.push(format!("killed {id}")),
                 Verb::Shutdown => responses.push(format!("stopped {id}")),
-                // No kill or shutdown came before this restart, so it has started the process that has exited.
-                _ if responses.is_empty() => {
-                    responses.push(format!("error: node {id} exited before it was ready: {how}"));
-                }
+                // The remaining verb is `Restart`. As the oldest pending command, it started the process that exited.
+                _ if index == 0 => responses.push(format!("error: node {id} exited before it was ready: {how}")),
                 // This restart came after a kill or a shutdown. It stays pending until the new process is ready.
                 _ => match self.start(id, events) {
                     Ok(()) => self.pending.push(verb),

@@ -184,6 +184,7 @@ async fn run(
 
     let mut lines = lines_of_stdin();
     let mut has_input = true;
+    // Without `until_eof`, the cluster keeps running after its input has ended.
     while has_input || !until_eof {
         let responses: Vec<String> = tokio::select! {
             line = lines.recv(), if has_input => {

@@ -95,6 +95,7 @@ fn parse_string_literal(text: &str) -> Result<Vec<u8>, String> {
                 Some('r') => bytes.push(b'\r'),
                 Some('t') => bytes.push(b'\t'),
                 Some(c @ ('\\' | '"' | '\'')) => bytes.push(c as u8),
+                // A backslash at the end of a line continues the literal on the next line.
                 Some('\n' | '\r') => {}
                 _ => return Err(format!("byte {}: unsupported escape; write it as \\x and two digits", bytes.len())),
             },
@@ -130,7 +131,8 @@ pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
     // The first row shows which tool has made the dump.
     let OffsetLine { offset, has_colon, rest } = split_offset(lines.peek()?.1)?;
     let group_width = rest.split_whitespace().next()?.len();
-    // `od -x` and plain `hexdump` print little-endian words: the bytes 00 12 appear as `0000000 1200`.
+    // `od -x` and plain `hexdump` print little-endian words: the bytes 00 12 appear as `0000000 1200`. They are
+    // recognized by words of 4 digits after an offset of 6 or 7 digits without a colon.
     let is_swapped = !has_colon && group_width == 4 && matches!(offset.len(), 6 | 7);
     // Plain `od` prints words of six octal digits: `0000000 011000`.
     if !has_colon && group_width == 6 && offset == "0000000" {
@@ -260,14 +262,15 @@ fn join(rows: &[Row<'_>], radix: u32, is_swapped: bool) -> Result<Vec<u8>, Strin
         let mismatch =
             || format!("line {}: the offset {} does not match the bytes before it", row.line_number, row.offset);
         let offset = usize::from_str_radix(row.offset, radix).map_err(|_| mismatch())?;
-        let position = offset
-            .checked_sub(*first_offset.get_or_insert(offset))
-            .ok_or_else(mismatch)?;
+        // The dump may start at any offset, so positions count from the offset of its first row.
+        let start = *first_offset.get_or_insert(offset);
+        let position = offset.checked_sub(start).ok_or_else(mismatch)?;
 
         if position == 0 && !bytes.is_empty() {
             return Err(format!("line {}: a second packet starts here; decode one at a time", row.line_number));
         }
 
+        // A `*` line stands for copies of the previous row, up to the position of this row.
         while row.follows_repeat && !previous.is_empty() && bytes.len() < position && position <= BYTES_MAX {
             bytes.extend_from_slice(previous);
         }

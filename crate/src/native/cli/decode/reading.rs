@@ -64,8 +64,9 @@ impl Reading {
         }
     }
 
-    /// Lower is better. Among valid readings the most literal one wins. Among invalid ones, the one that recognized the most
-    /// structure has the most useful error.
+    /// The sort key of a reading; lower is better. A *layer* is something that the reading skips: the offset column,
+    /// the packet headers or the length prefix. Among valid readings, the one that skips the fewest layers wins. Among
+    /// invalid readings, the one that skips the most wins, because it has the most useful error.
     fn rank(&self) -> (Fit, isize) {
         let layers = [self.has_offsets, self.packet_header_bytes > 0, self.has_prefix];
         let skipped_layers = layers.into_iter().filter(|is_skipped| *is_skipped).count() as isize;

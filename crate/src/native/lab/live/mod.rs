@@ -132,6 +132,7 @@ impl Host {
             // only take the messages that are already there.
             let has_caught_up = next_event_at > limit;
             if has_caught_up || !self.messages.is_empty() {
+                // Subtracting `clock_offset` converts the cluster's time to that of `clock`.
                 let deadline = self.clock.deadline(next_event_at - self.clock_offset - LOOKAHEAD);
                 let _ = tokio::time::timeout_at(deadline, self.messages.recv_many(&mut messages, usize::MAX)).await;
             }

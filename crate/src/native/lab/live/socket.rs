@@ -61,30 +61,30 @@ async fn copy(mut stream: TcpStream, mut events: Events, input: impl Fn(SocketIn
 
     loop {
         tokio::select! {
-                    // A response is written before a reset that follows it.
-                    biased;
-                    written = writer.write(&unsent), if !unsent.is_empty() => {
-                        unsent.advance(written?);
-                        // An idle connection must not keep the buffer of its largest response.
-                        if unsent.is_empty() {
-                            unsent = BytesMut::new();
-                        }
-                    }
-                    event = events.recv() => match event {
-                        Some(SocketEvent::Data(bytes)) => unsent.extend_from_slice(&bytes),
-                        Some(SocketEvent::Forwarded(total)) => forwarded = total,
-                        Some(SocketEvent::Closed(CloseReason::Finished)) => break,
-        // With a linger time of zero, closing the socket resets the connection.
-                        Some(SocketEvent::Closed(_)) | None => return writer.as_ref().set_zero_linger(),
-                    },
-                    read = reader.read(&mut buffer), if received <= forwarded + BACKLOG_BYTES_MAX as u64 => match read? {
-                        0 => break,
-                        length => {
-                            received += length as u64;
-                            input(SocketInput::Data(Bytes::copy_from_slice(&buffer[..length])));
-                        }
-                    },
+            // A response is written before a reset that follows it.
+            biased;
+            written = writer.write(&unsent), if !unsent.is_empty() => {
+                unsent.advance(written?);
+                // An idle connection must not keep the buffer of its largest response.
+                if unsent.is_empty() {
+                    unsent = BytesMut::new();
                 }
+            }
+            event = events.recv() => match event {
+                Some(SocketEvent::Data(bytes)) => unsent.extend_from_slice(&bytes),
+                Some(SocketEvent::Forwarded(total)) => forwarded = total,
+                Some(SocketEvent::Closed(CloseReason::Finished)) => break,
+                // With a linger time of zero, closing the socket resets the connection.
+                Some(SocketEvent::Closed(_)) | None => return writer.as_ref().set_zero_linger(),
+            },
+            read = reader.read(&mut buffer), if received <= forwarded + BACKLOG_BYTES_MAX as u64 => match read? {
+                0 => break,
+                length => {
+                    received += length as u64;
+                    input(SocketInput::Data(Bytes::copy_from_slice(&buffer[..length])));
+                }
+            },
+        }
 
         let is_backlogged = unsent.len() > BACKLOG_BYTES_MAX;
         if is_paused != is_backlogged {

@@ -44,11 +44,15 @@ pub fn sync_directory(path: &Path) -> io::Result<()> {
 pub fn sync_file_systems(directories: &[PathBuf]) -> io::Result<()> {
     let mut devices = std::collections::BTreeSet::new();
     for directory in directories {
+        let device = match directory.metadata() {
+            Ok(metadata) => metadata.dev(),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
+            Err(error) => return Err(error),
+        };
+
         // Each file system is synced once, at the first directory on it.
-        match directory.metadata() {
-            Ok(metadata) if devices.insert(metadata.dev()) => rustix::fs::syncfs(File::open(directory)?)?,
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-            _ => {}
+        if devices.insert(device) {
+            rustix::fs::syncfs(File::open(directory)?)?;
         }
     }
     Ok(())

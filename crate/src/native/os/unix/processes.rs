@@ -92,6 +92,7 @@ pub fn terminate_lock_holder(lock: &Path) -> io::Result<bool> {
     use rustix::process::{FlockType, PidfdFlags, fcntl_getlk, geteuid, pidfd_open, pidfd_send_signal};
 
     let file = std::fs::File::open(lock)?;
+    // `None` if the file is not locked, and `Some(None)` if the holder's process id is not visible here.
     let holder = || fcntl_getlk(&file, &FlockType::WriteLock.into()).map(|lock| lock.map(|lock| lock.pid));
     let Some(pid) = holder()? else { return Ok(false) };
     let pid = pid.ok_or_else(|| io::Error::other("its process is in another container or on another machine"))?;

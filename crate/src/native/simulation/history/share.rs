@@ -67,15 +67,16 @@ impl ShareGroup {
             leader.update_lock(offset, now, change)?;
 
             let record = self.records.entry((change.partition.clone(), offset)).or_default();
-            // An acceptance and a later epoch's acquisition can be observed in either order, so both orders are
-            // checked.
+            // An acceptance and an acquisition by another leader can be observed in either order, so each is checked
+            // against the other.
             let is_redelivered = if change.cause == TransitionCause::Fetched {
                 record.acquisitions += 1;
                 record.acquired_in = record.acquired_in.max(Some(leader.epoch));
                 record.accepted_in.is_some_and(|epoch| epoch <= leader.epoch)
             } else if change.state == RecordState::Acknowledged {
                 record.accepted_in = earliest(&[record.accepted_in, Some(leader.epoch)]);
-                record.acquired_in > Some(leader.epoch)
+                // The acquisition in this leader's own epoch is the one that is being accepted.
+                record.acquired_in.is_some_and(|epoch| epoch > leader.epoch)
             } else {
                 false
             };
@@ -98,6 +99,7 @@ impl ShareGroup {
                     record.is_processed = true;
                 }
 
+                // A new acknowledgement of a record replaces an earlier one that is not sent yet.
                 member.accepted.retain(|other| *other != id);
                 if *kind == AcknowledgeType::Accept {
                     member.accepted.push(id);
@@ -111,13 +113,15 @@ impl ShareGroup {
                     self.records.entry(id.clone()).or_default().is_processed = true;
                 }
             }
-            // A successful commit confirms that the acceptances are stored.
+            // A successful commit confirms that the acceptances are stored. An acceptance that no leader has reported
+            // is attributed to the epoch of the record's latest acquisition.
             (Command::CommitSync { .. }, Some(Reply::Done)) => {
                 for id in member.accepted.drain(..) {
                     let record = self.records.entry(id).or_default();
                     record.accepted_in = record.accepted_in.or(record.acquired_in);
                 }
             }
+            // A poll has returned records. It does not confirm the earlier acceptances, so they are forgotten.
             (_, Some(Reply::Acquired { records, .. })) => {
                 member.accepted.clear();
                 for polled in records.iter().filter(|polled| scope(&polled.partition)) {
@@ -133,6 +137,7 @@ impl ShareGroup {
                             format!("{} polled offset {} without a lock", call.client.name, polled.offset);
                         return violation(Invariant::OneHolderPerRecord, &polled.partition, description);
                     }
+                    // In implicit mode, the next poll or commit accepts every record of this poll.
                     if !call.client.acknowledges_explicitly {
                         member.accepted.push(id);
                     }

@@ -38,10 +38,11 @@ struct Transaction {
 
 impl Transaction {
     fn check_read(&self) -> Check {
-        let (state, (partition, offset)) = match (self.state, &self.read) {
-            (State::Open, Some(read)) => ("had not committed", read),
-            (State::Aborted, Some(read)) => ("aborted", read),
-            _ => return Ok(()),
+        let Some((partition, offset)) = &self.read else { return Ok(()) };
+        let state = match self.state {
+            State::Open => "had not committed",
+            State::Aborted => "aborted",
+            State::Committing | State::Committed => return Ok(()),
         };
         let description = format!("aborted read: offset {offset} is from a transaction that {} {state}", self.producer);
         violation(Invariant::NoAbortedReads, partition, description)

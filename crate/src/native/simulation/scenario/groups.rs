@@ -97,6 +97,7 @@ impl Scenario {
             let commit = commit.map_or_else(String::new, |call| format!("{call}\n  on error: print \"{{class}}\"\n"));
             let iteration = format!("{POLL}{commit}");
 
+            // A run ends with a crash after a poll, a clean close, a stall before a commit, or a new subscription.
             let stall = format!("{POLL}{}{commit}{}", self.stall(), iteration.repeat(3));
             let resubscribe = format!("unsubscribe\n{setup}{}", iteration.repeat(3));
             let endings = [POLL, "close\n", &stall, &resubscribe];

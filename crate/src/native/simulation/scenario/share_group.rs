@@ -116,9 +116,10 @@ fn supervisor(waits: &str, partitions: u64) -> String {
     let no_lag = vec![0; partitions as usize];
     let check =
         try_catch(&format!("queue = group({SHARE_GROUP})\nif queue.lag == {no_lag:?}:\n  reach share_done\n"), "");
-    format!(
-        "repeat until reached(share_configured):\n{}{waits}repeat 180:\n  if not reached(share_done):\n{}reach share_done\nclose\n",
-        indent(&configure),
-        indent(&indent(&(check + "wait 500 ms\n"))),
-    )
+
+    let wait_for_config = format!("repeat until reached(share_configured):\n{}", indent(&configure));
+    let check_unless_done = format!("if not reached(share_done):\n{}", indent(&(check + "wait 500 ms\n")));
+    // 180 checks at intervals of 500 ms make the 90 seconds.
+    let wait_for_no_lag = format!("repeat 180:\n{}", indent(&check_unless_done));
+    format!("{wait_for_config}{waits}{wait_for_no_lag}reach share_done\nclose\n")
 }
