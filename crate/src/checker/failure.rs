@@ -22,6 +22,7 @@ use crate::history::run::{Intervention, Placement, WarmUp};
 use crate::history::story::since;
 use crate::history::unplayable::RunError;
 use crate::message::{Message, message};
+use crate::node::Instant;
 use crate::sim::ReplayDiverged;
 use crate::spelling::excerpt;
 
@@ -45,7 +46,7 @@ pub struct Failure {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) exception: Option<Message>,
     pub(crate) faults: Vec<ExerciseFault>,
-    /// The line that the last fault interrupted, or else the last one that concerns the item.
+    /// The source line that the failure points to.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) line: Option<u32>,
     /// The run, as the actions of a share link after the one that has the program.
@@ -76,13 +77,8 @@ impl Failure {
             causes.push(message!("check-zombie"));
         }
 
-        // The page opens the run right before the last fault, or else at the call to show, or else at the last step.
         let call = call_to_show(trial, problem, endless_loop);
-        let shown_at = match (trial.before_fault, call) {
-            (Some(before_fault), _) => before_fault.at,
-            (None, Some(call)) => call.at,
-            (None, None) => trial.trace.steps.last().map_or(trial.trace.active_at, |step| step.at),
-        };
+        let shown_at = instant_to_show(trial, call);
         let shown_owner = match last_fault {
             Some(point) => point.owner,
             None => trial.trace.owners().next().unwrap_or(0),
@@ -124,6 +120,18 @@ fn items_of(problem: &Problem) -> &[String] {
         Problem::EndlessRetry(value) => std::slice::from_ref(value),
         _ => &[],
     }
+}
+
+/// The instant at which the page opens the run: right before the last fault, or else at `call`, or else at the last
+/// step.
+fn instant_to_show(trial: &Trial, call: Option<Call>) -> Instant {
+    if let Some(before_fault) = trial.before_fault {
+        return before_fault.at;
+    }
+    if let Some(call) = call {
+        return call.at;
+    }
+    trial.trace.steps.last().map_or(trial.trace.active_at, |step| step.at)
 }
 
 /// The call whose line the failure points to. That is the first of these that exists: the call at the last fault or in
@@ -192,7 +200,8 @@ fn link_actions(round: &Round) -> Result<Vec<String>, RunError> {
     Ok(entries.iter().map(Entry::to_string).collect())
 }
 
-/// What happened to the items in the round's current run.
+/// What happened to the items in the round's current run. If a fault may have affected a send of the first item, this
+/// begins with the producer's setting that gives up a guarantee, if it has one.
 fn history(Round { trial, baseline, .. }: &Round, items: &[String]) -> Vec<Message> {
     let Some(item) = items.first() else { return Vec::new() };
 
@@ -311,22 +320,22 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, Ru
     let mut run = WarmUp::new(Arc::clone(experiment), None)?.finish()?;
     for AppliedIntervention { at, ordinal, trace_hash, intervention } in trial.interventions.iter().cloned() {
         let us = since(trial.lab.begun().unwrap_or_default(), at);
-        // `events` is how many events of the instant `us` the replay may run first. A control comes before all of them.
-        // A frame fault is located by its ordinal, so it needs no such limit.
-        let (events, placement) = match intervention {
+        // A control comes before all events of its instant. A frame fault is located by its ordinal, so the replay may
+        // run all events of the instant first.
+        let (horizon, placement) = match intervention {
             Intervention::Control(control) => {
                 let position = TimePosition { us, events: 0 };
-                (0, Placement::Named(Entry { position, action: UserAction::Control(control) }))
+                (position, Placement::Named(Entry { position, action: UserAction::Control(control) }))
             }
-            other => (usize::MAX, Placement::AtOrdinal(ordinal, other)),
+            other => (TimePosition { us, events: usize::MAX }, Placement::AtOrdinal(ordinal, other)),
         };
 
-        run.set_horizon(TimePosition { us, events });
+        run.set_horizon(horizon);
         while run.advance() {}
 
         // The replay must have reached the same state as the trial had at this intervention.
         match run.locate(&placement) {
-            Some(intervention) if run.lab().world().trace_hash().value() == trace_hash => run.act(intervention),
+            Some(located) if run.lab().world().trace_hash().value() == trace_hash => run.act(located),
             _ => return Err(ReplayDiverged { branch: 0, ordinal }.into()),
         };
     }

@@ -35,42 +35,42 @@ pub(super) fn describe_faults(points: &[Point], item: Option<&str>, reference: I
 
 /// Describes one fault as a sentence.
 fn describe_fault(point: &Point, item: Option<&str>, preferred_reference: ItemReference) -> Message {
-    let step = interrupted_step(point, item);
+    let interrupted = interrupted_step(point, item);
     let previous = point.previous.as_ref();
-    let lacks_response = step.is_some_and(|step| matches!(step.kind, StepKind::Produce { has_response: false, .. }));
-    let record = excerpt(step.and_then(|step| step.items.first()).map_or("", String::as_str));
 
     // "It" would be ambiguous in a sentence that also names another item.
     let is_about_other_item = |step: &Step| !step.items.is_empty() && !step.concerns(item);
-    let names_other_item = step.is_some_and(is_about_other_item) || previous.is_some_and(is_about_other_item);
+    let names_other_item = interrupted.is_some_and(is_about_other_item) || previous.is_some_and(is_about_other_item);
     let reference = if names_other_item { ItemReference::Name } else { preferred_reference };
-    let step_phrase = step.map(|step| describe_step(step, item, reference));
     let previous_phrase = previous.map(|step| describe_step(step, item, reference));
 
     // A fault without a step is at the start of the process, or after its last step.
-    let Some(step_phrase) = step_phrase else {
+    let Some(step) = interrupted else {
         return match point.variation {
             Some(Variation::InstanceAtStart) => message!("check-instance-at-start"),
             _ => message!("check-crash-after", after = Message::list(Vec::from_iter(previous_phrase))),
         };
     };
 
+    let step_phrase = describe_step(step, item, reference);
+    let record = excerpt(step.items.first().map_or("", String::as_str));
+    let is_acks_zero = matches!(step.kind, StepKind::Produce { has_response: false, .. });
     let seconds = point.duration_max().as_ms() / 1000;
     match point.fault {
         ExerciseFault::Crash => match previous_phrase {
+            // Two equal phrases would say that the crash came between a step and itself.
             Some(after) if after == step_phrase => message!("check-crash-after", after),
             Some(after) => message!("check-crash-between", after, before = step_phrase),
             None => message!("check-crash-before", before = step_phrase),
         },
-        ExerciseFault::LostResponse if lacks_response => message!("check-connection-closed", step = step_phrase),
+        ExerciseFault::LostResponse if is_acks_zero => message!("check-connection-closed", step = step_phrase),
         ExerciseFault::LostResponse => message!("check-lost-response", step = step_phrase),
         ExerciseFault::Hang if point.is(Variation::HangThatReturns) => message!("check-hang-returns", record, seconds),
         ExerciseFault::Hang => message!("check-hang", record, seconds),
         ExerciseFault::RetriableError => {
             // Every batch of the request fails. So if the request has the item, name that instead of its first record.
-            let is_in_request = point.step.as_ref().is_some_and(|step| step.concerns(item));
             let record = match item {
-                Some(item) if is_in_request => excerpt(item),
+                Some(name) if step.concerns(item) => excerpt(name),
                 _ => record,
             };
             message!("check-retriable-error", record)

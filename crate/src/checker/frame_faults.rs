@@ -24,7 +24,8 @@ pub(super) struct FrameFaults {
     refusals: Vec<Refusal>,
 }
 
-/// Fails each Produce request that contains a certain record.
+/// Fails each Produce request that contains a certain record. The error is either a *rejection*, which is not
+/// retriable, or a retriable one.
 #[derive(Clone)]
 struct Refusal {
     topic: Uuid,
@@ -52,6 +53,7 @@ impl Refusal {
         request.kind.topics().any(|topic| topic == self.topic) && request.items.contains(&self.value)
     }
 
+    /// Whether a temporary error is over, which it also is after `FAILURES_MAX` failures. A permanent error never ends.
     fn has_ended(&self, now: Instant, starts: usize) -> bool {
         let Some(until) = self.until else { return false };
         now > until || self.failures == FAILURES_MAX || starts > self.starts_max
@@ -74,6 +76,7 @@ impl FrameFaults {
         let Some(step) = &point.step else { return };
 
         match point.fault {
+            // Of the expiries, only the one after a request comes here, and it begins with a lost response.
             ExerciseFault::LostResponse | ExerciseFault::Expiry => self.lost.extend(step.request),
             ExerciseFault::Slow => self.slow.extend(step.request),
             ExerciseFault::Reject => {
@@ -101,6 +104,7 @@ impl FrameFaults {
 
     /// The value of a record that is rejected permanently, and that the program does not stop sending.
     pub fn endless_retry(&self) -> Option<&String> {
+        // Only a permanent error can exceed `FAILURES_MAX`, because a temporary one ends there.
         self.refusals
             .iter()
             .find(|refusal| refusal.failures > FAILURES_MAX)

@@ -43,6 +43,16 @@ impl Sentence {
     }
 }
 
+/// What came before an incident. It decides whether the incident is worth a sentence.
+struct Circumstances<'a> {
+    /// The history's entries before the incident.
+    earlier: &'a [Arc<Entry>],
+    /// Whether no earlier incident has got a sentence.
+    is_first_sentence: bool,
+    /// Whether the last poll of the incident's process has fetched the subject.
+    holds_subject: bool,
+}
+
 /// Tells the subject's history in sentences. `name_of` gives the name of an owner's process, if the run has several.
 pub(super) fn describe(
     history: &History,
@@ -56,42 +66,27 @@ pub(super) fn describe(
 
     for (index, Entry { owner, line, incident }) in entries.iter().map(|entry| &**entry).enumerate() {
         let earlier = &entries[..index];
-        let sentence = subject
-            .sentence(incident, *line)
+        let description = subject
+            .describe_incident(incident, *line)
             .or_else(|| subject.near_miss(incident, *owner, earlier));
         if let Incident::Polled { .. } = incident {
             holders.retain(|holder| holder != owner);
-            if sentence.is_some() {
+            let has_fetched_subject = description.is_some();
+            if has_fetched_subject {
                 holders.push(*owner);
             }
         }
-        let Some(sentence) = sentence else { continue };
+        let Some(description) = description else { continue };
 
-        // Leave out the incidents that match the subject but would explain nothing.
-        let is_relevant = match incident {
-            // Only a restart is of interest, and not the first start.
-            Incident::Started => index > 0,
-            // Likewise, a position of 0 matters only as a rewind.
-            Incident::Positioned(_, 0) => !sentences.is_empty(),
-            // `sentence` describes every row that is found. A row matters only if it is the subject, or if the process
-            // has looked it up after polling the subject.
-            Incident::FoundRow { key, .. } => holders.contains(owner) || subject.items.contains(key),
-            // Every later transaction also commits past the subject. Show only the one that processes the subject,
-            // and one that follows its abort.
-            Incident::Committed { is_in_transaction: true, .. } => {
-                holders.contains(owner) || subject.was_in_aborted_transaction(earlier)
-            }
-            _ => true,
-        };
-        if !is_relevant {
+        let circumstances =
+            Circumstances { earlier, is_first_sentence: sentences.is_empty(), holds_subject: holders.contains(owner) };
+        if !subject.is_relevant(incident, &circumstances) {
             continue;
         }
 
-        let process = match incident {
-            Incident::BrokerCrashed(_) => None,
-            _ => name_of(*owner),
-        };
-        let text = with_origin(sentence, process, *line);
+        // A broker's crash does not happen in a process of the program.
+        let process = if matches!(incident, Incident::BrokerCrashed(_)) { None } else { name_of(*owner) };
+        let text = with_origin(description, process, *line);
         match sentences.last_mut() {
             Some(last) if last.text == text => last.count += 1,
             _ => sentences.push(Sentence { text, count: 1, is_fault: incident.is_fault() }),
@@ -133,9 +128,31 @@ fn shortened(sentences: &[Sentence]) -> Vec<Message> {
 }
 
 impl Subject<'_> {
-    /// Describes an incident. Returns `None` if it is about something other than the subject: each `?` below returns
-    /// when the incident has none of the subject's values.
-    fn sentence(&self, incident: &Incident, line: Option<u32>) -> Option<Message> {
+    /// Whether an incident that has a description also helps to explain what happened to the subject.
+    fn is_relevant(&self, incident: &Incident, circumstances: &Circumstances<'_>) -> bool {
+        let Circumstances { earlier, is_first_sentence, holds_subject } = *circumstances;
+        match incident {
+            // Only a restart is of interest, and not the first start.
+            Incident::Started => !earlier.is_empty(),
+            // Likewise, a position of 0 matters only as a rewind.
+            Incident::Positioned(_, 0) => !is_first_sentence,
+            // A row matters only if it is the subject, or if the process has looked it up after polling the subject.
+            Incident::FoundRow { key, .. } => holds_subject || self.items.contains(key),
+            // Every later transaction also commits past the subject. Show only the one that processes the subject, and
+            // one that follows its abort.
+            Incident::Committed { is_in_transaction: true, .. } => {
+                holds_subject || self.was_in_aborted_transaction(earlier)
+            }
+            _ => true,
+        }
+    }
+
+    /// Describes an incident. Returns `None` if it is about other values than the subject's: that is when a `?` below
+    /// returns. An injected exception, a row that is found, and an incident of a whole process or broker are always
+    /// described.
+    ///
+    /// `line` is that of the program's call. Without one, a client has acted by itself.
+    fn describe_incident(&self, incident: &Incident, line: Option<u32>) -> Option<Message> {
         Some(match incident {
             // The poll has fetched records but returned none, so it has thrown at the first of them.
             Incident::Polled { records, returned: 0 } => {
@@ -170,7 +187,7 @@ impl Subject<'_> {
                     message!("history-auto-commit", place)
                 }
             }
-            Incident::Step(step) => self.step_sentence(step)?,
+            Incident::Step(step) => self.describe_step(step)?,
             Incident::Threw(step) => {
                 let call = if matches!(step.kind, StepKind::Handle { .. }) { "handle" } else { "db" };
                 message!("history-threw", call, what = list_values(&mut step.items.iter())?)
@@ -209,7 +226,7 @@ impl Subject<'_> {
         })
     }
 
-    fn step_sentence(&self, Step { kind, items, .. }: &Step) -> Option<Message> {
+    fn describe_step(&self, Step { kind, items, .. }: &Step) -> Option<Message> {
         let what = self.list_items_in(items)?;
         Some(match kind {
             StepKind::Handle { .. } => message!("history-handled", what),
@@ -242,7 +259,7 @@ impl Subject<'_> {
                 let is_work =
                     |incident: &&Incident| matches!(incident, Incident::Step(step) if !step.kind.commits_offsets());
                 let last_work = latest_first.find(is_work)?;
-                let was_on_subject = self.sentence(last_work, None).is_some();
+                let was_on_subject = self.describe_incident(last_work, None).is_some();
                 was_on_subject.then(|| message!("history-commit-short", place = name_offset(partition, *to), what))
             }
             // For example, `poll` could not deserialize the subject, and the program sends something else in its place.

@@ -66,7 +66,7 @@ impl Situation {
 }
 
 /// Whether `step` is unlike every step of `run`. A Produce request is new if it writes to a topic that the run did not.
-/// Any other step is new if the run has none on the same line, with the same table.
+/// Any other step is new if the run has none on the same source line, with the same database table or likewise none.
 fn is_new(step: &Step, run: &[Step]) -> bool {
     if let StepKind::Produce { .. } = step.kind {
         let is_written = |topic| {
@@ -104,9 +104,9 @@ struct FollowingCrash {
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Pair {
     /// An index into [`Pairs::singles`].
-    first: usize,
-    /// An index into [`Single::seconds`].
-    second: usize,
+    single_index: usize,
+    /// An index into that single's [`Single::seconds`].
+    second_index: usize,
 }
 
 /// Chooses the pairs of one round.
@@ -115,7 +115,7 @@ struct Pair {
 /// which kind was tried first.
 pub(super) struct Pairs {
     singles: Vec<Single>,
-    /// The pairs of a fault and a crash after a commit that are still to be tried, the next one last.
+    /// The following crashes that are still to be tried, the next one last.
     following_crashes: Vec<FollowingCrash>,
     /// The sampled pairs that have been tried so far.
     chosen: Vec<Pair>,
@@ -178,7 +178,8 @@ impl Pairs {
         let mut crash = crashes.iter().find(|crash| crash.is_after_its_commit());
         let is_first_rebalance = first.fault == ExerciseFault::Rebalance && pairs_of_kind == 0;
         if crash.is_none() && is_first_rebalance {
-            crash = crashes.iter().find(|crash| crash.follows_commit()).or(crashes.last());
+            let after_next_commit = crashes.iter().find(|crash| crash.follows_commit());
+            crash = after_next_commit.or(crashes.last());
         }
         let Some(crash) = crash else { return };
 
@@ -191,29 +192,29 @@ impl Pairs {
 
     /// The two points of the next run, or `None` after the last pair.
     pub fn take_next(&mut self) -> Option<Vec<Point>> {
-        let Some(pair) = self.choose() else {
-            let FollowingCrash { first, crash } = self.following_crashes.pop()?;
-            return Some(vec![first, crash]);
-        };
+        if let Some(pair) = self.choose() {
+            self.chosen.push(pair);
+            let (first, second) = self.points_of(pair);
+            return Some(vec![first.clone(), second.clone()]);
+        }
 
-        self.chosen.push(pair);
-        let (first, second) = self.points_of(pair);
-        Some(vec![first.clone(), second.clone()])
+        let FollowingCrash { first, crash } = self.following_crashes.pop()?;
+        Some(vec![first, crash])
     }
 
     fn points_of(&self, pair: Pair) -> (&Point, &Point) {
-        let single = &self.singles[pair.first];
-        (&single.point, &single.seconds[pair.second].point)
+        let single = &self.singles[pair.single_index];
+        (&single.point, &single.seconds[pair.second_index].point)
     }
 
     fn situation_of(&self, pair: Pair) -> Option<Situation> {
-        self.singles[pair.first].seconds[pair.second].situation
+        self.singles[pair.single_index].seconds[pair.second_index].situation
     }
 
     fn untried(&self) -> Vec<Pair> {
         let mut untried = Vec::new();
-        for (first, single) in self.singles.iter().enumerate() {
-            let pairs = (0..single.seconds.len()).map(|second| Pair { first, second });
+        for (single_index, single) in self.singles.iter().enumerate() {
+            let pairs = (0..single.seconds.len()).map(|second_index| Pair { single_index, second_index });
             untried.extend(pairs.filter(|pair| !self.chosen.contains(pair)));
         }
         untried

@@ -1,6 +1,6 @@
 //! A *round*: the runs with one data set, and one timing of threads and automatic commits.
 //!
-//! A round has three phases. The number of faults in its current run, `trial.points`, tells which phase it is in.
+//! A round has three phases. The number of faults in its current run tells which [`Phase`] it is in.
 //!
 //! 1. The run without faults lists the program's steps, and leaves *keyframes*, which are copies of that run.
 //! 2. Each *point*, which is a fault at a step, gets a run that branches from the last keyframe before it.
@@ -90,6 +90,14 @@ impl RoundKind {
     }
 }
 
+/// The phases of a round, in their order.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    WithoutFaults,
+    SingleFaults,
+    Pairs,
+}
+
 pub(super) struct Round {
     pub kind: RoundKind,
     pub exercise: Arc<Exercise>,
@@ -97,6 +105,7 @@ pub(super) struct Round {
     pub experiment: Arc<Experiment>,
     /// The name and the value of the knob that selects this data set.
     pub choice: Option<(String, KnobValue)>,
+    /// The current run. Its `points` are its faults.
     pub trial: Trial,
     /// The history of the run without faults, once it has passed.
     pub baseline: History,
@@ -160,6 +169,14 @@ impl Round {
         }
     }
 
+    fn phase(&self) -> Phase {
+        match self.trial.points.len() {
+            0 => Phase::WithoutFaults,
+            1 => Phase::SingleFaults,
+            _ => Phase::Pairs,
+        }
+    }
+
     /// An estimate of the runs that remain, including the current one and `later_rounds` further rounds.
     #[cfg(target_arch = "wasm32")]
     pub fn runs_left(&self, later_rounds: usize) -> usize {
@@ -174,7 +191,7 @@ impl Round {
         1 + singles + pairs + later_rounds * runs_of_later_round
     }
 
-    /// Whether the first round has yet to pass a run with only this kind of fault.
+    /// Whether this is the first round, and it has yet to pass a run whose only fault is of this kind.
     pub fn has_runs_left_with(&self, fault: ExerciseFault) -> bool {
         if self.kind != RoundKind::First {
             return false;
@@ -184,14 +201,15 @@ impl Round {
         is_running || self.untried.iter().any(|point| point.fault == fault)
     }
 
-    /// Advances the current run. In the run without faults, each new step gets a keyframe.
+    /// Advances the current run. In the run without faults, a new step can get a keyframe. A run that fails with a
+    /// problem which proves no mistake counts as passed.
     pub fn advance(&mut self) -> Status {
         self.pairs.count_event();
         let steps_before = self.trial.trace.steps.len();
         let status = self.trial.advance();
 
         let has_new_step = self.trial.trace.steps.len() > steps_before;
-        if has_new_step && self.trial.points.is_empty() {
+        if has_new_step && self.phase() == Phase::WithoutFaults {
             self.commits_automatically |= self
                 .trial
                 .consumers()
@@ -227,25 +245,35 @@ impl Round {
         }
     }
 
-    /// Starts the run with the next fault, or pair of faults. Returns false if the run that has passed was the last.
+    /// Starts the run with the next fault, or pair of faults, after the current run has passed. Returns false if that
+    /// run was the last. `first_faults` are the kinds of fault to try before the others.
     pub fn start_next_run(&mut self, first_faults: &[ExerciseFault]) -> bool {
-        // The number of faults in the run that has just passed decides what can be planned from it.
-        match self.trial.points.len() {
-            0 => self.plan_single_faults(first_faults),
-            1 => self.plan_pairs(),
-            _ => {}
+        match self.phase() {
+            Phase::WithoutFaults => self.plan_single_faults(first_faults),
+            Phase::SingleFaults => self.plan_pairs(),
+            Phase::Pairs => {}
         }
 
-        let single = self.untried.pop().map(|point| vec![point]);
-        let Some(points) = single.or_else(|| self.pairs.take_next()) else { return false };
-
-        // Branch from the last keyframe before the first fault.
-        let earlier_count = self
-            .keyframes
-            .partition_point(|keyframe| keyframe.now() < points[0].begins());
-        let keyframe = &self.keyframes[earlier_count.saturating_sub(1)];
+        let Some(points) = self.take_next_faults() else { return false };
+        let keyframe = self.keyframe_before(&points[0]);
         self.trial = keyframe.with_faults(points, Arc::clone(&self.exercise), self.exits);
         true
+    }
+
+    /// The faults of the next run, the earlier one first. All single faults come before the pairs.
+    fn take_next_faults(&mut self) -> Option<Vec<Point>> {
+        match self.untried.pop() {
+            Some(point) => Some(vec![point]),
+            None => self.pairs.take_next(),
+        }
+    }
+
+    /// The last keyframe before the point's fault begins, or else the round's first keyframe.
+    fn keyframe_before(&self, point: &Point) -> &Trial {
+        let earlier_count = self
+            .keyframes
+            .partition_point(|keyframe| keyframe.now() < point.begins());
+        &self.keyframes[earlier_count.saturating_sub(1)]
     }
 
     /// The points of all the exercise's kinds of fault, among the steps of the current run.
@@ -258,7 +286,8 @@ impl Round {
         all.filter(|point| self.trial.can_inject(point)).collect()
     }
 
-    /// Lists the faults to try, after the run without faults has passed.
+    /// Lists the faults to try, after the run without faults has passed. It also keeps what later runs are compared
+    /// with.
     fn plan_single_faults(&mut self, first_faults: &[ExerciseFault]) {
         let steps = self.trial.trace.steps.as_slice().into();
         self.untried = in_order_of_runs(self.injectable_points(&steps), first_faults);
@@ -299,7 +328,6 @@ fn in_order_of_runs(points: Vec<Point>, first_faults: &[ExerciseFault]) -> Vec<P
     let kinds = points.chunk_by(|one, other| one.fault == other.fault);
     let mut numbered = Vec::from_iter(kinds.flat_map(|kind| kind.iter().enumerate()));
 
-    // Points with `false` sort before those with `true`.
     numbered.shared_sort_by_key(|(index_in_kind, point)| {
         let rank = first_faults
             .iter()
@@ -308,6 +336,7 @@ fn in_order_of_runs(points: Vec<Point>, first_faults: &[ExerciseFault]) -> Vec<P
         // The long failover comes last, so that the plain expiry is reported for a program that fails at any expiry.
         let is_last = point.is(Variation::LongFailover);
         let is_late = *index_in_kind >= EARLY_POINTS && point.fault != ExerciseFault::Crash;
+        // `false` sorts before `true`.
         (rank, is_last, is_late)
     });
 

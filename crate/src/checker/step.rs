@@ -131,9 +131,13 @@ impl StepKind {
 
     /// The topics that a Produce request writes to. The partitions of one topic are adjacent.
     pub fn topics(&self) -> impl Iterator<Item = Uuid> {
-        self.partitions()
-            .chunk_by(|(topic, _), (next_topic, _)| topic == next_topic)
-            .map(|of_topic| of_topic[0].0)
+        let by_topic = self
+            .partitions()
+            .chunk_by(|(topic, _), (next_topic, _)| topic == next_topic);
+        by_topic.map(|partitions| {
+            let (topic, _) = partitions[0];
+            topic
+        })
     }
 
     pub fn table(&self) -> Option<&str> {

@@ -36,6 +36,38 @@ struct GroupFetches {
 }
 
 impl Offsets {
+    /// Reports the aborted offsets that a group's client `reader` fetches for the first time, and remembers the fetch.
+    fn add_fetch(
+        &mut self,
+        cx: &mut Context<'_>,
+        partition: &TopicPartition,
+        group: &str,
+        reader: ClientKey,
+        offsets: Range<i64>,
+    ) {
+        let fetched = self
+            .fetches
+            .entry(group.to_owned())
+            .or_insert(GroupFetches { reader, offsets: Ranges::default() });
+
+        let mut newly_fetched = Ranges::of(offsets.clone());
+        newly_fetched.subtract(&fetched.offsets);
+        report_overlap(cx, partition, group, reader, &newly_fetched, &self.aborted);
+
+        fetched.offsets.insert(offsets);
+        fetched.reader = reader;
+    }
+
+    /// Adds the offsets of an aborted transaction, and reports those that a group has already fetched.
+    fn add_aborted(&mut self, cx: &mut Context<'_>, partition: &TopicPartition, transaction: &Ranges) {
+        for range in transaction.within(ALL_OFFSETS) {
+            self.aborted.insert(range);
+        }
+        for (group, fetched) in &self.fetches {
+            report_overlap(cx, partition, group, fetched.reader, transaction, &fetched.offsets);
+        }
+    }
+
     /// Forgets the offsets from a new leader's `log_end` on, because other records will get them.
     fn truncate(&mut self, log_end: i64) {
         self.aborted.remove(log_end..i64::MAX);
@@ -72,30 +104,16 @@ impl Aborted {
                 is_read_committed: false,
                 ..
             }) => {
-                let Offsets { aborted, fetches, .. } = self.partitions.get_mut(partition)?;
-                let reader = (cx.process, *client);
-                let fetched = fetches
-                    .entry(group.clone())
-                    .or_insert(GroupFetches { reader, offsets: Ranges::default() });
-
-                let mut newly_fetched = Ranges::of(*fetch_offset..*next_offset);
-                newly_fetched.subtract(&fetched.offsets);
-                report_overlap(cx, partition, group, reader, &newly_fetched, aborted);
-
-                fetched.offsets.insert(*fetch_offset..*next_offset);
-                fetched.reader = reader;
+                let offsets = self.partitions.get_mut(partition)?;
+                offsets.add_fetch(cx, partition, group, (cx.process, *client), *fetch_offset..*next_offset);
             }
             // The coordinator has decided a transaction's outcome: the state is PrepareCommit or PrepareAbort.
             Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
-                for (partition, Offsets { open, aborted, fetches }) in &mut self.partitions {
-                    let Some(ended) = open.remove(producer_id) else { continue };
-                    if state == "PrepareCommit" {
-                        continue;
-                    }
-
-                    ended.within(ALL_OFFSETS).for_each(|range| aborted.insert(range));
-                    for (group, fetched) in &*fetches {
-                        report_overlap(cx, partition, group, fetched.reader, &ended, &fetched.offsets);
+                let is_aborted = state != "PrepareCommit";
+                for (partition, offsets) in &mut self.partitions {
+                    let Some(transaction) = offsets.open.remove(producer_id) else { continue };
+                    if is_aborted {
+                        offsets.add_aborted(cx, partition, &transaction);
                     }
                 }
             }

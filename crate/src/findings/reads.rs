@@ -49,7 +49,8 @@ struct Progress {
     checked: i64,
     /// Why fetched records were left uncommitted. Without a cause, they may only have been prefetched.
     interruption: Option<FindingCause>,
-    /// Whether the last failed commit came from a member that the group had already removed.
+    /// Whether a commit has failed since the last successful one, and the last such failure was because the group had
+    /// already removed the member.
     was_removed: bool,
     handover: Option<Handover>,
 }
@@ -62,6 +63,7 @@ struct Handover {
 }
 
 impl Reads {
+    /// Applies a note to the progress of the groups that it concerns. The `Option` only lets `?` return early.
     pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note, groups: &Groups) -> Option<()> {
         match note {
             Note::Observed(Observation::Fetched {
@@ -82,6 +84,7 @@ impl Reads {
 
                 let client = (cx.process, *client);
                 let progress = reads.groups.entry(group.clone()).or_default();
+                // The check comes first, because it compares this fetch with the earlier ones.
                 progress.check_repeat(cx, client, group, partition, offsets.clone(), *records);
                 progress.fetch(client, offsets);
                 progress.check_skip(cx, groups, group, partition, &reads.exempt);
@@ -89,19 +92,11 @@ impl Reads {
             Note::Observed(Observation::CommitFailed { client, group, partition, offset, error_code }) => {
                 let client = (cx.process, *client);
                 let reads = self.partitions.get_mut(partition)?;
-                let progress = reads.groups.get_mut(group)?;
-                progress.fail_commit(client, ErrorCode(*error_code));
-
-                let mut repeated = progress.take_repeated_by_successor(client, *offset)?;
-                repeated.subtract(&reads.exempt);
-                cx.report(Finding {
-                    group: Some(group.clone()),
-                    partition: Some(partition.clone()),
-                    offset: repeated.first(),
-                    cause: Some(FindingCause::CommitFailed),
-                    severity: progress.severity(),
-                    ..cx.finding(FindingKind::FetchedAgain, progress.reader, repeated.count())
-                });
+                reads
+                    .groups
+                    .get_mut(group)?
+                    .fail_commit(client, ErrorCode(*error_code));
+                reads.check_repeat_by_successor(cx, client, group, partition, *offset);
             }
             Note::MemberRemoved { group, member_id, reason } => {
                 let cause = timeout_of(cx, member_id, *reason)?;
@@ -214,6 +209,30 @@ pub(super) fn is_produce(note: &Note) -> bool {
 }
 
 impl PartitionReads {
+    /// Handles a failed commit of `failed_offset` by `client`. If another member has taken the partition over from that
+    /// client, this reports the records below that offset which the successor has already fetched again.
+    fn check_repeat_by_successor(
+        &mut self,
+        cx: &mut Context<'_>,
+        client: ClientKey,
+        group: &str,
+        partition: &TopicPartition,
+        failed_offset: i64,
+    ) {
+        let Some(progress) = self.groups.get_mut(group) else { return };
+        let Some(mut repeated) = progress.take_repeated_by_successor(client, failed_offset) else { return };
+
+        repeated.subtract(&self.exempt);
+        cx.report(Finding {
+            group: Some(group.into()),
+            partition: Some(partition.clone()),
+            offset: repeated.first(),
+            cause: Some(FindingCause::CommitFailed),
+            severity: progress.severity(),
+            ..cx.finding(FindingKind::FetchedAgain, progress.reader, repeated.count())
+        });
+    }
+
     /// Forgets the offsets from `log_end` on, because after an unclean election other records get them.
     fn truncate(&mut self, log_end: i64) {
         self.exempt.remove(log_end..i64::MAX);
@@ -230,34 +249,45 @@ impl PartitionReads {
 impl Progress {
     /// Records that `client` has fetched `offsets`.
     fn fetch(&mut self, client: ClientKey, offsets: Range<i64>) {
-        match self.reader.replace(client) {
-            // This is the group's first fetch, which decides where the check for skipped offsets begins.
-            None => {
-                // A group that starts below its committed offset counts as committed only up to its start. A group
-                // without a commit still has none, because `None` is less than any offset.
-                self.committed = self.committed.min(Some(offsets.start));
-                // Without a commit the group may start anywhere, as with auto.offset.reset=latest.
-                self.checked = self.committed.unwrap_or(offsets.start);
-            }
+        let previous_reader = self.reader.replace(client);
+        match previous_reader {
+            None => self.start_at(offsets.start),
             Some(previous_reader) if previous_reader != client => {
                 self.handover = Some(Handover { previous_reader, repeated: Ranges::default() });
             }
             Some(_) => {}
         }
 
-        // After a handover, remember the uncommitted records that are fetched again. They are reported if a commit of
-        // the previous reader fails later.
-        if self.interruption.is_none()
-            && let Some(Handover { repeated, .. }) = &mut self.handover
-        {
-            let uncommitted = offsets.start.max(self.committed.unwrap_or(0))..offsets.end;
-            self.fetched
-                .within(uncommitted)
-                .for_each(|range| repeated.insert(range));
+        // After an interruption, `check_repeat` has already reported the repeated records.
+        if self.interruption.is_none() {
+            self.remember_repeated_after_handover(offsets.clone());
         }
 
         self.position = self.position.max(offsets.end);
         self.fetched.insert(offsets);
+    }
+
+    /// Handles the group's first fetch, which decides where the check for skipped offsets begins.
+    fn start_at(&mut self, fetch_offset: i64) {
+        match self.committed {
+            // A group that starts below its committed offset counts as committed only up to its start.
+            Some(committed) => {
+                self.checked = committed.min(fetch_offset);
+                self.committed = Some(self.checked);
+            }
+            // Without a commit the group may start anywhere, as with auto.offset.reset=latest.
+            None => self.checked = fetch_offset,
+        }
+    }
+
+    /// If there has been a handover, remembers those of the newly fetched `offsets` that are uncommitted and were
+    /// fetched before. They are reported if a commit of the previous reader fails later.
+    fn remember_repeated_after_handover(&mut self, offsets: Range<i64>) {
+        let Some(handover) = &mut self.handover else { return };
+        let uncommitted = offsets.start.max(self.committed.unwrap_or(0))..offsets.end;
+        for range in self.fetched.within(uncommitted) {
+            handover.repeated.insert(range);
+        }
     }
 
     fn commit(&mut self, offset: i64) {

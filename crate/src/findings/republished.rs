@@ -7,6 +7,10 @@
 //! A group *holds* a copy from when it fetches the copy until it commits past it. A *round* is a new copy that is sent
 //! while a group holds the newest one, to a topic from which the chain has already been fetched. [`ROUNDS_MIN`] rounds
 //! in a row are a finding. It is withdrawn when a new copy no longer qualifies, or when the group commits the newest.
+//!
+//! Some applications send equal records anyway, such as periodic "alive" messages. A chain's [`Source`] says whether
+//! that seems to be so. If it does, a round needs more evidence: the group must also have released the copy before the
+//! one that it holds.
 
 use super::reads::Reads;
 use super::writes::Writes;
@@ -41,13 +45,12 @@ struct Chain {
     rounds: u32,
 }
 
-/// Whether a chain's record was produced once, or its application produces equal records anyway, such as periodic
-/// "alive" messages. The latter need more evidence, because their copies need not result from a fetch.
+/// Whether a chain's record was produced once, or its application produces equal records anyway.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Source {
     /// The record was produced once, by this `client.id`. It is `None` if the set-up of a sweep produced it.
     Once(Option<ProcessId>),
-    /// The first sender has sent another copy, or a copy was sent before the previous one was fetched.
+    /// The first sender has sent another copy, or a copy was sent while the previous one had not been fetched.
     Repeating,
 }
 
@@ -182,7 +185,7 @@ impl Chain {
         let last_fetched = last
             .locate(writes)
             .filter(|(partition, offset)| reads.is_fetched(partition, *offset));
-        let Some((partition, offset)) = last_fetched else {
+        let Some((last_partition, last_offset)) = last_fetched else {
             // Nobody has fetched the last copy, so the new one cannot result from it.
             self.source = Source::Repeating;
             self.rounds = 0;
@@ -190,30 +193,37 @@ impl Chain {
         };
 
         let (sender, _) = copy.client;
-        if self.source == Source::Once(Some(sender)) {
+        let is_from_first_sender = self.source == Source::Once(Some(sender));
+        if is_from_first_sender {
             self.source = Source::Repeating;
         }
-        let is_repeating = self.source == Source::Repeating;
 
-        // Periodic records also alternate with their fetches, but are not sent just between a fetch and its commit.
-        // So with a repeating source, the group must hold the last copy, and no longer the one before it.
-        let is_evidence = |group: &&str| {
-            !is_repeating || before_last.is_some_and(|earlier| earlier.is_released_by(group, writes, reads))
+        let mut holders = reads.holders(last_partition, last_offset);
+        let republishing_group = match self.source {
+            Source::Once(_) => holders.next(),
+            // Periodic records also alternate with their fetches, but are not sent just between a fetch and its commit.
+            // So the group must hold the last copy, and no longer the one before it.
+            Source::Repeating => {
+                holders.find(|group| before_last.is_some_and(|earlier| earlier.is_released_by(group, writes, reads)))
+            }
         };
-        let Some(group) = reads.holders(partition, offset).find(is_evidence) else {
+        let Some(group) = republishing_group else {
             // This is not a round. A record that was produced once keeps its count, because a periodic commit can
             // overtake the asynchronous send of its next copy.
-            if is_repeating {
+            if self.source == Source::Repeating {
                 self.rounds = 0;
             }
             return None;
         };
 
-        self.count_round(&partition.topic, topic);
-        (self.rounds >= ROUNDS_MIN).then(|| Finding {
+        self.count_round(&last_partition.topic, topic);
+        if self.rounds < ROUNDS_MIN {
+            return None;
+        }
+        Some(Finding {
             group: Some(group.into()),
-            partition: Some(partition.clone()),
-            offset: Some(offset),
+            partition: Some(last_partition.clone()),
+            offset: Some(last_offset),
             ..cx.finding(FindingKind::Republished, Some(copy.client), 1)
         })
     }

@@ -1,4 +1,8 @@
 //! Open transactions that block readers, and fenced producers.
+//!
+//! A fetch that stops at the last stable offset begins a [`Block`], and a fetch with another last stable offset ends
+//! it. A block that lasts for [`BLOCKED_MAX`] is reported once. A fenced producer is reported as soon as it gets the
+//! error.
 
 use super::writes::Writes;
 use super::{Context, Finding, FindingKind};

@@ -3,20 +3,24 @@
 //! The gateway numbers a producer's records, and a retry has the numbers of the first attempt. Each attempt is a
 //! [`Batch`], whose [`State`] these methods change:
 //!
-//! | Event                                   | Method      | New state   | Possible finding     |
-//! | --------------------------------------- | ----------- | ----------- | -------------------- |
-//! | A client sends a request                | `send`      | `Sent`      |                      |
-//! | A broker reads the request              | `mark_read` | `Read`      |                      |
-//! | The leader appends the batch            | `append`    | `Appended`  |                      |
-//! | The high watermark passes the batch     | `commit`    | `Committed` | Duplicate, Reordered |
-//! | A broker without the batch is elected   | `elect`     | `Truncated` | Lost                 |
+//! | Event                                 | Method           | New state   | Possible finding     |
+//! | ------------------------------------- | ---------------- | ----------- | -------------------- |
+//! | A client sends a request              | `send`           | `Sent`      |                      |
+//! | A broker reads the request            | `mark_read`      | `Read`      |                      |
+//! | The leader appends the batch          | `append`         | `Appended`  |                      |
+//! | A former leader appends the batch     | `append`         | `Truncated` | Lost                 |
+//! | The high watermark passes the batch   | `commit`         | `Committed` | Duplicate, Reordered |
+//! | A broker without the batch is elected | `elect`          | `Truncated` | Lost                 |
 //!
 //! A batch is lost if it is both truncated and acknowledged. Either can come first, so `acknowledge` checks for a loss
 //! too. "Committed" always refers to the high watermark here, and never to a transaction or a group's offset.
 //!
 //! Only the newest batches are tracked, and older ones are *forgotten*. Where a forgotten batch could hide a finding,
-//! the findings are reported as incomplete. A batch's *index* is its place among the tracked batches. Its *position* is
-//! its place among all batches ever sent, which never changes. An event's *ordinal* is its number in the run.
+//! the findings are reported as incomplete.
+//!
+//! Three numbers refer to a batch. Its *id* comes from the gateway, and is unique within a `client.id`. Its *position*
+//! counts all batches ever sent, and never changes. Its *index* is its place in `Writes::batches`, which is its
+//! position minus the number of forgotten batches. An event's *ordinal* is its number in the run.
 //!
 //! A method that returns `Option<()>` does so only to return early with `?`.
 
@@ -99,8 +103,15 @@ struct PartitionWrites {
     uncommitted: VecDeque<usize>,
     /// The highest record number of each client below the high watermark.
     highest_committed_record: BTreeMap<ClientKey, i64>,
-    /// The base offset and leader epoch of the last forgotten batch in the log.
-    last_forgotten_in_log: Option<(i64, i32)>,
+    /// The forgotten batch with the highest offset, of those that were in the log when they were forgotten.
+    last_forgotten_in_log: Option<LogLocation>,
+}
+
+/// Identifies an appended batch in the logs of all replicas.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct LogLocation {
+    base_offset: i64,
+    leader_epoch: i32,
 }
 
 impl Batch {
@@ -112,6 +123,10 @@ impl Batch {
 
     fn is_in_log(&self) -> bool {
         matches!(self.state, State::Appended | State::Committed)
+    }
+
+    fn location(&self) -> LogLocation {
+        LogLocation { base_offset: self.base_offset, leader_epoch: self.leader_epoch }
     }
 
     fn shares_records_with(&self, other: &Batch) -> bool {
@@ -165,7 +180,8 @@ impl Writes {
         }
     }
 
-    /// Marks the batches of the request that a broker reads in this event.
+    /// Marks the batches of the request that a broker reads in this event. If that is a Produce request whose batches
+    /// may be forgotten, the findings are incomplete.
     fn mark_read(&mut self, cx: &mut Context<'_>) {
         let EventKind::Handled { input: Input::Bytes { .. }, .. } = &cx.event.what else { return };
         let Some(cause) = cx.event.cause else { return };
@@ -250,6 +266,7 @@ impl Writes {
         }
     }
 
+    /// Starts to track a batch that a client sends. Other observations are ignored.
     fn send(&mut self, cx: &mut Context<'_>, observation: &Observation) {
         let Observation::Batch { client, batch: id, partition, acks, producer_id, is_transactional, records } =
             observation
@@ -285,16 +302,21 @@ impl Writes {
         if self.batches.len() == BATCHES_MAX {
             self.forget_oldest(cx);
         }
+        self.track(batch);
+    }
 
+    /// Adds a batch that has just been sent to `batches`, and its position to the lists that refer to it.
+    fn track(&mut self, batch: Batch) {
         let position = self.forgotten_count + self.batches.len();
-        let PartitionWrites { all, unappended, .. } = self.partitions.entry(partition.clone()).or_default();
-        discard_positions_before(unappended, self.forgotten_count);
-        unappended.push_back(position);
-        all.push_back(position);
-        self.positions.insert((cx.process, batch.id), position);
+        let partition = self.partitions.entry(batch.partition.clone()).or_default();
+        discard_positions_before(&mut partition.unappended, self.forgotten_count);
+        partition.unappended.push_back(position);
+        partition.all.push_back(position);
+        self.positions.insert((batch.process(), batch.id), position);
         self.batches.push_back(batch);
     }
 
+    /// Drops the oldest batch, and keeps enough of it to tell later whether it could have hidden a finding.
     fn forget_oldest(&mut self, cx: &mut Context<'_>) -> Option<()> {
         let batch = self.batches.pop_front()?;
         self.forgotten_count += 1;
@@ -310,8 +332,7 @@ impl Writes {
                 .all
                 .pop_front_if(|position| *position < self.forgotten_count);
             if batch.is_in_log() {
-                let in_log = (batch.base_offset, batch.leader_epoch);
-                partition.last_forgotten_in_log = partition.last_forgotten_in_log.max(Some(in_log));
+                partition.last_forgotten_in_log = partition.last_forgotten_in_log.max(Some(batch.location()));
             }
         }
 
@@ -330,7 +351,10 @@ impl Writes {
         leader_epoch: i32,
     ) -> Option<()> {
         let partition = self.partitions.get_mut(name)?;
-        cx.led_by(cx.process, name)?;
+        let is_on_leader = cx.led_by(cx.process, name).is_some();
+        if !is_on_leader {
+            return None;
+        }
 
         // The note does not name the batch. It is the oldest one whose request was read in this event, or in one of the
         // earlier events that caused the append, if the append had to wait.
@@ -454,17 +478,16 @@ impl Writes {
         partition.leader = Some(cx.process);
         partition.leader_epoch = leader_epoch;
 
-        // An offset and a leader epoch identify a batch. One that retention has deleted does not count as missing.
-        let is_missing_from_leader = |(offset, epoch)| {
-            offset >= leader.log.log_start_offset()
-                && leader.log.leader_epochs().epoch_for_offset(offset) != Some(epoch)
+        // A batch that retention has deleted does not count as missing.
+        let is_missing_from_leader = |LogLocation { base_offset, leader_epoch: batch_epoch }| {
+            base_offset >= leader.log.log_start_offset()
+                && leader.log.leader_epochs().epoch_for_offset(base_offset) != Some(batch_epoch)
         };
         if partition.last_forgotten_in_log.is_some_and(is_missing_from_leader) {
             cx.report_incomplete();
         }
 
-        let was_truncated =
-            |batch: &Batch| batch.is_in_log() && is_missing_from_leader((batch.base_offset, batch.leader_epoch));
+        let was_truncated = |batch: &Batch| batch.is_in_log() && is_missing_from_leader(batch.location());
         let truncated: Vec<usize> = self
             .indexes_in(name)
             .filter(|index| was_truncated(&self.batches[*index]))
@@ -479,6 +502,7 @@ impl Writes {
         Some(())
     }
 
+    /// If the batch is both acknowledged and truncated, reports those of its records that have no other copy in a log.
     fn check_loss(&self, cx: &mut Context<'_>, index: usize) {
         let batch = &self.batches[index];
         if batch.is_acknowledged && batch.state == State::Truncated {

@@ -130,7 +130,7 @@ pub(super) struct RequestLog {
 
 impl RequestLog {
     pub fn push(&mut self, entry: Entry, outcome: RequestOutcome) {
-        // A request with a fault is rare whatever its API, so it goes with the other rare ones.
+        // Requests with a fault go with the rare ones, so that a flood of requests of the same API does not evict them.
         let queue = if entry.fault.is_some() {
             &mut self.other
         } else if entry.is_idle() {

@@ -65,8 +65,10 @@ pub struct QuestionView {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Narrator {
     presentation: Presentation,
-    /// The end of the newest committed metadata when the current step's condition was last evaluated.
+    /// The end offset of the newest committed metadata when the next step's condition was last evaluated. It is `None`
+    /// until the first evaluation.
     last_evaluated_metadata_end: Option<i64>,
+    /// The steps reached so far.
     steps: Vec<StepView>,
     /// The index of the right choice of the lesson's question.
     answer: Option<usize>,
@@ -315,6 +317,7 @@ fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<Message> {
 }
 
 /// A step's text in one language, with the value of each placeholder. `select` takes that language from a value's text.
+/// A placeholder without a value is shown as `?`, and is added to `problems`.
 fn fill(
     fragments: &[Fragment],
     observer: &Observer<'_>,
@@ -324,28 +327,32 @@ fn fill(
     problems: &mut Vec<Message>,
 ) -> String {
     let mut text = String::new();
-    let mut placeholders = 0_usize;
+    let mut placeholder_number = 0_usize;
     for fragment in fragments {
         match fragment {
             Fragment::Text(literal) => text.push_str(literal),
             Fragment::Value(expression) => {
-                placeholders += 1;
-                let value = expression
-                    .evaluate(observer)
-                    .map(|value| select(display(expression, &value, presentation)));
-                if value.is_none() {
-                    problems.push(message!("narration-empty-placeholder", number = placeholders, language));
-                }
-                for character in value.as_deref().unwrap_or("?").chars() {
-                    if matches!(character, '\\' | '*' | '`') {
-                        text.push('\\');
-                    }
-                    text.push(character);
+                placeholder_number += 1;
+                if let Some(value) = expression.evaluate(observer) {
+                    push_escaped(&mut text, &select(display(expression, &value, presentation)));
+                } else {
+                    text.push('?');
+                    problems.push(message!("narration-empty-placeholder", number = placeholder_number, language));
                 }
             }
         }
     }
     text
+}
+
+/// Appends `value`, with a backslash before each character that would be markup.
+fn push_escaped(text: &mut String, value: &str) {
+    for character in value.chars() {
+        if matches!(character, '\\' | '*' | '`') {
+            text.push('\\');
+        }
+        text.push(character);
+    }
 }
 
 fn display(expression: &Expr, value: &Value, presentation: &Presentation) -> Text {

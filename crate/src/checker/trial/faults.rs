@@ -2,8 +2,10 @@
 //! restarting the process.
 //!
 //! A [`Point`] is a fault at a step of the program, and its `owner` is the instance of the program that takes the step.
-//! [`Trial::begin_fault`] plans the point's controls, and lists its [`Recovery`]s. [`Trial::recover`] runs at regular
-//! intervals, and plans each recovery once it is due.
+//! [`Trial::begin_fault`] plans the point's controls, and lists its [`Recovery`]s. [`Trial::recover`] runs at each
+//! *review*, which is a regular check of the run, and plans each recovery once it is due.
+//!
+//! A *control* is a command to the simulator, such as to kill a broker. To *plan* one is to schedule it for an instant.
 
 use super::{BeforeFault, RESTART_AFTER, Trial};
 use crate::checker::frame_faults::CONNECTION_CLOSES_AFTER;
@@ -35,7 +37,16 @@ pub(super) enum Recovery {
     Resume,
 }
 
+/// The brokers that a point's Produce request depends on.
+struct AffectedBrokers {
+    /// The broker that the request goes to.
+    leader: i32,
+    /// The replicas of the partitions in the request, including the leader. Each is listed once.
+    replicas: Vec<i32>,
+}
+
 impl Trial {
+    /// Notes where the run stands before the fault, lists the fault's recoveries, and plans its controls.
     pub(super) fn begin_fault(&mut self, point: &Point) {
         self.before_fault = Some(BeforeFault { ordinal: self.lab.next_ordinal() - 1, at: self.lab.now() });
 
@@ -117,23 +128,22 @@ impl Trial {
         self.plan(at, Control::AddInstance { name: self.unused_name(&of), of });
     }
 
-    /// The broker that the point's Produce request goes to, and the replicas of the partitions in that request.
-    fn leader_and_replicas(&self, point: &Point) -> Option<(i32, Vec<i32>)> {
+    fn affected_brokers(&self, point: &Point) -> Option<AffectedBrokers> {
         let mut leader = None;
         let mut replicas = Vec::new();
         for (topic, index) in point.step.as_ref()?.kind.partitions() {
             let partition = self.lab.metadata()?.topic_by_id(*topic)?.partitions.get(index)?;
             leader = Some(partition.leader);
-            // List each replica once.
+            // A replica that is already listed moves to the end.
             replicas.retain(|node| !partition.replicas.contains(node));
             replicas.extend_from_slice(&partition.replicas);
         }
-        Some((leader?, replicas))
+        Some(AffectedBrokers { leader: leader?, replicas })
     }
 
     /// Kills the leader for the fault's duration. An expiry kills all replicas.
     fn plan_outage(&mut self, at: Instant, point: &Point) {
-        let Some((leader, replicas)) = self.leader_and_replicas(point) else { return };
+        let Some(AffectedBrokers { leader, replicas }) = self.affected_brokers(point) else { return };
 
         for node in replicas {
             if node == leader || point.fault == ExerciseFault::Expiry {
@@ -154,9 +164,9 @@ impl Trial {
     }
 
     /// Whether a follower of this partition can be elected in the point's failover.
-    fn has_successor(&self, point: &Point, topic: Uuid, index: i32) -> bool {
+    fn has_successor(&self, point: &Point, topic_id: Uuid, index: i32) -> bool {
         let Some(image) = self.lab.metadata() else { return false };
-        let Some(topic) = image.topic_by_id(topic) else { return false };
+        let Some(topic) = image.topic_by_id(topic_id) else { return false };
 
         let has_follower = topic
             .partitions
@@ -179,7 +189,7 @@ impl Trial {
 
     /// Isolates the followers so that they fall behind. Then the leader loses power, and the followers reconnect.
     fn plan_failover(&mut self, at: Instant, point: &Point) {
-        let Some((leader, replicas)) = self.leader_and_replicas(point) else { return };
+        let Some(AffectedBrokers { leader, replicas }) = self.affected_brokers(point) else { return };
         // Only the long failover has a duration of its own. That of the usual one is zero.
         let lag = point.duration_max().max(FOLLOWERS_LAG_FOR);
 
@@ -191,40 +201,44 @@ impl Trial {
         }
     }
 
-    /// Plans the recoveries that are due, and keeps the others for the next review.
+    /// Plans the recoveries that are due, drops those that are no longer needed, and keeps the others for the next
+    /// review.
     pub(super) fn recover(&mut self) {
         for (recovery, point) in std::mem::take(&mut self.recoveries) {
             // The run does not count as idle while the group is still waiting for the paused process.
             if recovery == Recovery::Resume && self.is_awaited_by_group(point.owner) {
                 self.trace.active_at = self.reached;
             }
+
             // A recovery waits until all planned controls have been applied.
-            if !self.planned.is_empty() {
+            let are_controls_applied = self.planned.is_empty();
+            if are_controls_applied && recovery == Recovery::Restart && self.has_restarted_itself(point.owner) {
+                continue;
+            }
+            if are_controls_applied && self.is_due(recovery, &point) {
+                self.plan_recovery(recovery, point.owner);
+            } else {
                 self.recoveries.push((recovery, point));
-                continue;
             }
-
-            // A process that is running and has no shutdown signal has restarted by itself. Its recovery is dropped.
-            let lifecycle = self.lab.programs().lifecycle(point.owner);
-            let has_restarted_itself = lifecycle.ending.is_none() && !lifecycle.is_interrupted;
-            if recovery == Recovery::Restart && has_restarted_itself {
-                continue;
-            }
-            if !self.is_due(recovery, &point) {
-                self.recoveries.push((recovery, point));
-                continue;
-            }
-
-            let name = self.name_of(point.owner).clone();
-            let control = match recovery {
-                Recovery::Restart | Recovery::RestartIfUnfinished => {
-                    Control::Client { name, command: ClientCommand::Restart }
-                }
-                Recovery::Redeploy => Control::Client { name, command: ClientCommand::Close },
-                Recovery::Resume => Control::Java { name, fault: JavaFault::Resume },
-            };
-            self.plan(self.reached + LEAD, control);
         }
+    }
+
+    /// Whether a process that got a shutdown signal has started again: it is running, and no longer has that signal.
+    fn has_restarted_itself(&self, owner: usize) -> bool {
+        let lifecycle = self.lab.programs().lifecycle(owner);
+        lifecycle.ending.is_none() && !lifecycle.is_interrupted
+    }
+
+    fn plan_recovery(&mut self, recovery: Recovery, owner: usize) {
+        let name = self.name_of(owner).clone();
+        let control = match recovery {
+            Recovery::Restart | Recovery::RestartIfUnfinished => {
+                Control::Client { name, command: ClientCommand::Restart }
+            }
+            Recovery::Redeploy => Control::Client { name, command: ClientCommand::Close },
+            Recovery::Resume => Control::Java { name, fault: JavaFault::Resume },
+        };
+        self.plan(self.reached + LEAD, control);
     }
 
     fn is_due(&self, recovery: Recovery, point: &Point) -> bool {

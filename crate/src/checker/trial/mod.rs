@@ -5,7 +5,9 @@
 //! regular *review* plans the recovery from a fault, and lets `ending` decide whether the run is over.
 //!
 //! The checker intervenes only in ways that a reader could on the page, so the run can be replayed from a share link.
-//! An *owner* is one instance of the program, as an index into the experiment's clients.
+//! An *owner* is one instance of the program, as an index into the experiment's clients. `handle` is the method that an
+//! exercise supplies for processing a record. A *backlog* is a large number of further records, which the last round of
+//! a check sends to a consumer.
 
 mod ending;
 mod faults;
@@ -211,7 +213,7 @@ impl Trial {
         Some((trial, exercise))
     }
 
-    /// Plans a new producer, and its sends in two parts with a pause between them.
+    /// Plans a new producer, and its sends in two parts with a pause between them. It also shortens a slow `handle`.
     fn plan_backlog(&mut self, producer: String, sends: Vec<Control>) {
         let mut at = self.now() + LEAD;
         let programs = self.lab.programs();
@@ -332,9 +334,8 @@ impl Trial {
         self.planned.insert(index, (at, control));
     }
 
-    /// Adds an event to the trace, and injects the faults of the frames that were sent in it.
-    fn observe(&mut self, event: &Event) {
-        // Start to trace an instance of the program that the last control has added.
+    /// Starts to trace the instance of the program that the last control has added, if it has added one.
+    fn follow_added_instance(&mut self) {
         if let Some(last) = self.interventions.last()
             && let Intervention::Control(Control::AddInstance { name, .. }) = &last.intervention
             && let Some(owner) = self.client_named(name)
@@ -342,6 +343,11 @@ impl Trial {
         {
             self.trace.follow(owner);
         }
+    }
+
+    /// Adds an event to the trace, and injects the faults of the frames that were sent in it.
+    fn observe(&mut self, event: &Event) {
+        self.follow_added_instance();
 
         let requests = self.trace.add(event, &self.lab);
         for Affected { write, action, is_repeat } in self.frame_faults.affected(event, &requests, self.trace.starts) {

@@ -243,7 +243,8 @@ impl Clients {
                 let has_generation = request.read::<OffsetCommitRequest>()?.generation_id_or_member_epoch >= 0;
                 Some(self.committer(conn, group, has_generation))
             }
-            // Anyone can fetch a group's offsets, so the request does not show that its sender is a member.
+            // From version 9 on this request has a `member_id`. But any client can fetch a group's offsets, so the
+            // request does not show that its sender is a member.
             ApiKey::OFFSET_FETCH => None,
             ApiKey::SHARE_GROUP_HEARTBEAT | ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE => {
                 Some(self.member(conn, ClientKind::ShareConsumer, group, member_id))

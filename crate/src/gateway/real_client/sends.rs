@@ -69,6 +69,25 @@ struct BatchInProgress {
     retried_batch: Option<u64>,
 }
 
+impl BatchInProgress {
+    /// Handles a next record that retries the failed record `earlier`, and gives `sent` that record's identity.
+    fn add_retry(&mut self, sent: &mut SentRecord, earlier: Unacknowledged, out: &mut Outbox<'_>) {
+        // The retry of a batch is noted only once, at its first record.
+        if self.retried_batch != Some(earlier.batch) {
+            self.retried_batch = Some(earlier.batch);
+            out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
+        }
+
+        sent.id = earlier.record.id;
+        if earlier.partition == self.attempt.partition {
+            // The views show the retry as part of the same send.
+            sent.call = earlier.record.call;
+        } else if earlier.is_pending {
+            self.moved.push(earlier);
+        }
+    }
+}
+
 impl FrameObserver {
     /// Observes a Produce request. Returns its client, and with acks=0 the notes that complete its batches.
     pub(super) fn on_produce(
@@ -126,12 +145,14 @@ impl FrameObserver {
     }
 
     pub(super) fn on_produce_response(&mut self, exchange: &Exchange, out: &mut Outbox<'_>) -> Option<()> {
-        let request = (exchange.conn, exchange.request.correlation_id());
+        let correlation_id = exchange.request.correlation_id();
         for topic in exchange.response::<ProduceResponse>()?.responses {
             for result in topic.partition_responses {
                 let partition = self.topics.partition(&topic.name, topic.topic_id, result.index);
                 let is_responded_to = |attempt: &Attempt| {
-                    (attempt.origin.conn, attempt.correlation_id) == request && attempt.partition == partition
+                    attempt.origin.conn == exchange.conn
+                        && attempt.correlation_id == correlation_id
+                        && attempt.partition == partition
                 };
                 let Some(attempt) = self.sends.take_attempt(&is_responded_to) else { continue };
 
@@ -218,10 +239,17 @@ impl Sends {
         Precedent::None
     }
 
-    /// Adds the records of a batch to `attempt`, which has none yet, and notes the batch.
-    fn observe_batch(&mut self, attempt: Attempt, records: &Batch<Bytes>, acks: i16, out: &mut Outbox<'_>) -> Attempt {
+    /// Adds the records of `wire_batch` to `attempt`, which has none yet, and notes the batch. Then the earlier sends
+    /// of the records that have moved to this partition are shown as failed.
+    fn observe_batch(
+        &mut self,
+        attempt: Attempt,
+        wire_batch: &Batch<Bytes>,
+        acks: i16,
+        out: &mut Outbox<'_>,
+    ) -> Attempt {
         let mut batch = BatchInProgress { attempt, observed: Vec::new(), moved: Vec::new(), retried_batch: None };
-        let is_read = for_each_record(records, &mut |record| self.observe_record(&record, &mut batch, out));
+        let is_read = for_each_record(wire_batch, &mut |record| self.observe_record(&record, &mut batch, out));
         self.has_skipped_batch |= !is_read;
 
         let BatchInProgress { attempt, observed, moved, .. } = batch;
@@ -230,8 +258,8 @@ impl Sends {
             batch: attempt.batch,
             partition: attempt.partition.clone(),
             acks,
-            producer_id: records.producer_id(),
-            is_transactional: records.is_transactional(),
+            producer_id: wire_batch.producer_id(),
+            is_transactional: wire_batch.is_transactional(),
             records: observed,
         }));
         for earlier in &moved {
@@ -242,11 +270,10 @@ impl Sends {
 
     /// Adds the next record to `batch`. A record that repeats an earlier one gets that record's id.
     fn observe_record(&mut self, record: &Record<'_>, batch: &mut BatchInProgress, out: &mut Outbox<'_>) {
-        let BatchInProgress { attempt, observed, moved, retried_batch } = batch;
-        let content = Content::of(&attempt.partition.topic, record);
+        let content = Content::of(&batch.attempt.partition.topic, record);
         // The batch's first record shows whether it repeats a batch that has timed out.
-        if observed.is_empty() {
-            self.detect_timeout(content, attempt, out);
+        if batch.observed.is_empty() {
+            self.detect_timeout(content, &batch.attempt, out);
         }
 
         let fresh_id = self.record_count;
@@ -254,29 +281,19 @@ impl Sends {
         let mut sent = SentRecord { content, id: fresh_id, call: CallId(fresh_id) };
         let mut has_other_headers = false;
 
-        match self.take_precedent(record, content, attempt) {
+        match self.take_precedent(record, content, &batch.attempt) {
             Precedent::Failed(earlier) => {
-                // The retry of a batch is noted only once, at its first record.
-                if *retried_batch != Some(earlier.batch) {
-                    *retried_batch = Some(earlier.batch);
-                    out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
-                }
-
-                sent.id = earlier.record.id;
+                // The two have the same key, value and topic, so only their headers can differ.
                 has_other_headers = earlier.record.content != content;
-                if earlier.partition == attempt.partition {
-                    sent.call = earlier.record.call;
-                } else if earlier.is_pending {
-                    moved.push(earlier);
-                }
+                batch.add_retry(&mut sent, earlier, out);
             }
             Precedent::SentInParallel(earlier) => sent.id = earlier.id,
-            Precedent::None => self.retries.remember(sent, attempt.origin),
+            Precedent::None => self.retries.remember(sent, batch.attempt.origin),
         }
 
-        out.note(Note::RecordBatched { call: sent.call, batch: attempt.batch });
-        attempt.records.push(sent);
-        observed.push(ObservedRecord {
+        out.note(Note::RecordBatched { call: sent.call, batch: batch.attempt.batch });
+        batch.attempt.records.push(sent);
+        batch.observed.push(ObservedRecord {
             id: sent.id,
             is_retry: sent.id != fresh_id,
             has_other_headers,

@@ -127,7 +127,8 @@ impl PartitionHistory {
         self.appends.insert((first.leader_epoch, first.offset), ids);
     }
 
-    /// Keeps the offsets of a send that is only counted from now on.
+    /// Keeps the offsets of a send that is only counted from now on: that of its record if it was acknowledged, and
+    /// those of its duplicates.
     pub(super) fn add_older(&mut self, send: &Send) {
         let leader = self.last_leader.and_then(|leader| self.replicas.get(&leader.node));
         let mut copies_in_log = send
@@ -184,12 +185,7 @@ impl History {
             partition.end = offsets.end;
         }
 
-        // The batch's sends are found through its Produce request.
-        let batch = causing_events(event, effect, recording)
-            .filter_map(|cause| frame_read(cause, recording))
-            .flat_map(|request| self.sends.batches_in(request))
-            .find(|batch| batch.partition == *name && batch.sends.len() as i64 == count);
-        let send_ids: Option<Arc<[usize]>> = batch.map(|batch| batch.sends.as_slice().into());
+        let send_ids = sends_of_append(&self.sends, name, count, event, effect, recording);
 
         // Without a known request, a follower has copied the batch, or the leader has written a transaction marker or
         // the batch of a client whose sends are not tracked. Copies and markers do not count as produced.
@@ -219,8 +215,8 @@ impl History {
         match note {
             Note::MetadataCommitted { offset } => _ = self.metadata_ends.insert(node, *offset),
             Note::TopicCreated { topic, .. } => self.create_topic(node, topic),
-            Note::PartitionChanged { partition, partition_epoch, .. } => {
-                let partition = user_partition(&mut self.partitions, partition)?;
+            Note::PartitionChanged { partition: name, partition_epoch, .. } => {
+                let partition = user_partition(&mut self.partitions, name)?;
                 // Every broker reports the same change, so only a higher partition epoch is new.
                 let known = partition.leadership.as_ref();
                 if known.is_none_or(|known| known.partition_epoch < *partition_epoch) {
@@ -228,12 +224,12 @@ impl History {
                     partition.leadership = Leadership::of(note);
                 }
             }
-            Note::BecameLeader { partition, leader_epoch, .. } => {
-                let partition = user_partition(&mut self.partitions, partition)?;
-                let end = partition.replicas.entry(node).or_default().end;
+            Note::BecameLeader { partition: name, leader_epoch, .. } => {
+                let partition = user_partition(&mut self.partitions, name)?;
+                let leaders_replica = partition.replicas.entry(node).or_default();
                 if partition.last_leader.is_none_or(|last| last.epoch < *leader_epoch) {
                     partition.last_leader = Some(LastLeader { node, epoch: *leader_epoch, lost_data: false });
-                    partition.end = end;
+                    partition.end = leaders_replica.end;
                 }
             }
             Note::BecameFollower { partition, .. } => {
@@ -265,7 +261,8 @@ impl History {
         Some(())
     }
 
-    /// Moves a replica's log start offset, and its end with it if necessary.
+    /// Moves a replica's log start offset, and its end with it if necessary. The times of the appends that the last
+    /// leader has deleted are dropped.
     fn set_log_start(&mut self, name: &TopicPartition, node: i32, offset: i64) -> Option<()> {
         let replica = self.replica_or_default(name, node)?;
         replica.start = offset;
@@ -280,20 +277,27 @@ impl History {
     /// same broker means that the topic was deleted and created again. The old topic's history is then forgotten.
     fn create_topic(&mut self, node: i32, topic: &str) {
         let reporters = self.creations.entry(topic.to_owned()).or_default();
-        if reporters.contains(&node) {
+        let is_recreated = reporters.contains(&node);
+        if is_recreated {
             reporters.clear();
-            self.partitions.retain(|name, _| name.topic != topic);
-            self.sends.make_obsolete(topic);
-            self.shares.partitions.retain(|share| share.partition.topic != topic);
-            for processed in self.group_processed.values_mut() {
-                processed.retain(|name, _| name.topic != topic);
-            }
-            for client in self.clients.iter_mut().chain(self.undeclared.values_mut()) {
-                client.records.forget_offsets(topic);
-            }
         }
-
         reporters.push(node);
+
+        if is_recreated {
+            self.forget_topic(topic);
+        }
+    }
+
+    fn forget_topic(&mut self, topic: &str) {
+        self.partitions.retain(|name, _| name.topic != topic);
+        self.sends.make_obsolete(topic);
+        self.shares.partitions.retain(|share| share.partition.topic != topic);
+        for processed in self.group_processed.values_mut() {
+            processed.retain(|name, _| name.topic != topic);
+        }
+        for client in self.clients.iter_mut().chain(self.undeclared.values_mut()) {
+            client.records.forget_offsets(topic);
+        }
     }
 
     /// The history of a replica, which is created if it is missing. An internal topic has none.
@@ -301,6 +305,23 @@ impl History {
         let partition = user_partition(&mut self.partitions, partition)?;
         Some(partition.replicas.entry(node).or_default())
     }
+}
+
+/// The ids of the sends in an appended batch of `record_count` records. The batch is found through the Produce request
+/// that has caused the append, so the result is `None` if no such request is known.
+fn sends_of_append(
+    sends: &Sends,
+    partition: &TopicPartition,
+    record_count: i64,
+    event: &Event,
+    effect: &Effect,
+    recording: &Recording,
+) -> Option<Arc<[usize]>> {
+    let batch = causing_events(event, effect, recording)
+        .filter_map(|cause| frame_read(cause, recording))
+        .flat_map(|request| sends.batches_in(request))
+        .find(|batch| batch.partition == *partition && batch.sends.len() as i64 == record_count)?;
+    Some(batch.sends.as_slice().into())
 }
 
 /// The events in which the request of an append may have been read: the append's own event, and earlier ones if the

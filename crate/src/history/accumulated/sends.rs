@@ -236,20 +236,11 @@ impl Sends {
 
     /// Adds to a real client's send what the gateway has observed of its record.
     ///
-    /// A retry can be a new send, for example in another partition. Only one of the two attempts may count in totals:
-    /// the earlier one if it was acknowledged, and otherwise the retry.
+    /// A retry that the views show as a new send, for example in another partition, is linked to the earlier attempt.
     pub(super) fn observe(&mut self, id: usize, gateway: ProcessId, client: usize, record: &ObservedRecord) {
         let is_new_send = self.get(id).is_some_and(|send| send.observed_id.is_none());
         if record.is_retry && is_new_send {
-            let earlier = self.observed(gateway, record.id);
-            let original = earlier.map_or(id, |send| send.original);
-            let extra_attempt = match earlier {
-                Some(earlier) if earlier.state != SendState::Acknowledged => earlier.id,
-                _ => id,
-            };
-            self.update(&[id], |send| send.original = original);
-            self.update(&[extra_attempt], |send| send.is_extra_attempt = true);
-            self.extra_attempts += 1;
+            self.link_to_earlier_attempt(id, gateway, record.id);
         }
 
         self.update(&[id], |send| {
@@ -258,6 +249,20 @@ impl Sends {
             send.key = record.key.clone();
             send.value = record.value.clone();
         });
+    }
+
+    /// Handles the new send `retry`, which repeats a real producer's record. Only one of the two attempts may count in
+    /// totals. That is the retry, unless the earlier attempt was acknowledged or is only counted.
+    fn link_to_earlier_attempt(&mut self, retry: usize, gateway: ProcessId, observed_id: u64) {
+        let earlier = self.observed(gateway, observed_id);
+        let original = earlier.map_or(retry, |send| send.original);
+        let extra_attempt = match earlier {
+            Some(earlier) if earlier.state != SendState::Acknowledged => earlier.id,
+            _ => retry,
+        };
+        self.update(&[retry], |send| send.original = original);
+        self.update(&[extra_attempt], |send| send.is_extra_attempt = true);
+        self.extra_attempts += 1;
     }
 
     /// The send that represents a real producer's record in lists and totals. `record` is its [`Send::observed_id`].
@@ -332,7 +337,8 @@ impl History {
         self.partitions.get(partition)?.send_at(leader_epoch, offset)
     }
 
-    /// Replaces the older sends that are complete with counts in their client and offsets in their partition.
+    /// Replaces the older sends that are complete with counts in their client and offsets in their partition. From here
+    /// on, a send no longer counts as a copy of an equal record that was sent before.
     pub(super) fn summarize_sends(&mut self) {
         let first_recent = self.sends.count.saturating_sub(RECENT_SENDS);
         self.count_older_sends(first_recent);
@@ -400,6 +406,7 @@ impl History {
     /// Forgets the requests and batches that have no open send, and the appends whose sends are all only counted. A
     /// send is open if later events may still refer to it.
     fn forget_closed_batches(&mut self, first_recent: usize) {
+        // The requests are moved out, because `is_open` borrows `self.sends` while they are filtered.
         let mut requests = std::mem::take(&mut self.sends.requests);
         // A recent send counts as open even if it is complete. With acks=0 a send completes at once, while its append
         // can still be waiting for the verification of a transaction.

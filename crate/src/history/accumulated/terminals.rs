@@ -1,5 +1,8 @@
 //! The records of console tools and real clients. Their API calls are not visible in events, so their sends are
 //! reconstructed from their notes. "Terminal" here means a console's process, or the gateway of a real client.
+//!
+//! A *send* is one record on its way to a log (see `sends`). The notes name it by the id of its *call*, and say which
+//! batch it is put into. The batch's request and result then apply to all its sends.
 
 use std::sync::Arc;
 
@@ -77,6 +80,7 @@ impl TerminalHistory {
 }
 
 impl History {
+    /// Adds an event that the terminal `process` has handled.
     pub(super) fn terminal_event(&mut self, process: ProcessId, event: &Event) {
         let terminal = self.terminals.entry(process).or_default();
         // A new start of the process abandons the sends of its previous run.
@@ -109,32 +113,42 @@ impl History {
                 Note::BatchFailed { batch, .. } | Note::BatchExpired { batch, .. } => {
                     terminal.complete_batch(&mut self.sends, *batch, SendState::Failed);
                 }
-                Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
-                    let ids = terminal
+                Note::Observed(Observation::Batch { client: client_index, batch, partition, records, .. }) => {
+                    // The gateway reports the keys and values of a real producer's batch.
+                    let send_ids = terminal
                         .batches
                         .get(batch)
                         .map_or(&[][..], |entry| &entry.batch.sends);
-                    for (id, record) in ids.iter().zip(records) {
-                        self.sends.observe(*id, process, *client, record);
+                    for (id, record) in send_ids.iter().zip(records) {
+                        self.sends.observe(*id, process, *client_index, record);
                     }
 
-                    let client = self.undeclared.entry(Sender::Real(process, *client)).or_default();
+                    let producer = self
+                        .undeclared
+                        .entry(Sender::Real(process, *client_index))
+                        .or_default();
                     let retries = records.iter().filter(|record| record.is_retry).count();
-                    client.retries += retries;
+                    producer.retries += retries;
                     let first_attempts = (records.len() - retries) as u64;
-                    client.records.meters.add(&partition.topic, event.at, first_attempts);
-                }
-                Note::Observed(
-                    Observation::Fetched { client, partition, records, newest, .. }
-                    | Observation::Acquired { client, partition, records, newest },
-                ) if *records > 0 => {
-                    self.consumed += u64::from(*records);
-                    let client = self.undeclared.entry(Sender::Real(process, *client)).or_default();
-                    client
+                    producer
                         .records
                         .meters
-                        .add(&partition.topic, event.at, u64::from(*records));
-                    client.receive_newest(&partition.topic, *records as usize, newest);
+                        .add(&partition.topic, event.at, first_attempts);
+                }
+                Note::Observed(
+                    Observation::Fetched { client: client_index, partition, records: count, newest, .. }
+                    | Observation::Acquired { client: client_index, partition, records: count, newest },
+                ) if *count > 0 => {
+                    self.consumed += u64::from(*count);
+                    let consumer = self
+                        .undeclared
+                        .entry(Sender::Real(process, *client_index))
+                        .or_default();
+                    consumer
+                        .records
+                        .meters
+                        .add(&partition.topic, event.at, u64::from(*count));
+                    consumer.receive_newest(&partition.topic, *count as usize, newest);
                 }
                 Note::RecordsPolled { records } => self.consumed += u64::from(*records),
                 _ => {}

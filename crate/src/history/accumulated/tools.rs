@@ -1,4 +1,7 @@
 //! The producers and consumers of console tools.
+//!
+//! A *terminal* is a console's process, in which one tool runs after another. The history keeps only the last producer
+//! and the last consumer of each terminal. A tool reports what it does in [`ToolNote`]s.
 
 use super::sends::SendOptions;
 use super::{ClientHistory, History, SendState, Sender};
@@ -54,6 +57,8 @@ impl History {
         }
     }
 
+    /// Adds a tool's client in place of its terminal's previous producer or consumer. The sends of a previous producer
+    /// stay, as those of [`Sender::EarlierTool`].
     fn add_tool(&mut self, tool: ToolClient) {
         let sender = tool.sender();
         self.tools.retain(|earlier| earlier.sender() != sender);

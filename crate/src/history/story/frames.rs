@@ -104,6 +104,8 @@ struct ControlSegment {
     kind: FrameKind,
 }
 
+/// What the builder needs to add and complete rows. It is `StoryBuilder::rows`, whereas `StoryBuilder::frames` has the
+/// world's frames.
 #[derive(Clone, Default)]
 pub(super) struct FrameState {
     /// How many of the world's frames have been considered for a row.
@@ -158,14 +160,25 @@ impl FrameState {
 }
 
 impl StoryBuilder {
+    /// Adds the rows of the frames that an event sends, and completes those of the frames that arrive or are lost in
+    /// it.
     pub(super) fn observe_frames(&mut self, event: &Event, events: &dyn Events) {
-        let first_new = std::mem::replace(&mut self.rows.considered_count, self.frames.count());
-        for index in first_new..self.rows.considered_count {
-            let row = self.add_row(index);
-            self.rows.in_flight.insert(index, row);
+        self.add_new_rows(events);
+        self.complete_ended_rows(event, events);
+        self.add_control_row(event, events);
+    }
+
+    fn add_new_rows(&mut self, events: &dyn Events) {
+        let new_frames = self.rows.considered_count..self.frames.count();
+        self.rows.considered_count = new_frames.end;
+        for index in new_frames {
+            let id = self.add_row(index);
+            self.rows.in_flight.insert(index, id);
             self.update_background(index, events);
         }
+    }
 
+    fn complete_ended_rows(&mut self, event: &Event, events: &dyn Events) {
         match event.what {
             // A lost frame's duplicate is lost in the same event, so every frame in flight is checked.
             EventKind::Lost { .. } => {
@@ -180,8 +193,6 @@ impl StoryBuilder {
             }
             _ => {}
         }
-
-        self.add_control_row(event, events);
     }
 
     /// Makes the rows of the frames in flight end at the story's last event.
@@ -200,6 +211,7 @@ impl StoryBuilder {
         let from = self.lane(frame.from)?;
         let to = self.lane(frame.to)?;
         let id = self.story.counts().frames;
+        let (sender_conn, _) = frame.conns;
         let is_response = frame.header.is_some_and(|header| header.answers.is_some());
         // A frame that a fault has duplicated carries the records of the original.
         let original = frame
@@ -212,7 +224,7 @@ impl StoryBuilder {
             source: FrameSource::Written { write: frame.write, bytes: frame.copy_of.unwrap_or(frame.write) },
             event: frame.write.event.ordinal,
             ended: None,
-            conn: connection_number(frame.conns.0),
+            conn: connection_number(sender_conn),
             from,
             to,
             sent: since(self.begun, frame.sent_at),
@@ -229,7 +241,8 @@ impl StoryBuilder {
         Some(id)
     }
 
-    /// Ends the row of a frame that was in flight, if it has arrived or is lost.
+    /// Ends the row of a frame that was in flight, if it has arrived or is lost. The records of a lost frame are
+    /// marked, even if the frame has no row. The `Option` only lets `?` return early.
     fn complete(&mut self, index: usize, events: &dyn Events) -> Option<()> {
         let (outcome, ended) = match self.frames.get(index)?.outcome {
             Outcome::Pending => return None,
@@ -255,7 +268,7 @@ impl StoryBuilder {
     /// Decides again whether a frame's row is background. For a response, it also updates the row of its request.
     fn update_background(&mut self, index: usize, events: &dyn Events) {
         let Some(frame) = self.frames.get(index) else { return };
-        let Some(id) = self.story.frame_written(frame.write) else { return };
+        let Some(own_id) = self.story.frame_written(frame.write) else { return };
         // Only a response has a request that it answers.
         let request = frame.header.and_then(|header| self.frames.by_write(header.answers?));
         let is_background_exchange = match request {
@@ -264,7 +277,7 @@ impl StoryBuilder {
         };
 
         let request_id = request.and_then(|request| self.story.frame_written(request.write));
-        for id in std::iter::once(id).chain(request_id) {
+        for id in std::iter::once(own_id).chain(request_id) {
             let has_unused_client = self.story.frame(id).is_some_and(|row| self.has_unused_client(row));
             if let Some(row) = self.story.frame_mut(id) {
                 // A lost frame is shown even if its exchange is routine.
@@ -285,8 +298,8 @@ impl StoryBuilder {
         let ControlSegment { from, to, conn, kind } = self.rows.arriving_segment(event, cause)?;
 
         // Of all control segments, only the reset of an open connection is shown by default.
-        let background = kind != FrameKind::Rst || conn == NO_CONNECTION;
-        let row = FrameRow {
+        let is_reset_of_connection = kind == FrameKind::Rst && conn != NO_CONNECTION;
+        let mut row = FrameRow {
             source: FrameSource::Control,
             event: cause.id.ordinal,
             ended: Some(event.id.ordinal),
@@ -302,11 +315,10 @@ impl StoryBuilder {
             correlation_id: -1,
             size: 0,
             records: (-1, -1),
-            background,
+            background: !is_reset_of_connection,
         };
-        self.story
-            .frames
-            .push(FrameRow { background: background || self.has_unused_client(&row), ..row });
+        row.background = row.background || self.has_unused_client(&row);
+        self.story.frames.push(row);
         Some(())
     }
 }

@@ -8,7 +8,8 @@
 //!
 //! A *lane* is the column of one process in the sequence diagram. A *terminal* is a lane without a program, such as
 //! that of a console tool. The *shown* partitions are those that the page draws. "The world's frames" are all frames of
-//! the simulation, including those that are not rows of the story.
+//! the simulation, including those that are not rows of the story. An event is given by its *ordinal*, which is its
+//! number in the run.
 
 use super::{Story, StoryBuilder};
 use crate::history::state::{MarkerView, marker_at};
@@ -105,7 +106,7 @@ impl RecordIndex {
     }
 
     /// Drops what later events cannot refer to: the calls that are complete and began before the event `first_recent`,
-    /// and what the story has discarded.
+    /// and what the story has discarded. It also clears the cache of exception texts.
     pub(super) fn prune(&mut self, story: &Story, frames: &Frames, first_recent: u64) {
         // The event in which each lane's last call began.
         let mut last_calls = BTreeMap::new();
@@ -161,21 +162,23 @@ impl StoryBuilder {
         }
 
         for effect in effects {
-            match (&effect.kind, lane) {
-                (EffectKind::Note(Note::BecameLeader { partition, .. }), _) => {
+            match &effect.kind {
+                EffectKind::Note(Note::BecameLeader { partition, .. }) => {
                     self.observe_election(ordinal, *process, partition);
                 }
-                (EffectKind::Note(Note::TransactionStateChanged { .. }), _) => self.records.has_transactions = true,
-                (EffectKind::Note(note @ Note::Appended { .. }), _) if self.transaction_marker(note, lab).is_none() => {
+                EffectKind::Note(Note::TransactionStateChanged { .. }) => self.records.has_transactions = true,
+                // A transaction marker has no record of a program.
+                EffectKind::Note(note @ Note::Appended { .. }) if self.transaction_marker(note, lab).is_none() => {
                     self.add_appends(event.id, effect, events);
                 }
-                (EffectKind::Note(note), Some(lane)) => self.observe_batches(event.id, lane, note),
-                (EffectKind::Reply(call, reply), Some(lane)) => _ = self.add_reply(ordinal, lane, *call, reply),
+                EffectKind::Note(note) if let Some(lane) = lane => self.observe_batches(event.id, lane, note),
+                EffectKind::Reply(call, reply) if let Some(lane) = lane => self.add_reply(ordinal, lane, *call, reply),
                 _ => {}
             }
         }
     }
 
+    /// Tracks a call of the lane's program, and its record if it is a send.
     fn add_call(&mut self, ordinal: u64, lane: usize, call: CallId, command: &Command) {
         let Some(client) = self.client(lane) else { return };
         if command.is_internal() || matches!(command, Command::Configure { .. } | Command::ListenerReturned) {
@@ -187,6 +190,7 @@ impl StoryBuilder {
         self.records
             .calls
             .insert((lane, call), Call { called: ordinal, is_complete: false, record });
+        // The story has each call as the event in which it began, and the event in which it returned.
         self.story.calls.entry(client).or_default().push((ordinal, None));
         self.first_calls.entry(client).or_insert(ordinal);
     }
@@ -200,10 +204,10 @@ impl StoryBuilder {
         id
     }
 
-    /// Applies a reply to its call, and to that call's record. The `Option` only lets `?` skip an untracked call.
-    fn add_reply(&mut self, ordinal: u64, lane: usize, call_id: CallId, reply: &Reply) -> Option<()> {
-        let client = self.client(lane)?;
-        let call = self.records.calls.get_mut(&(lane, call_id))?;
+    /// Applies a reply to its call, and to that call's record. A reply to an untracked call is ignored.
+    fn add_reply(&mut self, ordinal: u64, lane: usize, call_id: CallId, reply: &Reply) {
+        let Some(client) = self.client(lane) else { return };
+        let Some(call) = self.records.calls.get_mut(&(lane, call_id)) else { return };
 
         // Callbacks and printed output are replies too, but do not mean that the call has returned.
         let has_returned = !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. });
@@ -215,22 +219,31 @@ impl StoryBuilder {
         }
 
         let Call { called, record, .. } = *call;
-        let client_calls = self.story.calls.get_mut(&client)?;
-        if has_returned && let Ok(index) = client_calls.binary_search_by_key(&called, |(called, _)| *called) {
+        let Some(client_calls) = self.story.calls.get_mut(&client) else { return };
+        if has_returned && let Ok(index) = client_calls.binary_search_by_key(&called, |(began, _)| *began) {
             let (_, returned) = &mut client_calls[index];
             returned.get_or_insert(ordinal);
         }
 
-        let record = record?;
+        if let Some(record_id) = record {
+            self.set_record_result(ordinal, record_id, reply);
+        }
+    }
+
+    /// Gives a record its result, if the reply to its send is a callback or an exception.
+    fn set_record_result(&mut self, ordinal: u64, record_id: usize, reply: &Reply) {
         match reply {
-            Reply::Acked(metadata) => self.story.record_mut(record)?.ok = Some((ordinal, metadata.offset)),
+            Reply::Acked(metadata) => {
+                let Some(record) = self.story.record_mut(record_id) else { return };
+                record.ok = Some((ordinal, metadata.offset));
+            }
             Reply::Failed(exception) | Reply::Threw(exception) => {
-                let text = self.exception_text(exception);
-                self.story.record_mut(record)?.failed = Some((ordinal, text));
+                let text_id = self.exception_text(exception);
+                let Some(record) = self.story.record_mut(record_id) else { return };
+                record.failed = Some((ordinal, text_id));
             }
             _ => {}
         }
-        Some(())
     }
 
     /// The id of an exception's text. The records of a batch share one.
@@ -244,6 +257,8 @@ impl StoryBuilder {
         *id
     }
 
+    /// Follows a producer's batch from its creation to its request. A console tool has no callbacks that the story can
+    /// see, so its records also get their results from their batch.
     fn observe_batches(&mut self, event: EventId, lane: usize, note: &Note) {
         match note {
             Note::BatchCreated { batch, partition } => {
@@ -280,8 +295,8 @@ impl StoryBuilder {
         self.records.carried.insert(frame, batches.cloned().collect());
 
         for batch in self.records.batches_in(frame) {
-            for record in &batch.records {
-                let Some(record) = self.story.record_mut(*record) else { continue };
+            for record_id in &batch.records {
+                let Some(record) = self.story.record_mut(*record_id) else { continue };
                 record.partition = batch.partition;
                 record.lost = None;
                 record.carried_by.push(frame);
@@ -325,8 +340,8 @@ impl StoryBuilder {
 
     /// Marks the records whose last request was a lost frame. `frame` is its index in the world's frames.
     pub(super) fn mark_records_lost(&mut self, frame: usize, ordinal: u64) {
-        for record in self.records.records_in(frame) {
-            let Some(record) = self.story.record_mut(record) else { continue };
+        for record_id in self.records.records_in(frame) {
+            let Some(record) = self.story.record_mut(record_id) else { continue };
             if record.carried_by.last() == Some(&frame) {
                 record.lost = Some(ordinal);
             }
@@ -361,9 +376,9 @@ impl StoryBuilder {
         let frames = self.causing_frames(event, effect, events);
         let mut batches = frames.iter().flat_map(|frame| self.records.batches_in(*frame));
         let Some(batch) = batches.find(|batch| batch.partition == Some(shown)) else { return };
-        for (offset, record) in (*base_offset..).zip(&batch.records) {
+        for (offset, record_id) in (*base_offset..).zip(&batch.records) {
             let landing = Landing { event: event.ordinal, offset, leader_epoch: *leader_epoch, gone: None };
-            if let Some(record) = self.story.record_mut(*record) {
+            if let Some(record) = self.story.record_mut(*record_id) {
                 record.landings.push(landing);
             }
         }
@@ -398,7 +413,10 @@ impl StoryBuilder {
             .rev()
             .take_while(|frame| frame.write.event == event);
         let is_request = |header: Header| header.correlation_id == correlation_id && header.answers.is_none();
-        let request = sent.find(|frame| frame.conns.0 == conn && frame.header.is_some_and(is_request))?;
+        let request = sent.find(|frame| {
+            let (sender_conn, _) = frame.conns;
+            sender_conn == conn && frame.header.is_some_and(is_request)
+        })?;
         self.frames.index_of(request.write)
     }
 }

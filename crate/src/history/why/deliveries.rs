@@ -51,12 +51,12 @@ pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding
             let Note::Observed(Observation::Fetched { client, partition, fetch_offset, next_offset, .. }) = note else {
                 return false;
             };
-            let client = event
+            let fetcher = event
                 .process()
                 .and_then(|process| past.lab().real_client(process, *client));
             partition == queried
                 && (*fetch_offset..*next_offset).contains(&offset)
-                && client.is_some_and(|client| client.name == *name)
+                && fetcher.is_some_and(|fetcher| fetcher.name == *name)
         })
     };
     let mut fetches = past
@@ -86,6 +86,7 @@ pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Optio
     let mut commits = between(past, polled_in, u64::MAX).filter_map(|event| record.commit_link(event));
     let commit = commits.find(|commit| record.is_covered_by(commit))?;
 
+    // The commit is automatic if the program has made no call that could have caused it.
     let is_auto_commit_on = record.is_auto_commit_on(client);
     let is_automatic =
         is_auto_commit_on && !between(past, polled_in, commit.event).any(|event| is_commit_call(past, event, client));
@@ -136,6 +137,7 @@ pub(super) fn first_stop_of(past: &Past<'_>, process: ProcessId, from: u64, to: 
 
 /// Explains a second processing of a row of the program's database, or of a record that it polled once.
 fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
+    // The query gives either the record's partition and offset, or only its value.
     let is_queried = |record: &&ProcessedRecord| match query.partition.as_ref().zip(query.offset) {
         Some(position) => position == (&record.partition, record.offset),
         None => record.value.as_deref().map(value_text) == query.value,
@@ -143,8 +145,8 @@ fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<F
 
     let process = *past.lab().clients().get(client)?;
     let mut latest_first = past.events().rev().flat_map(|event| {
-        let processing = past.run.processing(event.id.ordinal).iter();
-        let records = processing
+        let of_all_clients = past.run.processing(event.id.ordinal).iter();
+        let records = of_all_clients
             .filter(|processing| processing.client == client)
             .flat_map(|processing| &processing.records);
         records
@@ -156,6 +158,7 @@ fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<F
     let first = latest_first.next()?;
     let first_link = past.link_of(process, first.event, LinkEvent::Processed);
     let second_link = past.link_of(process, second.event, LinkEvent::Processed);
+    // Without a stop between the two, the second processing itself takes the place of the fault.
     let fault = first_stop(past, first, second.event.id.ordinal).unwrap_or_else(|| second_link.clone());
     Some(Finding::new(fault, WhyReason::ProcessedTwice, vec![second_link, first_link]))
 }
@@ -247,25 +250,25 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
         let from = first.event.id.ordinal;
         let to = second.event.id.ordinal;
         let mut links = vec![past.link(second.event, LinkEvent::Polled), past.link(first.event, LinkEvent::Polled)];
-        let last_commit = between(past, 0, to).rev().find_map(|event| self.commit_link(event));
         let stop = first_stop(past, first, to);
 
-        let (fault, reason) = if let Some(seek) = self.last_seek(second, from) {
+        if let Some(seek) = self.last_seek(second, from) {
             links.push(seek.clone());
             // A close or a crash before the seek is why the application had to seek.
             let fault = stop.filter(|stop| stop.event < seek.event).unwrap_or(seek);
-            (fault, WhyReason::Sought)
-        } else if let Some(reset) = self.last_reset(from, to) {
-            (reset, WhyReason::OffsetReset)
-        } else {
-            links.extend(last_commit.clone());
-            // The first consumer has stopped, or was removed from its group, or else a rebalance moved its partition.
-            let fault = stop
-                .or_else(|| self.removal(first, to))
-                .unwrap_or_else(|| past.link(second.event, LinkEvent::Rebalanced));
-            let reason = self.reason_for_missing_commit(first, &fault, last_commit.as_ref())?;
-            (fault, reason)
-        };
+            return Some(Finding::new(fault, WhyReason::Sought, links));
+        }
+        if let Some(reset) = self.last_reset(from, to) {
+            return Some(Finding::new(reset, WhyReason::OffsetReset, links));
+        }
+
+        // The first consumer has stopped, or was removed from its group, or else a rebalance moved its partition.
+        let fault = stop
+            .or_else(|| self.removal(first, to))
+            .unwrap_or_else(|| past.link(second.event, LinkEvent::Rebalanced));
+        let last_commit = between(past, 0, to).rev().find_map(|event| self.commit_link(event));
+        let reason = self.reason_for_missing_commit(first, &fault, last_commit.as_ref())?;
+        links.extend(last_commit);
         Some(Finding::new(fault, reason, links))
     }
 
@@ -341,30 +344,26 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
         })
     }
 
-    /// Why the group's committed offset was not beyond the record when the fault happened. Returns `None` if it was.
+    /// Why the group had no commit beyond the record when the fault happened. `poll` is the first that returned the
+    /// record.
+    ///
+    /// Returns `None` if a consumer without transactions did have such a commit, because that leaves the repeat
+    /// unexplained.
     fn reason_for_missing_commit(
         &self,
         poll: Delivery<'_>,
         fault: &Link,
         last_commit: Option<&Link>,
     ) -> Option<WhyReason> {
-        let past = self.past;
-        let from = poll.event.id.ordinal;
-        let joined = self.membership(poll.client, from).map(|(group, _)| group);
-        let was_in_other_group = joined.is_some_and(|joined| Some(joined) != self.group.as_deref());
-        if self.group.is_none() || was_in_other_group {
+        if self.group.is_none() || self.was_in_other_group(poll) {
             return Some(WhyReason::NoCommittedOffset);
         }
-
-        let programs = past.lab().programs();
-        let is_transactional = (0..past.lab().clients().len()).any(|client| {
-            programs.owner_of(client) == poll.client && past.observer.config(client).contains_key("transactional.id")
-        });
-        if is_transactional {
+        if self.has_transactional_producer(poll.client) {
             return Some(WhyReason::TransactionNotCommitted);
         }
 
-        if last_commit.is_some_and(|commit| self.is_covered_by(commit) && commit.event < fault.event) {
+        let was_committed = last_commit.is_some_and(|commit| self.is_covered_by(commit) && commit.event < fault.event);
+        if was_committed {
             return None;
         }
 
@@ -375,10 +374,24 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
             .trim()
             .parse()
             .ok()?;
-        Some(if fault.what == LinkEvent::LeftGroup && idle_ms >= interval_ms {
-            WhyReason::PollIntervalExceeded { interval_ms }
-        } else {
-            WhyReason::NotCommitted { is_automatic: self.is_auto_commit_on(poll.client) }
+        if fault.what == LinkEvent::LeftGroup && idle_ms >= interval_ms {
+            return Some(WhyReason::PollIntervalExceeded { interval_ms });
+        }
+        Some(WhyReason::NotCommitted { is_automatic: self.is_auto_commit_on(poll.client) })
+    }
+
+    /// Whether the client of `poll` was then a member of another group than the one that the consumer has now.
+    fn was_in_other_group(&self, poll: Delivery<'_>) -> bool {
+        self.membership(poll.client, poll.event.id.ordinal)
+            .is_some_and(|(joined_group, _)| Some(joined_group) != self.group.as_deref())
+    }
+
+    /// Whether the program of the client `owner` has a client with a `transactional.id`.
+    fn has_transactional_producer(&self, owner: usize) -> bool {
+        let lab = self.past.lab();
+        (0..lab.clients().len()).any(|client| {
+            lab.programs().owner_of(client) == owner
+                && self.past.observer.config(client).contains_key("transactional.id")
         })
     }
 

@@ -7,6 +7,7 @@ use super::past::{Past, cuts};
 use super::{Finding, Link, LinkEvent, WhyReason};
 use crate::history::accumulated::{Append, Send, SendState, Sender};
 use crate::history::fault::NamedError;
+use crate::history::story::{FrameRow, Story};
 use crate::node::{EffectKind, Note};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};
 use crate::wire::ErrorCode;
@@ -74,37 +75,40 @@ impl Attempt<'_> {
     /// connection. Without one, it is the last outage of the producer, the broker or the network between them.
     fn fault(&self, past: &Past<'_>, end: u64) -> Option<Link> {
         let story = past.story();
-        let id = story.frame_of(self.write)?;
-        let request = story.frame(id)?;
+        let request = story.frame(story.frame_of(self.write)?)?;
         let broker = story.lanes.get(request.to)?.process;
 
-        let affects_request = |event: &&Event| {
-            let EventKind::Fault(Fault::Frame { write, action }) = event.what else { return false };
-            let Some(affected) = story.frame_of(write).and_then(|frame| story.frame(frame)) else { return false };
-            if affected.conn != request.conn {
-                return false;
-            }
-            match action {
-                // A held frame delays the frames behind it, until it arrives.
-                FrameAction::Hold(_) => affected.end >= request.sent,
-                FrameAction::CutBefore(_) | FrameAction::CutAfter(_) => true,
-                FrameAction::SendAgain | FrameAction::Error(_) => write == self.write,
-            }
-        };
-
         let events = past.events().take_while(|event| event.id.ordinal <= end);
-        if let Some(event) = events.filter(affects_request).last() {
-            return past.fault(event);
-        }
+        let last_frame_fault = events
+            .filter(|event| self.is_affected_by_frame_fault(story, request, event))
+            .last();
+        past.fault(last_frame_fault.or_else(|| self.last_outage(past, broker, end))?)
+    }
 
+    /// Whether `event` is a fault of a frame that affects this attempt. `request` is the attempt's own frame.
+    fn is_affected_by_frame_fault(&self, story: &Story, request: &FrameRow, event: &Event) -> bool {
+        let EventKind::Fault(Fault::Frame { write, action }) = event.what else { return false };
+        let Some(affected) = story.frame_of(write).and_then(|frame| story.frame(frame)) else { return false };
+        if affected.conn != request.conn {
+            return false;
+        }
+        match action {
+            // A held frame delays the frames behind it, until it arrives.
+            FrameAction::Hold(_) => affected.end >= request.sent,
+            FrameAction::CutBefore(_) | FrameAction::CutAfter(_) => true,
+            FrameAction::SendAgain | FrameAction::Error(_) => write == self.write,
+        }
+    }
+
+    /// The last fault of the producer, the broker or the network between them that was in effect at some time from the
+    /// request to event `end`.
+    fn last_outage<'p>(&self, past: &Past<'p>, broker: ProcessId, end: u64) -> Option<&'p Event> {
         let is_endpoint = |process| process == broker || process == self.producer;
         let affects_endpoints =
             |fault: &Fault| fault.process().is_some_and(is_endpoint) || cuts(fault, self.producer, broker);
-        let (_, event) = past
-            .outages(self.write.ordinal, end)
-            .into_iter()
-            .rfind(|(fault, _)| affects_endpoints(fault))?;
-        past.fault(event)
+        let outages = past.outages(self.write.ordinal, end);
+        let (_, event) = outages.into_iter().rfind(|(fault, _)| affects_endpoints(fault))?;
+        Some(event)
     }
 
     /// Why the producer retried the request or gave up. If it did neither, returns the fault that affected the request
@@ -131,8 +135,10 @@ pub(super) fn never_appended(past: &Past<'_>, send: &Send) -> Option<Finding> {
         }
         _ => None,
     });
-    let fault = rejection.or_else(|| attempt.fault(past, end.id.ordinal));
-    let fault = fault.unwrap_or_else(|| past.link_of(attempt.producer, end, LinkEvent::Disconnected));
+    // The blame goes to the broker's rejection, or else to a fault, or else to the end of the connection.
+    let fault = rejection
+        .or_else(|| attempt.fault(past, end.id.ordinal))
+        .unwrap_or_else(|| past.link_of(attempt.producer, end, LinkEvent::Disconnected));
     Some(Finding::new(fault, WhyReason::NeverAppended, Vec::new()))
 }
 
@@ -184,7 +190,7 @@ fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Fin
     Some(Finding::new(fault, WhyReason::RetriedElsewhere, Vec::new()))
 }
 
-/// Explains a send that equals an earlier one.
+/// Explains a send that equals an earlier one. Returns `None` unless both come from clients of the experiment.
 fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let original = original_of(past, send)?;
     let event_of_call = |send: &Send| past.event(past.story().record(send.id)?.sent);
@@ -199,9 +205,11 @@ fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let owner = past.lab().programs().owner_of(second_client);
     let transactional_id = |client| past.observer.config(client).remove("transactional.id");
     let reason = match (transactional_id(first_client), transactional_id(second_client)) {
+        // Only a producer with the same `transactional.id` fences the first one.
         (Some(first_id), Some(second_id)) if first_id != second_id => {
             WhyReason::NotFenced { first: past.client_name(first_client).to_owned() }
         }
+        // A program that consumes in a group has crashed, and has then sent its output again, outside a transaction.
         (_, None) if crash.is_some() && past.observer.group_of(owner).is_some() => {
             WhyReason::SentTwiceWithoutTransaction
         }

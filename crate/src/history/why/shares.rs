@@ -36,11 +36,18 @@ pub(super) fn explain(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
     };
 
     let shares = past.observer.history.shares.partitions.iter();
-    let shares = shares.filter(|share| share.partition == *partition && is_queried(&share.group));
-    let findings = shares.map(|share| deliveries(past, &share.group, partition, offset));
-    findings.reduce(|first, next| if first.cause.is_some() { first } else { next })
+    let mut chosen: Option<Finding> = None;
+    for share in shares.filter(|share| share.partition == *partition && is_queried(&share.group)) {
+        let finding = deliveries(past, &share.group, partition, offset);
+        if finding.cause.is_some() {
+            return Some(finding);
+        }
+        chosen = Some(finding);
+    }
+    chosen
 }
 
+/// The record's deliveries in one group, with the newest link first.
 fn deliveries(past: &Past<'_>, group: &str, partition: &TopicPartition, offset: i64) -> Finding {
     let mut chain = Chain::default();
     for event in past.events() {
@@ -49,8 +56,8 @@ fn deliveries(past: &Past<'_>, group: &str, partition: &TopicPartition, offset: 
                 Note::ShareTransition(transition) if covers(transition, group, partition, offset) => {
                     chain.add_transition(past, event, transition)
                 }
-                Note::SharePartitionLoaded { group: id, partition: loaded, leader_epoch, start_offset }
-                    if id == group && loaded == partition && *start_offset <= offset =>
+                Note::SharePartitionLoaded { group: loaded_group, partition: loaded, leader_epoch, start_offset }
+                    if loaded_group == group && loaded == partition && *start_offset <= offset =>
                 {
                     chain.add_load(past, event, *leader_epoch, *start_offset);
                 }
@@ -63,12 +70,12 @@ fn deliveries(past: &Past<'_>, group: &str, partition: &TopicPartition, offset: 
     chain.finding
 }
 
-/// A fold over one record's transitions.
+/// Collects one record's transitions, in the order of their events.
 #[derive(Default)]
 struct Chain {
     /// What is known so far, with the oldest link first.
     finding: Finding,
-    /// The event of the current acquisition.
+    /// The ordinal of the event in which a member acquired the record, while that member still has it.
     acquired_in: Option<u64>,
     /// Why the record is available again. The next acquisition makes it the cause.
     released: Option<(Link, WhyReason)>,
@@ -81,7 +88,9 @@ impl Chain {
     /// start offset. Any other load is by a new partition leader, which does not know the record's lock.
     fn add_load(&mut self, past: &Past<'_>, event: &Event, leader_epoch: i32, start_offset: i64) {
         let was_delivered = !self.finding.links.is_empty();
-        if leader_epoch < 0 && was_delivered {
+        let is_reset = leader_epoch < 0;
+        if is_reset && was_delivered {
+            // The reset explains what follows, whatever had happened to the record before.
             self.finding.cause = None;
             let link = past.link(event, LinkEvent::StartOffsetReset { offset: start_offset });
             self.release(link, WhyReason::StartOffsetReset);
@@ -97,37 +106,48 @@ impl Chain {
     }
 
     fn add_transition(&mut self, past: &Past<'_>, event: &Event, transition: &ShareTransition) {
-        let Some((what, reason)) = describe(transition) else { return };
+        let Some((what, failure)) = describe(transition) else { return };
+        let member = past.observer.history.shares.process_of(&transition.member_id);
+        let link = Link { lane: member.and_then(|process| past.lane(process)), ..past.link(event, what) };
 
-        let is_acquired = transition.cause == TransitionCause::Fetched;
-        let process = past.observer.history.shares.process_of(&transition.member_id);
-        let lane = process.and_then(|process| past.lane(process));
-        let link = Link { lane, ..past.link(event, what) };
-        let previous_acquisition = self.acquired_in;
-        self.acquired_in = is_acquired.then_some(link.event);
+        if transition.cause == TransitionCause::Fetched {
+            self.acquire(link);
+            return;
+        }
 
+        // Any other transition ends the current delivery.
+        let acquired_in = self.acquired_in.take();
         // A member that did not acknowledge the record may have crashed or closed while it held it.
         let is_unacknowledged =
             matches!(transition.cause, TransitionCause::LockExpired | TransitionCause::SessionClosed);
-        let close_or_crash = match (process, previous_acquisition) {
+        let close_or_crash = match (member, acquired_in) {
             (Some(process), Some(from)) if is_unacknowledged => first_stop_of(past, process, from, link.event),
             _ => None,
         };
         self.finding.links.extend(close_or_crash.clone());
         self.finding.links.push(link.clone());
 
-        // A record that is rejected or archived has its cause now. One that is available again gets it only when it is
-        // acquired again.
-        let fault = close_or_crash.unwrap_or(link);
-        match reason {
-            Some(WhyReason::Rejected) => self.finding.cause = Some((fault, WhyReason::Rejected)),
-            Some(_) if transition.state == RecordState::Archived => {
-                let reason = WhyReason::DeliveryLimit { deliveries: transition.delivery_count };
-                self.finding.cause = Some((fault, reason));
-            }
-            Some(reason) => self.released = Some((fault, reason)),
-            None if is_acquired => self.finding.cause = self.released.take(),
-            None => {}
+        if let Some(reason) = failure {
+            self.fail_delivery(close_or_crash.unwrap_or(link), reason, transition);
+        }
+    }
+
+    /// Adds a delivery. Whatever has made the record available again becomes the cause. A first delivery has none.
+    fn acquire(&mut self, link: Link) {
+        self.acquired_in = Some(link.event);
+        self.finding.links.push(link);
+        self.finding.cause = self.released.take();
+    }
+
+    /// Handles a delivery that ends without the record being accepted. A record that is rejected or archived has its
+    /// cause now. One that is available again gets it only when it is acquired again.
+    fn fail_delivery(&mut self, fault: Link, reason: WhyReason, transition: &ShareTransition) {
+        if matches!(reason, WhyReason::Rejected) {
+            self.finding.cause = Some((fault, reason));
+        } else if transition.state == RecordState::Archived {
+            self.finding.cause = Some((fault, WhyReason::DeliveryLimit { deliveries: transition.delivery_count }));
+        } else {
+            self.released = Some((fault, reason));
         }
     }
 }

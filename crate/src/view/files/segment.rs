@@ -171,55 +171,58 @@ pub(super) fn visit_records(batch: &Batch<&[u8]>, visit: &mut dyn FnMut(Record<'
 }
 
 impl Directory {
-    /// The page of `length` batches that holds a position. Beyond the last batch, the last `length` batches.
+    /// The page of `length` batches that holds a byte position. Beyond the last batch, the last `length` batches.
     pub fn page(&self, name: &str, position: usize, length: NonZeroUsize) -> Option<SegmentPage> {
         let file = self.file(name)?;
         let length = length.get();
         let mut scan = file.scan(0);
-        let positions: Vec<usize> = scan.by_ref().map(|(position, _)| position).collect();
-        // The scan has stopped at the end of the last whole batch.
-        let is_within_batches = position < scan.position;
-        let skipped = if is_within_batches {
-            let batch_index = positions
+        let batch_starts: Vec<usize> = scan.by_ref().map(|(start, _)| start).collect();
+        let end_of_batches = scan.position;
+
+        let skipped = if position < end_of_batches {
+            let batch_index = batch_starts
                 .partition_point(|start| *start <= position)
                 .saturating_sub(1);
             let page_index = batch_index / length;
             page_index * length
         } else {
-            positions.len().saturating_sub(length)
+            batch_starts.len().saturating_sub(length)
         };
 
-        let index = self.index(file);
-        let time_index = self.time_index(file);
-
-        let page_start = positions.get(skipped).copied().unwrap_or(0);
-        let batches = file
-            .scan(page_start)
-            .take(length)
-            .map(|(batch_start, batch)| BatchInfo {
-                position: batch_start,
-                size: batch.bytes().len(),
-                base_offset: js_safe(batch.base_offset()),
-                last_offset: js_safe(batch.last_offset()),
-                record_count: batch.record_count(),
-                max_timestamp: js_safe(batch.max_timestamp()),
-                is_crc_valid: batch.is_crc_valid(),
-                commits: EndTransactionMarker::of(&batch).map(|marker| marker.committed),
-                records: records(&batch),
-                in_index: index.iter().any(|entry| entry.position == batch_start),
-                in_time_index: time_index
-                    .iter()
-                    .any(|entry| (batch.base_offset()..=batch.last_offset()).contains(&entry.offset)),
-            });
-
+        let page_start = batch_starts.get(skipped).copied().unwrap_or(0);
         Some(SegmentPage {
-            batches: batches.collect(),
-            total: positions.len(),
+            batches: self.describe_batches(file, page_start, length),
+            total: batch_starts.len(),
             skipped,
-            previous: skipped.checked_sub(1).and_then(|index| positions.get(index)).copied(),
-            next: positions.get(skipped.saturating_add(length)).copied(),
+            previous: skipped
+                .checked_sub(1)
+                .and_then(|index| batch_starts.get(index))
+                .copied(),
+            next: batch_starts.get(skipped.saturating_add(length)).copied(),
             damage: scan.damage,
         })
+    }
+
+    /// Describes at most `count` batches of a file, from the one at the byte position `start` on.
+    fn describe_batches(&self, file: &File, start: usize, count: usize) -> Vec<BatchInfo> {
+        let offset_index = self.index(file);
+        let time_index = self.time_index(file);
+        let batches = file.scan(start).take(count).map(|(position, batch)| BatchInfo {
+            position,
+            size: batch.bytes().len(),
+            base_offset: js_safe(batch.base_offset()),
+            last_offset: js_safe(batch.last_offset()),
+            record_count: batch.record_count(),
+            max_timestamp: js_safe(batch.max_timestamp()),
+            is_crc_valid: batch.is_crc_valid(),
+            commits: EndTransactionMarker::of(&batch).map(|marker| marker.committed),
+            records: records(&batch),
+            in_index: offset_index.iter().any(|entry| entry.position == position),
+            in_time_index: time_index
+                .iter()
+                .any(|entry| (batch.base_offset()..=batch.last_offset()).contains(&entry.offset)),
+        });
+        batches.collect()
     }
 }
 

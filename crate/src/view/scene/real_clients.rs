@@ -1,4 +1,6 @@
 //! The cards of real clients. A real client's state is not visible, so a card has only what its frames show.
+//!
+//! All clients with one `client.id` share a *lane*, which is a column of the sequence view. Each gets its own card.
 
 use super::TopicFilter;
 use super::clients::{Card, acks_text};
@@ -46,26 +48,14 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
 
             let sender = Sender::Real(process, index);
             let history = observer.history.undeclared.get(&sender).unwrap_or(&empty);
-            let committed = client.committed.iter().map(|(partition, offset)| CommittedView {
-                partition: partition.clone(),
-                offset: (*offset).clamp(-1, SAFE_INTEGER_MAX),
-            });
             // The network state is that of a whole lane, so it is shown only for a client that has the lane to itself.
             let has_own_lane = is_connected && clients.len() == 1;
-            let is_member = match client.group.as_ref().and_then(|id| observer.group(id)) {
-                Some(group) => group
-                    .members
-                    .iter()
-                    .any(|member| client.member_id.as_ref() == Some(&member.id)),
-                // The group is unknown while its coordinator is down, so the client's own frames decide.
-                None => client.member_id.is_some() && is_connected,
-            };
 
             cards.push(ClientView {
                 status: if is_connected { Status::Running } else { Status::Closed },
                 acks: client.acks.map(acks_text),
                 group: client.group.clone(),
-                is_member,
+                is_member: is_member(observer, client, is_connected),
                 transactional_id: client.transactional_id.clone(),
                 read_committed: client.is_read_committed,
                 assignment: if is_connected { client.assignment.iter().cloned().collect() } else { Vec::new() },
@@ -75,7 +65,7 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                     client_id: frames.client_id().to_owned(),
                     producer_id: client.producer_id.map(|id| id.min(SAFE_INTEGER_MAX)),
                     member_id: client.member_id.clone().filter(|id| !id.is_empty()),
-                    committed: committed.collect(),
+                    committed: committed_views(client),
                     retries: history.retries,
                 }),
                 ..Card { observer, sender, history, is_drawn, options }.records(&client.name, client.kind)
@@ -85,4 +75,24 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
 
     cards.reverse();
     cards
+}
+
+/// Whether the client is a member of its group now.
+fn is_member(observer: &Observer<'_>, client: &RealClient, is_connected: bool) -> bool {
+    match client.group.as_ref().and_then(|id| observer.group(id)) {
+        Some(group) => group
+            .members
+            .iter()
+            .any(|member| client.member_id.as_ref() == Some(&member.id)),
+        // The group is unknown while its coordinator is down, so the client's own frames decide.
+        None => client.member_id.is_some() && is_connected,
+    }
+}
+
+fn committed_views(client: &RealClient) -> Vec<CommittedView> {
+    let views = client.committed.iter().map(|(partition, offset)| CommittedView {
+        partition: partition.clone(),
+        offset: (*offset).clamp(-1, SAFE_INTEGER_MAX),
+    });
+    views.collect()
 }

@@ -10,7 +10,7 @@ use super::gauges::{self, Gauge, Level, elapsed, level};
 use crate::broker::replica::CleanupWait;
 use crate::client::{ConsumerState, Stall, Timer, topics};
 use crate::experiment::Detail;
-use crate::history::accumulated::Sender;
+use crate::history::accumulated::{Send, Sender};
 use crate::history::observer::Observer;
 use crate::history::state::{latest_leader, servers};
 use crate::message::{Message, message};
@@ -179,33 +179,36 @@ impl Finder<'_, '_> {
 
         let newest_first = observer.history.sends.recent().iter().rev();
         let own_sends = newest_first.filter(|send| send.sender == Some(sender));
-        let newest = Vec::from_iter(own_sends.take(STICKY_RECORDS_MIN));
-        let partition = newest.first()?.partition.as_ref()?;
+        let newest_sends = Vec::from_iter(own_sends.take(STICKY_RECORDS_MIN));
+        // The remaining reasons are about the partition of the producer's last send.
+        let partition = newest_sends.first()?.partition.as_ref()?;
         let topic = &partition.topic;
         if !(self.is_drawn)(topic) {
             return None;
         }
 
-        let count = self.partition_count(topic);
+        let partition_count = self.partition_count(topic);
         let producer = client.and_then(|client| client.producer_state(topic, self.now));
         if let Some(producer) = &producer
-            && let Some(known) = producer.partition_count
-            && known < count
+            && let Some(known_count) = producer.partition_count
+            && known_count < partition_count
         {
-            let why = message!("reason-stale-producer", topic, count, known);
+            let why = message!("reason-stale-producer", topic, count = partition_count, known = known_count);
             return self.until_refresh(why, producer.metadata_refresh);
         }
 
         // The sticky partitioner needs no explanation if it has no choice, or if the producer has no sticky partition.
-        if count <= 1 || producer.is_some_and(|producer| producer.sticky.is_none()) {
+        let has_choice = partition_count > 1;
+        let lacks_sticky_partition = producer.is_some_and(|producer| producer.sticky.is_none());
+        if !has_choice || lacks_sticky_partition {
             return None;
         }
 
-        // The partitioner chooses for the sends that have neither a key nor an explicit partition.
-        let sticky_sends = newest
+        let sticky_count = newest_sends
             .iter()
-            .filter(|send| send.key.is_none() && !send.has_partition && send.partition.as_ref() == Some(partition));
-        if sticky_sends.count() != STICKY_RECORDS_MIN {
+            .filter(|send| is_sticky_send(send, partition))
+            .count();
+        if sticky_count < STICKY_RECORDS_MIN {
             return None;
         }
 
@@ -235,4 +238,10 @@ impl Finder<'_, '_> {
             CleanupWait::Roll => Reason::timed(message!("reason-active-segment"), None),
         })
     }
+}
+
+/// Whether the sticky partitioner has chosen `partition` for this send. It chooses for the sends that have neither a
+/// key nor an explicit partition.
+fn is_sticky_send(send: &Send, partition: &TopicPartition) -> bool {
+    send.key.is_none() && !send.has_partition && send.partition.as_ref() == Some(partition)
 }

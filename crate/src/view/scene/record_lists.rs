@@ -7,6 +7,7 @@
 //! A long live run keeps only its recent records, and counts the *older* ones. Those become a gap at the list's start.
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 use super::elision::{Interest, elide, narrower, shared_mark};
 use super::types::{ListItem, RecordList, RecordView, ThreadView};
@@ -48,17 +49,16 @@ fn shorten<T>(
     let ranges = elide_to(if older > 0 { chips.saturating_sub(1) } else { chips });
     let narrower = if is_narrowable { narrower(&ranges, elide_to) } else { None };
 
-    let items = ranges
-        .into_iter()
-        .map(|range| match &records[range.start as usize..range.end as usize] {
-            [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
-            gap => ListItem::Gap { gap: gap.len(), mark: shared_mark(gap.iter().map(|(_, mark)| *mark)) },
-        });
+    let item_of = |range: Range<i64>| match &records[range.start as usize..range.end as usize] {
+        [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
+        hidden => ListItem::Gap { gap: hidden.len(), mark: shared_mark(hidden.iter().map(|(_, mark)| *mark)) },
+    };
+    let mut items: Vec<_> = ranges.into_iter().map(item_of).collect();
 
-    let mut items: Vec<_> = items.collect();
+    // The older records have no mark, so they can join a first gap that has none either.
     if older > 0 {
         match items.first_mut() {
-            Some(ListItem::Gap { gap, mark: None }) => *gap += older,
+            Some(ListItem::Gap { gap: hidden_count, mark: None }) => *hidden_count += older,
             _ => items.insert(0, ListItem::Gap { gap: older, mark: None }),
         }
     }
@@ -77,11 +77,9 @@ pub(super) fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, 
 
     // A producer without idempotence puts a failed batch back at the front of its queue. So its pending records are
     // listed with the most recently retried ones first.
-    if let Some((first, _)) = marked.first()
-        && matches!(first.state, SendState::Buffered | SendState::InFlight)
-        && let Some(Sender::Client(client)) = first.sender
-        && let Some(producer) = observer.snapshot.lab.running_client(client)
-        && producer.producer_id_and_epoch().is_none()
+    if marked
+        .first()
+        .is_some_and(|(first, _)| is_pending_without_idempotence(observer, first))
     {
         marked.shared_sort_by_key(|(send, _)| Reverse(send.last_retry));
     }
@@ -94,6 +92,14 @@ pub(super) fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, 
         offset: send.appends.last().map(|append| append.offset),
         ..RecordView::default()
     })
+}
+
+/// Whether a send still awaits its callback, in a running producer of the experiment that has no producer id.
+fn is_pending_without_idempotence(observer: &Observer<'_>, send: &Send) -> bool {
+    let Some(Sender::Client(client)) = send.sender else { return false };
+    let is_pending = matches!(send.state, SendState::Buffered | SendState::InFlight);
+    let producer = observer.snapshot.lab.running_client(client);
+    is_pending && producer.is_some_and(|producer| producer.producer_id_and_epoch().is_none())
 }
 
 /// The mark of a send whose record is lost, is in the log although the send has failed, or is aborted.

@@ -87,7 +87,12 @@ impl<'a> Logs<'a> {
         self.partitions.get(send.partition.as_ref()?)
     }
 
-    /// Looks for any copy of a send's record in its partition's log.
+    /// What has become of a send's record. Each append of the record is a *copy*, and the first of these applies:
+    ///
+    /// 1. A copy is in the reference log.
+    /// 2. A copy has been deleted.
+    /// 3. The partition has no decided leader, and a copy is in a replica that may still be elected.
+    /// 4. The record is lost if its producer takes it as written. Otherwise it is only absent.
     fn find(&self, send: &Send) -> Presence {
         let is_expected_in_log = send.state == SendState::Acknowledged && !send.in_network;
         let missing = if is_expected_in_log { Presence::Lost } else { Presence::Absent };
@@ -109,7 +114,6 @@ impl<'a> Logs<'a> {
             return Presence::Deleted;
         }
 
-        // While any replica may still be elected, a copy in any of them counts.
         let is_in_candidate = |append: &&Append| {
             log.candidates()
                 .iter()
@@ -142,7 +146,8 @@ impl<'a> Logs<'a> {
         }
 
         for CopyInLog { send, append, original_index } in copies {
-            if earliest_appends[original_index] < Some(append) {
+            let has_earlier_copy = earliest_appends[original_index] < Some(append);
+            if has_earlier_copy {
                 self.mark_duplicate(send, append.offset);
             }
         }
@@ -154,6 +159,7 @@ impl<'a> Logs<'a> {
         let mut copies = Vec::new();
         for (index, send) in sends.recent().iter().enumerate() {
             let Some(log) = self.log_of(send) else { continue };
+            // If the first send is only counted, this send takes its place.
             let original_index =
                 if send.original == send.id { index } else { sends.index_of(send.original).unwrap_or(index) };
             for append in &send.appends {
@@ -189,6 +195,7 @@ impl<'a> Logs<'a> {
 
                 // A real client's retry can be a new send, so its records are ordered by the client's own numbers.
                 let order = send.observed_id.unwrap_or(send.id as u64);
+                // A failed send is not the record's result if another attempt represents the record.
                 if send.state == SendState::Failed && !send.is_extra_attempt {
                     entry.mark.get_or_insert(RecordMark::Written);
                 } else if order < *highest_order {
