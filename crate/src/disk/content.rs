@@ -121,21 +121,28 @@ impl Content {
     pub fn set_len(&mut self, len: u64) {
         if len > self.len {
             self.chunks.insert(self.len, Chunk::Zeros(len - self.len));
+            self.len = len;
         } else {
-            self.data_len -= data_len(&self.chunks.split_off(&len));
-            // The last remaining chunk may reach beyond the new end.
-            if let Some((&start, last)) = self.chunks.iter_mut().next_back() {
-                match last {
-                    Chunk::Data(data) if start + data.len() as u64 > len => {
-                        self.data_len -= start + data.len() as u64 - len;
-                        Arc::make_mut(data).truncate((len - start) as usize);
-                    }
-                    Chunk::Data(_) => {}
-                    Chunk::Zeros(zeros) => *zeros = len - start,
-                }
-            }
+            self.truncate(len);
         }
+    }
+
+    fn truncate(&mut self, len: u64) {
+        let removed = self.chunks.split_off(&len);
+        self.data_len -= data_len(&removed);
         self.len = len;
+
+        // The last remaining chunk may reach beyond the new end.
+        let Some((&start, last)) = self.chunks.iter_mut().next_back() else { return };
+        let kept = len - start;
+        match last {
+            Chunk::Data(data) if data.len() as u64 > kept => {
+                self.data_len -= data.len() as u64 - kept;
+                Arc::make_mut(data).truncate(kept as usize);
+            }
+            Chunk::Data(_) => {}
+            Chunk::Zeros(zeros) => *zeros = kept,
+        }
     }
 
     /// Overwrites the bytes at `position`, and extends the file if necessary.
@@ -145,19 +152,22 @@ impl Content {
             self.set_len(position);
         }
 
-        // Detach the chunks after the range, truncate, append, and reattach them. Index files are written sequentially,
-        // so the detached part is a single run of zeros.
+        // Take off what follows the written range. Index files are written sequentially, so for them that is a single
+        // run of zeros.
         let old_len = self.len;
-        let detached = if end < old_len { self.split_off(end) } else { BTreeMap::new() };
-        self.set_len(position);
+        let following = if end < old_len { self.split_off(end) } else { BTreeMap::new() };
+
+        self.truncate(position);
         self.append(bytes);
-        self.data_len += data_len(&detached);
-        self.chunks.extend(detached);
+
+        // Put it back. Its chunks are keyed by position, so they fit where they were.
+        self.data_len += data_len(&following);
+        self.chunks.extend(following);
         self.len = old_len.max(end);
     }
 
     /// Removes and returns the chunks from `position` on, which must be inside the file. Of a chunk that spans
-    /// `position`, it returns a copy of the tail, and leaves it to the caller to truncate the original.
+    /// `position`, it returns a copy of the tail. That chunk and `len` stay as they are, so the caller must truncate.
     fn split_off(&mut self, position: u64) -> BTreeMap<u64, Chunk> {
         let mut detached = self.chunks.split_off(&position);
         self.data_len -= data_len(&detached);

@@ -70,6 +70,15 @@ impl ProducerState {
         }
     }
 
+    /// Remembers a batch for duplicate detection, and forgets the oldest one if there are too many.
+    fn retain_batch(&mut self, batch: BatchMetadata) {
+        if self.batches.len() == BATCHES_TO_RETAIN {
+            self.batches.pop_front();
+        }
+        self.batches.push_back(batch);
+        debug_assert!(self.batches.len() <= BATCHES_TO_RETAIN);
+    }
+
     pub(super) fn is_expired(&self, now_ms: i64, expiration_ms: i64) -> bool {
         self.current_txn_first_offset.is_none() && now_ms.saturating_sub(self.last_timestamp) >= expiration_ms
     }
@@ -192,8 +201,12 @@ impl ProducerStates {
         }
 
         let producer_id = batch.producer_id();
-        // Compaction can leave a control batch without its record. Such a batch changes nothing.
-        let marker = if batch.is_control_batch() { Some(EndTransactionMarker::of(batch)?) } else { None };
+        let marker = if batch.is_control_batch() { EndTransactionMarker::of(batch) } else { None };
+        // Compaction can leave a control batch without its record. Such a batch changes no producer.
+        if batch.is_control_batch() && marker.is_none() {
+            return None;
+        }
+
         let state = Arc::make_mut(&mut self.producers)
             .entry(producer_id)
             .or_insert_with(ProducerState::empty);
@@ -202,36 +215,35 @@ impl ProducerStates {
 
         if let Some(marker) = marker {
             state.coordinator_epoch = marker.coordinator_epoch;
+            // A transaction that has no batch in this partition leaves nothing to end.
             let txn_first_offset = state.current_txn_first_offset.take()?;
-            self.open_transactions.remove(&txn_first_offset);
-            // The marker can still be truncated, so the transaction holds back the last stable offset until the high
-            // watermark passes it (KIP-98).
-            self.unreplicated.insert(txn_first_offset, last_offset);
+            self.end_transaction(txn_first_offset, last_offset);
+            if marker.committed {
+                return None;
+            }
+
             let last_stable_offset = self.first_undecided_offset().unwrap_or(self.end_offset);
-            return (!marker.committed).then_some(AbortedTxn {
-                producer_id,
-                first_offset: txn_first_offset,
-                last_offset,
-                last_stable_offset,
-            });
+            return Some(AbortedTxn { producer_id, first_offset: txn_first_offset, last_offset, last_stable_offset });
         }
 
-        if state.batches.len() == BATCHES_TO_RETAIN {
-            state.batches.pop_front();
-        }
-        state.batches.push_back(BatchMetadata {
+        state.retain_batch(BatchMetadata {
             last_sequence: batch.last_sequence(),
             last_offset,
             offset_delta,
             timestamp,
         });
-        debug_assert!(state.batches.len() <= BATCHES_TO_RETAIN);
-
         if batch.is_transactional() && state.current_txn_first_offset.is_none() {
             state.current_txn_first_offset = Some(first_offset);
             self.open_transactions.insert(first_offset);
         }
         None
+    }
+
+    /// Moves a transaction from open to unreplicated. Its marker can still be truncated, so it holds back the last
+    /// stable offset until the high watermark passes the marker (KIP-98).
+    fn end_transaction(&mut self, first_offset: i64, marker_offset: i64) {
+        self.open_transactions.remove(&first_offset);
+        self.unreplicated.insert(first_offset, marker_offset);
     }
 
     /// [`Self::update`] for a batch that already has its offsets.

@@ -95,19 +95,23 @@ impl Log {
 
         // Most reads are bounded by the log end offset, whose position needs no index lookup.
         let bound = if upper_bound >= end.offset { end } else { self.offset_metadata(disk, upper_bound)? };
-        let from = self.floor_base_offset(offset).unwrap_or(offset);
-        for (base, segment) in self.segments.range(from..) {
-            let Some(found) = segment.find(disk, offset)? else { continue };
-            let fetch_offset = OffsetMetadata { offset, segment_base_offset: *base, position: found.position };
-            let limit = if *base == bound.segment_base_offset { bound.position } else { segment.size };
-            let wanted = if min_one_message { bytes_max.max(found.size) } else { bytes_max };
-            let size = wanted.min(limit.saturating_sub(found.position));
+        let first_base = self.floor_base_offset(offset).unwrap_or(offset);
+        // A read never spans segments. But compaction may have removed every batch from `offset` to the end of its
+        // segment, so the read uses the first segment that still has one.
+        for (base, segment) in self.segments.range(first_base..) {
+            let Some(first_batch) = segment.find(disk, offset)? else { continue };
+            let position = first_batch.position;
+            let fetch_offset = OffsetMetadata { offset, segment_base_offset: *base, position };
 
+            let end_position = if *base == bound.segment_base_offset { bound.position } else { segment.size };
+            let size_limit = if min_one_message { bytes_max.max(first_batch.size) } else { bytes_max };
+            let size = size_limit.min(end_position.saturating_sub(position));
             if size == 0 {
                 return Ok(empty_read(fetch_offset));
             }
-            let records = Some(disk.slice(segment.log, found.position, size)?);
-            return Ok(Read { records, size, fetch_offset, first_entry_incomplete: wanted < found.size });
+
+            let records = Some(disk.slice(segment.log, position, size)?);
+            return Ok(Read { records, size, fetch_offset, first_entry_incomplete: size_limit < first_batch.size });
         }
         Ok(empty_read(end))
     }
@@ -143,6 +147,7 @@ impl Log {
         let mut largest: Option<TimestampAndOffset> = None;
         // The search runs from the newest segment to the oldest, so an earlier record wins a tie.
         for segment in self.segments.values().rev() {
+            // Starting at 0 leaves out the records without a timestamp, which have -1.
             let largest_so_far = largest.map_or(0, |record| record.timestamp);
             if segment.max_timestamp_so_far.timestamp >= largest_so_far
                 && let Some(record) = max_timestamp_record(disk, segment)?
@@ -157,27 +162,27 @@ impl Log {
 
 /// The first record with the largest timestamp in one segment.
 fn max_timestamp_record(disk: &dyn Disk, segment: &Segment) -> Result<Option<TimestampAndOffset>, ReadError> {
-    let find = |position, timestamp| {
+    let first_with_timestamp = |position, timestamp| {
         first_record(disk, segment, position, timestamp, |record_timestamp, _| record_timestamp == timestamp)
     };
     let max = segment.max_timestamp_so_far;
     let indexed = segment.offset_index.lookup(disk, max.offset)?;
-    if let Some(found) = find(indexed.position, max.timestamp)? {
+    if let Some(found) = first_with_timestamp(indexed.position, max.timestamp)? {
         return Ok(Some(found));
     }
 
     // No record has the indexed timestamp, because compaction has emptied its batch. Find the largest timestamp among
     // the batches that still have records.
     let mut scan = segment.scan(0);
-    let mut position = 0;
-    let mut timestamp = NO_TIMESTAMP;
+    let mut largest_position = 0;
+    let mut largest_timestamp = NO_TIMESTAMP;
     while let Some(found) = scan.next_or_error(disk)? {
-        if found.header().has_records() && found.header().max_timestamp() > timestamp {
-            position = found.position;
-            timestamp = found.header().max_timestamp();
+        if found.header().has_records() && found.header().max_timestamp() > largest_timestamp {
+            largest_position = found.position;
+            largest_timestamp = found.header().max_timestamp();
         }
     }
-    find(position, timestamp)
+    first_with_timestamp(largest_position, largest_timestamp)
 }
 
 /// The first record at or after `position` for which `wanted(timestamp, offset)` is true. Skips batches whose largest

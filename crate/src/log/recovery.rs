@@ -97,6 +97,14 @@ enum AfterReplay {
     Finish,
 }
 
+/// The start of a segment, as far as its batches are valid.
+#[derive(Clone, Copy)]
+struct ValidPart {
+    bytes: u64,
+    /// The offset after its last batch.
+    next_offset: i64,
+}
+
 impl Recovery {
     pub(super) fn start(
         disk: &mut dyn Disk,
@@ -115,6 +123,7 @@ impl Recovery {
             log.log_start_offset = log.log_start_offset.max(*first);
         }
 
+        // `Done` is only a placeholder: both branches below set the first phase.
         let mut recovery = Recovery { log, options, loaded: Loaded::default(), has_gaps: false, phase: Phase::Done };
         match recovery.first_to_recover(disk)? {
             Some(base_offset) => {
@@ -228,6 +237,7 @@ impl Recovery {
                         self.log.producers.replay(&batch);
                     }
                 }
+                // The replay truncates nothing. At invalid bytes, it continues with the next segment.
                 Next::End | Next::Bad(_) => {
                     let next_segment = self.log.segment_after(scan.segment_base_offset());
                     *current_scan = next_segment.map(|segment| segment.scan_all(0));
@@ -238,11 +248,15 @@ impl Recovery {
             }
         }
 
-        // If the step's budget is used up, the next step continues the scan. Otherwise the replay is complete.
+        // If the step's budget is used up, the next step continues the scan.
         if *batches_left == 0 {
             return Ok(());
         }
+        self.finish_replay(disk, until, then)
+    }
 
+    /// Starts the phase that follows a replay up to `until`.
+    fn finish_replay(&mut self, disk: &mut dyn Disk, until: i64, then: AfterReplay) -> Result<(), LogError> {
         self.log.producers.end_offset = until;
         match then {
             AfterReplay::RecoverSegment => self.start_segment(disk, until),
@@ -264,7 +278,8 @@ impl Recovery {
         Ok(())
     }
 
-    /// Validates and indexes up to `batches_left` batches of the segment that is being recovered.
+    /// Validates up to `batches_left` batches of the segment that is being recovered, and adds them to the indexes, the
+    /// leader epochs and the producer state. Ends the segment at its last valid batch.
     fn step_segment(&mut self, disk: &mut dyn Disk, batches_left: &mut u32) -> Result<(), LogError> {
         let Phase::RecoverSegment { base_offset, scan, next_offset } = &mut self.phase else { return Ok(()) };
         let base_offset = *base_offset;
@@ -275,12 +290,13 @@ impl Recovery {
 
         while *batches_left > 0 {
             let position = scan.position();
+            let valid = ValidPart { bytes: position, next_offset: *next_offset };
             let found = match scan.next(disk)? {
                 Next::Batch(found) => found,
                 // After a clean shutdown only the indexes are being rebuilt. This cannot be a torn write, so nothing is
                 // truncated.
                 Next::Bad(error) if self.options.clean_shutdown => return Err(scan.corrupt(error)),
-                Next::Bad(_) | Next::End => return self.end_segment(disk, base_offset, position),
+                Next::Bad(_) | Next::End => return self.end_segment(disk, base_offset, valid),
             };
             *batches_left -= 1;
             let batch = scan.whole(disk, &found)?;
@@ -290,7 +306,7 @@ impl Recovery {
                 if self.options.clean_shutdown {
                     return Err(LogError::Damaged { base_offset, position });
                 }
-                return self.end_segment(disk, base_offset, position);
+                return self.end_segment(disk, base_offset, valid);
             }
             // The batch overlaps the next segment. A crash cannot cause that, and either segment may be the wrong one,
             // so this is an error and nothing is truncated.
@@ -319,14 +335,15 @@ impl Recovery {
         Ok(())
     }
 
-    /// Finishes a segment that is valid up to `valid_bytes`, and truncates any bytes after that. Recovery continues
-    /// with the next segment if the log is intact up to it. Otherwise the log ends here, and all later segments are
-    /// removed.
-    fn end_segment(&mut self, disk: &mut dyn Disk, base_offset: i64, valid_bytes: u64) -> Result<(), LogError> {
+    /// Finishes a segment, and truncates any bytes after its valid part. Recovery continues with the next segment if
+    /// the log is intact up to it. Otherwise the log ends here, and all later segments are removed.
+    fn end_segment(&mut self, disk: &mut dyn Disk, base_offset: i64, valid: ValidPart) -> Result<(), LogError> {
         let Some(segment) = self.log.segments.get(&base_offset) else { return Ok(()) };
-        let is_torn = valid_bytes < segment.size;
+        let is_torn = valid.bytes < segment.size;
         let next_to_recover = match self.log.segment_after(base_offset) {
-            Some(next) if !is_torn && !self.has_lost_batches_before(next.base_offset) => Some(next.base_offset),
+            Some(next) if !is_torn && !self.has_lost_batches(valid.next_offset, next.base_offset) => {
+                Some(next.base_offset)
+            }
             _ => None,
         };
 
@@ -337,7 +354,7 @@ impl Recovery {
         }
         let log = &mut self.log;
         if let Some(segment) = log.segments.get_mut(&base_offset) {
-            self.loaded.truncated_bytes += segment.finish_recovery(disk, valid_bytes)?;
+            self.loaded.truncated_bytes += segment.finish_recovery(disk, valid.bytes)?;
         }
 
         // With this snapshot, a later start need not replay this segment for the producer state.
@@ -349,11 +366,9 @@ impl Recovery {
         self.start_segment(disk, next_base)
     }
 
-    /// Whether batches are missing between the segment that was just read and the one that starts at `next_base`. A
-    /// power cut may drop whole batches from the end of an unflushed segment, while the next segment survives.
-    fn has_lost_batches_before(&self, next_base: i64) -> bool {
-        let Phase::RecoverSegment { next_offset, .. } = self.phase else { return false };
-
+    /// Whether batches are missing between a segment that ends at `next_offset` and the one that starts at `next_base`.
+    /// A power cut may drop whole batches from the end of an unflushed segment, while the next segment survives.
+    fn has_lost_batches(&self, next_offset: i64, next_base: i64) -> bool {
         // A gap is no sign of a loss in a compacted log, or after a clean shutdown.
         let is_compacted = self.log.config.compact || self.log.first_dirty_offset.is_some() || self.has_gaps;
         if is_compacted || self.options.clean_shutdown {

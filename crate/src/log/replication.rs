@@ -79,14 +79,11 @@ impl Log {
         }
 
         let summaries: Vec<BatchSummary> = batches.iter().map(BatchSummary::of).collect();
+        let max_timestamp = summaries.iter().map(|batch| batch.max_timestamp).max();
         // As in Kafka, rolling is decided once for all batches, so segment boundaries can differ from the leader's.
         let combined = BatchSummary {
             last_offset,
-            max_timestamp: summaries
-                .iter()
-                .map(|batch| batch.max_timestamp)
-                .max()
-                .unwrap_or(NO_TIMESTAMP),
+            max_timestamp: max_timestamp.unwrap_or(NO_TIMESTAMP),
             size: summaries.iter().map(|batch| batch.size).sum(),
         };
 
@@ -95,9 +92,8 @@ impl Log {
         // offset, which puts the gap inside it, provided that the offsets still fit in the 32 bits of an index entry.
         let keeps_gap_inside = !self.config.compact && last_offset - self.log_end_offset <= i32::MAX.into();
         let base_offset = if keeps_gap_inside { self.log_end_offset } else { first_offset };
-        let rolled = self
-            .maybe_roll(disk, base_offset, combined, now_ms)?
-            .then_some(base_offset);
+        let has_rolled = self.maybe_roll(disk, base_offset, combined, now_ms)?;
+        let rolled = has_rolled.then_some(base_offset);
 
         // Leave out the bytes after the last accepted batch.
         let bytes = records
@@ -141,82 +137,94 @@ mod tests {
     use crate::log::{EpochEntry, LogConfig};
     use crate::record::{BatchBuilder, ProducerIdentity};
 
-    fn log(disk: &mut MemoryDisk) -> Log {
-        Log::create(disk, "t-0", LogConfig::default(), 0).expect("an empty log")
+    const NOW_MS: i64 = 0;
+
+    struct Follower {
+        disk: MemoryDisk,
+        log: Log,
+        /// The epoch in which the follower fetches.
+        leader_epoch: i32,
     }
 
-    /// Builds a batch of two records for each pair of base offset and leader epoch.
-    fn batches(of: &[(i64, i32)]) -> Bytes {
-        let batch = |&(base_offset, epoch): &(i64, i32)| {
-            let mut builder = BatchBuilder::new();
-            builder.append(1, None, Some(b"a"), std::iter::empty());
-            builder.append(2, None, Some(b"b"), std::iter::empty());
-            let mut batch = Batch::new(builder.build(ProducerIdentity::NONE).to_vec()).expect("a batch");
-            batch.set_base_offset(base_offset);
-            batch.set_partition_leader_epoch(epoch);
-            batch.into_bytes()
-        };
-        of.iter().flat_map(batch).collect::<Vec<u8>>().into()
+    impl Follower {
+        fn in_epoch(leader_epoch: i32) -> Follower {
+            let mut disk = MemoryDisk::new();
+            let log = Log::create(&mut disk, "t-0", LogConfig::default(), NOW_MS).expect("an empty log");
+            Follower { disk, log, leader_epoch }
+        }
+
+        /// Returns the number of batches that were appended.
+        fn append(&mut self, records: &[u8]) -> Result<usize, ReplicationError> {
+            let records = Bytes::copy_from_slice(records);
+            let replicated = self
+                .log
+                .append_as_follower(&mut self.disk, &records, self.leader_epoch, NOW_MS)?;
+            Ok(replicated.batches.len())
+        }
+    }
+
+    /// A batch of two records.
+    fn batch(base_offset: i64, leader_epoch: i32) -> Vec<u8> {
+        let mut builder = BatchBuilder::new();
+        builder.append(1, None, Some(b"a"), std::iter::empty());
+        builder.append(2, None, Some(b"b"), std::iter::empty());
+        let mut batch = Batch::new(builder.build(ProducerIdentity::NONE).to_vec()).expect("a batch");
+        batch.set_base_offset(base_offset);
+        batch.set_partition_leader_epoch(leader_epoch);
+        batch.into_bytes()
     }
 
     #[test]
     fn a_follower_keeps_its_leaders_offsets_and_epochs() {
-        let mut disk = MemoryDisk::new();
-        let mut log = log(&mut disk);
-        let replicated = log
-            .append_as_follower(&mut disk, &batches(&[(0, 0), (2, 0), (4, 3)]), 3, 0)
-            .expect("appended");
-        assert_eq!((replicated.batches.len(), log.log_end_offset()), (3, 6));
+        let mut follower = Follower::in_epoch(3);
+        assert_eq!(follower.append(&[batch(0, 0), batch(2, 0), batch(4, 3)].concat()), Ok(3));
+        assert_eq!(follower.log.log_end_offset(), 6);
         let epochs = [EpochEntry { epoch: 0, start_offset: 0 }, EpochEntry { epoch: 3, start_offset: 4 }];
-        assert_eq!(log.leader_epochs().entries(), epochs);
+        assert_eq!(follower.log.leader_epochs().entries(), epochs);
+
         // Compaction leaves gaps between offsets.
-        log.append_as_follower(&mut disk, &batches(&[(9, 3)]), 3, 0)
-            .expect("appended");
-        assert_eq!(log.log_end_offset(), 11);
+        follower.append(&batch(9, 3)).expect("appended");
+        assert_eq!(follower.log.log_end_offset(), 11);
     }
 
     #[test]
     fn partial_batches_and_batches_of_a_later_epoch_are_not_appended() {
-        let mut disk = MemoryDisk::new();
-        let mut log = log(&mut disk);
-        let records = batches(&[(0, 1), (2, 1)]);
-        let replicated = log
-            .append_as_follower(&mut disk, &records.slice(..records.len() - 1), 1, 0)
-            .expect("appended");
-        assert_eq!((replicated.batches.len(), log.log_end_offset()), (1, 2));
-        let replicated = log
-            .append_as_follower(&mut disk, &batches(&[(2, 1), (4, 2), (6, 1)]), 1, 0)
-            .expect("appended");
-        assert_eq!((replicated.batches.len(), log.log_end_offset()), (1, 4));
+        let mut follower = Follower::in_epoch(1);
+        let mut second_is_partial = [batch(0, 1), batch(2, 1)].concat();
+        second_is_partial.pop();
+        assert_eq!(follower.append(&second_is_partial), Ok(1));
+        assert_eq!(follower.log.log_end_offset(), 2);
+
+        let second_is_of_later_epoch = [batch(2, 1), batch(4, 2), batch(6, 1)].concat();
+        assert_eq!(follower.append(&second_is_of_later_epoch), Ok(1));
+        assert_eq!(follower.log.log_end_offset(), 4);
     }
 
     #[test]
     fn only_an_empty_log_accepts_a_batch_that_starts_below_its_end_offset() {
-        let mut disk = MemoryDisk::new();
-        let mut log = log(&mut disk);
-        log.append_as_follower(&mut disk, &batches(&[(0, 0)]), 0, 0)
-            .expect("appended");
-        let error = log
-            .append_as_follower(&mut disk, &batches(&[(1, 0)]), 0, 0)
-            .expect_err("out of order");
-        assert_eq!(error, ReplicationError::OutOfOrder { first_offset: 1, log_end_offset: 2 });
-        log.truncate_fully_and_start_at(&mut disk, 11, 0).expect("truncated");
-        log.append_as_follower(&mut disk, &batches(&[(10, 0)]), 0, 0)
-            .expect("appended");
-        assert_eq!((log.log_start_offset(), log.log_end_offset()), (10, 12));
+        let mut follower = Follower::in_epoch(0);
+        follower.append(&batch(0, 0)).expect("appended");
+        let out_of_order = ReplicationError::OutOfOrder { first_offset: 1, log_end_offset: 2 };
+        assert_eq!(follower.append(&batch(1, 0)), Err(out_of_order));
+
+        // The log is now empty, and starts at offset 11, which is inside the next batch.
+        follower
+            .log
+            .truncate_fully_and_start_at(&mut follower.disk, 11, NOW_MS)
+            .expect("truncated");
+        follower.append(&batch(10, 0)).expect("appended");
+        assert_eq!(follower.log.log_start_offset(), 10);
+        assert_eq!(follower.log.log_end_offset(), 12);
     }
 
     #[test]
     fn a_batch_with_an_invalid_crc_is_rejected() {
-        let mut disk = MemoryDisk::new();
-        let mut log = log(&mut disk);
-        let mut records = batches(&[(0, 0)]).to_vec();
-        if let Some(last) = records.last_mut() {
+        let mut follower = Follower::in_epoch(0);
+        let mut damaged = batch(0, 0);
+        if let Some(last) = damaged.last_mut() {
             *last ^= 1;
         }
-        let error = log
-            .append_as_follower(&mut disk, &records.into(), 0, 0)
-            .expect_err("corrupt");
-        assert_eq!((error, log.log_end_offset()), (ReplicationError::Corrupt, 0));
+        assert_eq!(follower.append(&damaged), Err(ReplicationError::Corrupt));
+        assert_eq!(follower.log.log_end_offset(), 0);
     }
 }

@@ -62,51 +62,52 @@ impl FollowerState {
 impl Quorum {
     /// Sends the current role's requests to the voters that have no request in flight and are not in backoff.
     pub(super) fn send_due(&mut self, now: Instant) {
-        let ready = |voters: &mut dyn Iterator<Item = i32>| -> Vec<i32> {
-            voters.filter(|voter| self.requests.is_ready(*voter, now)).collect()
-        };
-        let requests: Vec<(i32, QuorumRequest)> = match &mut self.role {
-            Role::Leader(_) if self.config.is_only_voter() => return,
-            Role::Leader(leadership) => {
-                if leadership.begin_epoch_due > now {
-                    return;
-                }
-                leadership.begin_epoch_due = now + begin_epoch_interval(&self.config);
-                let non_fetching = ready(&mut leadership.non_fetching_voters(&self.config, now).into_iter());
-                non_fetching
-                    .into_iter()
-                    .map(|voter| (voter, self.begin_epoch_request(voter)))
-                    .collect()
-            }
-            Role::Prospective(election) | Role::Candidate(election) => {
-                let pending = ready(&mut election.voters_without_response());
-                let pre_vote = matches!(self.role, Role::Prospective(_));
-                pending
-                    .into_iter()
-                    .map(|voter| (voter, self.vote_request(voter, pre_vote)))
-                    .collect()
-            }
-            Role::Resigned { unacknowledged, successors, .. } => {
-                let recipients = ready(&mut unacknowledged.iter().copied());
-                let successors = successors.clone();
-                recipients
-                    .into_iter()
-                    .map(|voter| (voter, self.end_epoch_request(&successors)))
-                    .collect()
-            }
-            Role::Follower(_) | Role::Unattached { .. } => self.next_fetch(now).into_iter().collect(),
-        };
-
-        for (voter, request) in requests {
+        for (voter, request) in self.due_requests(now) {
             self.requests.send(voter, request);
         }
+    }
+
+    /// The requests to send now, each with its destination. Restarts the timers of periodic requests.
+    fn due_requests(&mut self, now: Instant) -> Vec<(i32, QuorumRequest)> {
+        match &mut self.role {
+            Role::Leader(leadership) => {
+                if self.config.is_only_voter() || leadership.begin_epoch_due > now {
+                    return Vec::new();
+                }
+                leadership.begin_epoch_due = now + begin_epoch_interval(&self.config);
+                let voters = leadership.non_fetching_voters(&self.config, now);
+                self.requests_for_ready(&voters, now, &|voter| self.begin_epoch_request(voter))
+            }
+            Role::Prospective(election) | Role::Candidate(election) => {
+                let voters: Vec<i32> = election.voters_without_response().collect();
+                let pre_vote = matches!(self.role, Role::Prospective(_));
+                self.requests_for_ready(&voters, now, &|voter| self.vote_request(voter, pre_vote))
+            }
+            Role::Resigned { unacknowledged, successors, .. } => {
+                let voters = unacknowledged.clone();
+                let successors = successors.clone();
+                self.requests_for_ready(&voters, now, &|_| self.end_epoch_request(&successors))
+            }
+            Role::Follower(_) | Role::Unattached { .. } => self.next_fetch(now).into_iter().collect(),
+        }
+    }
+
+    /// Builds a request for each of `voters` that has no request in flight and is not in backoff.
+    fn requests_for_ready(
+        &self,
+        voters: &[i32],
+        now: Instant,
+        request_for: &dyn Fn(i32) -> QuorumRequest,
+    ) -> Vec<(i32, QuorumRequest)> {
+        let ready = voters.iter().filter(|voter| self.requests.is_ready(**voter, now));
+        ready.map(|voter| (*voter, request_for(*voter))).collect()
     }
 
     /// The next request of a follower or an unattached node, and its destination. At most one is in flight. The leader
     /// gets UpdateRaftVoter if that is due, FetchSnapshot during a download, and otherwise Fetch. If the leader is
     /// unknown or in backoff, a Fetch goes to a random voter, whose response may name the leader.
     fn next_fetch(&mut self, now: Instant) -> Option<(i32, QuorumRequest)> {
-        let leader = self.election.leader;
+        // The timer is cleared even if no request can be sent yet. Otherwise `next_timeout` would stay in the past.
         if let Role::Follower(following) = &mut self.role
             && following.update_due.is_some_and(|due| due <= now)
         {
@@ -120,14 +121,13 @@ impl Quorum {
             return None;
         }
 
-        let Some(leader) = leader.filter(|leader| self.requests.is_ready(*leader, now)) else {
-            let others: Vec<i32> = self
-                .config
-                .other_voters()
-                .filter(|voter| self.requests.is_ready(*voter, now))
-                .collect();
-            let random_index = self.rng.below(others.len() as u64) as usize;
-            return others.get(random_index).map(|voter| (*voter, self.fetch_request()));
+        let ready_leader = self
+            .election
+            .leader
+            .filter(|leader| self.requests.is_ready(*leader, now));
+        let Some(leader) = ready_leader else {
+            let voter = self.random_ready_voter(now)?;
+            return Some((voter, self.fetch_request()));
         };
 
         if let Role::Follower(following) = &mut self.role
@@ -143,12 +143,24 @@ impl Quorum {
         Some((leader, self.fetch_request()))
     }
 
+    /// One of the other voters that can take a request now, if there is any.
+    fn random_ready_voter(&mut self, now: Instant) -> Option<i32> {
+        let ready: Vec<i32> = self
+            .config
+            .other_voters()
+            .filter(|voter| self.requests.is_ready(*voter, now))
+            .collect();
+        let index = self.rng.below(ready.len() as u64) as usize;
+        ready.get(index).copied()
+    }
+
     fn fetch_request(&self) -> QuorumRequest {
         let partition = FetchPartition {
             current_leader_epoch: self.election.epoch,
             fetch_offset: self.log.end_offset(),
             last_fetched_epoch: self.log.last_epoch(),
             replica_directory_id: self.config.directory_id,
+            // `committed` is the leader's high watermark, limited to the end of the local log. -1 means unknown.
             high_watermark: if self.high_watermark.is_some() { self.committed } else { -1 },
             ..Default::default()
         };

@@ -85,12 +85,12 @@ impl RequestManager {
 
     /// Completes an in-flight request and returns its destination and API; `None` if it is no longer tracked.
     pub fn complete(&mut self, completed: u64) -> Option<(i32, ApiKey)> {
-        let found = self.requests.iter().find_map(|state| match *state {
+        let (to, api_key) = self.requests.iter().find_map(|state| match *state {
             RequestState::Waiting { to, number, api_key } if number == completed => Some((to, api_key)),
             _ => None,
         })?;
-        self.remove(found.0);
-        Some(found)
+        self.remove(to);
+        Some((to, api_key))
     }
 
     pub fn back_off(&mut self, to: i32, until: Instant) {

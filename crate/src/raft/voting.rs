@@ -20,6 +20,31 @@ use super::messages::{QuorumRequest, ResponseStatus, metadata_partition, read_re
 use super::roles::Role;
 use super::{METADATA_TOPIC, Quorum, QuorumError};
 
+/// What matters in a Vote, BeginQuorumEpoch or EndQuorumEpoch response.
+struct ElectionResponse {
+    status: ResponseStatus,
+    /// `None` unless this is a Vote response.
+    vote_granted: Option<bool>,
+}
+
+impl ElectionResponse {
+    fn read(api_key: ApiKey, frame: &Bytes) -> Option<ElectionResponse> {
+        if api_key == ApiKey::VOTE {
+            let (body, status) = read_response::<VoteResponse>(frame)?;
+            let partition = metadata_partition!(body.topics, topic_name, partition_index);
+            let is_granted = partition.is_some_and(|partition| partition.vote_granted);
+            return Some(ElectionResponse { status, vote_granted: Some(is_granted) });
+        }
+
+        let status = if api_key == ApiKey::BEGIN_QUORUM_EPOCH {
+            read_response::<BeginQuorumEpochResponse>(frame).map(|(_, status)| status)?
+        } else {
+            read_response::<EndQuorumEpochResponse>(frame).map(|(_, status)| status)?
+        };
+        Some(ElectionResponse { status, vote_granted: None })
+    }
+}
+
 impl Quorum {
     /// Whether the request's cluster id matches or is absent.
     pub(super) fn has_valid_cluster_id(&self, cluster_id: Option<&String>) -> bool {
@@ -156,16 +181,19 @@ impl Quorum {
             return reject(ErrorCode::INVALID_REQUEST);
         };
 
-        let mut checked = self.check_voter(begun.leader_id, begun.leader_epoch);
-        if checked.is_ok() {
-            self.maybe_transition(now, Some(begun.leader_id), begun.leader_epoch);
-            if !self.is_valid_voter_key(request.voter_id, begun.voter_directory_id) {
-                checked = Err(ErrorCode::INVALID_VOTER_KEY);
-            }
-        }
-
-        let topics = self.epoch_response_topics(checked.err().unwrap_or(ErrorCode::NONE));
+        let result = self.accept_new_leader(now, request.voter_id, begun);
+        let topics = self.epoch_response_topics(result.err().unwrap_or(ErrorCode::NONE));
         BeginQuorumEpochResponse { topics, node_endpoints: self.leader_nodes(), ..Default::default() }
+    }
+
+    /// Adopts the announced leader and epoch. As with a vote, that happens before the request's recipient is checked.
+    fn accept_new_leader(&mut self, now: Instant, voter_id: i32, begun: &BegunPartition) -> Result<(), ErrorCode> {
+        self.check_voter(begun.leader_id, begun.leader_epoch)?;
+        self.maybe_transition(now, Some(begun.leader_id), begun.leader_epoch);
+        if !self.is_valid_voter_key(voter_id, begun.voter_directory_id) {
+            return Err(ErrorCode::INVALID_VOTER_KEY);
+        }
+        Ok(())
     }
 
     pub(super) fn handle_end_epoch(&mut self, now: Instant, request: &EndQuorumEpochRequest) -> EndQuorumEpochResponse {
@@ -177,28 +205,33 @@ impl Quorum {
             return reject(ErrorCode::INVALID_REQUEST);
         };
 
-        let checked = self.check_voter(ended.leader_id, ended.leader_epoch);
-        if checked.is_ok() {
-            self.maybe_transition(now, Some(ended.leader_id), ended.leader_epoch);
-            if self.election.leader == Some(ended.leader_id)
-                && let Role::Follower(following) = &mut self.role
-            {
-                // An older version of the request lists the successors only by id.
-                let preferred: Vec<i32> = match &ended.preferred_candidates[..] {
-                    [] => ended.preferred_successors.clone(),
-                    candidates => candidates.iter().map(|candidate| candidate.candidate_id).collect(),
-                };
-                let position = preferred
-                    .iter()
-                    .position(|id| *id == self.config.node_id)
-                    .unwrap_or(preferred.len());
-                // Stagger the elections, most up-to-date successor first, to avoid a split vote.
-                following.fetch_due = now + self.config.election_backoff(position, preferred.len());
-            }
-        }
-
-        let topics = self.epoch_response_topics(checked.err().unwrap_or(ErrorCode::NONE));
+        let result = self.accept_resignation(now, ended);
+        let topics = self.epoch_response_topics(result.err().unwrap_or(ErrorCode::NONE));
         EndQuorumEpochResponse { topics, node_endpoints: self.leader_nodes(), ..Default::default() }
+    }
+
+    /// Reschedules the election of a follower whose leader has resigned. The leader lists its successors, the most
+    /// up-to-date first. Their elections are staggered in that order, to avoid a split vote.
+    fn accept_resignation(&mut self, now: Instant, ended: &EndedPartition) -> Result<(), ErrorCode> {
+        self.check_voter(ended.leader_id, ended.leader_epoch)?;
+        self.maybe_transition(now, Some(ended.leader_id), ended.leader_epoch);
+        if self.election.leader != Some(ended.leader_id) {
+            return Ok(());
+        }
+        let Role::Follower(following) = &mut self.role else { return Ok(()) };
+
+        // An older version of the request lists the successors only by id.
+        let successors: Vec<i32> = match &ended.preferred_candidates[..] {
+            [] => ended.preferred_successors.clone(),
+            candidates => candidates.iter().map(|candidate| candidate.candidate_id).collect(),
+        };
+        let position = successors
+            .iter()
+            .position(|id| *id == self.config.node_id)
+            .unwrap_or(successors.len());
+        // A follower starts an election at `fetch_due`.
+        following.fetch_due = now + self.config.election_backoff(position, successors.len());
+        Ok(())
     }
 
     /// Applies a leader and epoch reported by another node. `epoch` must be at least the current one. Returns whether
@@ -253,28 +286,19 @@ impl Quorum {
         api_key: ApiKey,
         frame: &Bytes,
     ) -> Result<bool, QuorumError> {
-        // The status, and whether a vote was granted. The latter is used only for a Vote response.
-        let response = match api_key {
-            ApiKey::VOTE => read_response::<VoteResponse>(frame).map(|(body, status)| {
-                let voted = metadata_partition!(body.topics, topic_name, partition_index);
-                (status, voted.is_some_and(|voted| voted.vote_granted))
-            }),
-            ApiKey::BEGIN_QUORUM_EPOCH => {
-                read_response::<BeginQuorumEpochResponse>(frame).map(|(_, status)| (status, true))
-            }
-            _ => read_response::<EndQuorumEpochResponse>(frame).map(|(_, status)| (status, true)),
+        let Some(ElectionResponse { status, vote_granted }) = ElectionResponse::read(api_key, frame) else {
+            return Ok(false);
         };
-        let Some((status, granted)) = response else { return Ok(false) };
         if let Some(skip_backoff) = self.handle_common_response(now.mono, status) {
             return Ok(skip_backoff);
         }
 
-        match &mut self.role {
-            Role::Prospective(election) | Role::Candidate(election) if api_key == ApiKey::VOTE => {
+        match (&mut self.role, vote_granted) {
+            (Role::Prospective(election) | Role::Candidate(election), Some(granted)) => {
                 election.record(from, granted);
                 self.count_votes(disk, now)?;
             }
-            Role::Resigned { unacknowledged, .. } => unacknowledged.retain(|voter| *voter != from),
+            (Role::Resigned { unacknowledged, .. }, _) => unacknowledged.retain(|voter| *voter != from),
             _ => {}
         }
         Ok(true)

@@ -1,4 +1,7 @@
 //! `steplog log-sizes`: the size of each field of a batch described by options, or of the batches in a log file.
+//!
+//! The output is a table of fields, summed over all batches. For a file, a table with a row for each batch comes first.
+//! In [`BatchSizes`], `packed` is the size of the records as stored, and `unpacked` is their size without compression.
 
 use std::path::PathBuf;
 
@@ -222,12 +225,11 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
     let data = sum(BatchSizes::data);
     table.add_row(["total", "", "", &bytes.to_string(), ""]);
 
-    let rest = (header + uncompressed).saturating_sub(data);
-    let overhead = format!("{data} bytes are keys, values and headers; {rest} are overhead");
-    let text = match records {
-        0 => overhead,
-        records => format!("{overhead}, {} per record", tenths(rest, records)),
-    };
+    let overhead = (header + uncompressed).saturating_sub(data);
+    let mut text = format!("{data} bytes are keys, values and headers; {overhead} are overhead");
+    if records > 0 {
+        text += &format!(", {} per record", tenths(overhead, records));
+    }
     format!("{}\n{text}\n", table::text(&table))
 }
 
@@ -259,27 +261,7 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
     let mut table = table::new(&headings);
     align_right(&mut table, 0..headings.len());
 
-    let mut add_row = |labels: [String; 4], batches: &[(u64, BatchSizes)]| {
-        let sum = |of: &dyn Fn(&BatchSizes) -> u64| batches.iter().map(|(_, batch)| of(batch)).sum::<u64>();
-        let [keys, values, headers]: [u64; 3] = std::array::from_fn(|i| sum(&|batch| batch.keys_values_headers()[i]));
-        let uncompressed = sum(&|batch| batch.unpacked());
-        let compressed = sum(&|batch| batch.packed);
-        // The cells from "header" to "bytes". "fields" is what the records take besides keys, values and headers.
-        let numbers = [
-            (RECORD_BATCH_OVERHEAD * batches.len()).to_string(),
-            (uncompressed - (keys + values + headers)).to_string(),
-            keys.to_string(),
-            values.to_string(),
-            headers.to_string(),
-            if compressed == uncompressed { String::new() } else { compressed.to_string() },
-            sum(&|batch| batch.bytes).to_string(),
-        ];
-        table.add_row(labels.into_iter().chain(numbers));
-    };
-
-    let mut records = 0;
     for (position, batch) in batches {
-        records += i64::from(batch.record_count);
         let offsets = if batch.base_offset == batch.last_offset {
             batch.base_offset.to_string()
         } else {
@@ -287,12 +269,37 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
         };
         let labels =
             [position.to_string(), offsets, batch.record_count.to_string(), batch.compression.name().to_owned()];
-        add_row(labels, &[(*position, batch.clone())]);
+        table.add_row(labels.into_iter().chain(size_cells(&[batch])));
     }
+
+    // The total of a single batch would only repeat its row.
     if batches.len() != 1 {
-        add_row(["total".to_string(), String::new(), records.to_string(), String::new()], batches);
+        let all: Vec<&BatchSizes> = batches.iter().map(|(_, batch)| batch).collect();
+        let records: i64 = all.iter().map(|batch| i64::from(batch.record_count)).sum();
+        let labels = ["total".to_string(), String::new(), records.to_string(), String::new()];
+        table.add_row(labels.into_iter().chain(size_cells(&all)));
     }
     table::text(&table)
+}
+
+/// The cells from "header" to "bytes", summed over these batches.
+fn size_cells(batches: &[&BatchSizes]) -> [String; 7] {
+    let sum = |size: &dyn Fn(&BatchSizes) -> u64| batches.iter().map(|batch| size(batch)).sum::<u64>();
+    let [keys, values, headers]: [u64; 3] = std::array::from_fn(|i| sum(&|batch| batch.keys_values_headers()[i]));
+    let uncompressed = sum(&|batch| batch.unpacked());
+    let compressed = sum(&|batch| batch.packed);
+    let batch_headers = RECORD_BATCH_OVERHEAD * batches.len();
+    let other_fields = uncompressed - (keys + values + headers);
+
+    [
+        batch_headers.to_string(),
+        other_fields.to_string(),
+        keys.to_string(),
+        values.to_string(),
+        headers.to_string(),
+        if compressed == uncompressed { String::new() } else { compressed.to_string() },
+        sum(&|batch| batch.bytes).to_string(),
+    ]
 }
 
 fn align_right(table: &mut Table, columns: std::ops::Range<usize>) {

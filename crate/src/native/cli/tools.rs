@@ -1,6 +1,13 @@
 //! `steplog topics`, `steplog console-consumer` and Kafka's other tools, on sockets and the standard streams.
 //!
-//! The tool runs on the main thread. Standard input and output block, so each has a thread of its own.
+//! The tool is a node, which a shell drives on the main thread. Standard input and output block, so each has a thread
+//! of its own:
+//!
+//! ```text
+//! read_input --ConsoleInput--> tool --ConsoleOutput--> write_output --exit code--> wait_for_exit
+//! ```
+//!
+//! `write_output` also reports each write back to the tool, and `wait_for_exit` passes on a signal.
 
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
@@ -21,6 +28,8 @@ use crate::tools::{Environment, Tool, ToolKind};
 const UNCONSUMED_LINES_MAX: usize = 1024;
 /// A process that a signal ends exits with this plus the signal's number.
 const SIGNALLED: i32 = 128;
+/// The exit code if the tool ends without giving one.
+const NO_EXIT_CODE: i32 = 1;
 
 /// Clap passes the arguments through: each tool parses them as Kafka's does.
 #[derive(Debug)]
@@ -122,7 +131,7 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
     let (exit_sender, exit) = oneshot::channel();
     // This bounded channel is a semaphore. It holds one item for each line that the producer has not taken yet.
     let (reserve_line, unconsumed_lines) = sync_channel(UNCONSUMED_LINES_MAX);
-    let mut signals = StopSignals::install()?;
+    let signals = StopSignals::install()?;
 
     let writer_input = input.clone();
     let tool_output = output.clone();
@@ -148,47 +157,47 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
             std::thread::Builder::new().spawn(move || read_input(&input, &reserve_line, &output))?;
         }
 
-        tokio::pin!(exit);
-        let mut signal_exit_code = None;
-        loop {
-            let received = tokio::select! {
-                code = &mut exit => return Ok(signal_exit_code.unwrap_or(code.unwrap_or(1))),
-                signal = signals.next() => signal,
-            };
-
-            // The first signal interrupts the tool, which then closes cleanly. A second signal exits at once, without
-            // waiting for the cluster or for a full pipe. The exit code is always that of the first signal.
-            if let Some(code) = signal_exit_code {
-                return Ok(code);
-            }
-            signal_exit_code = Some(SIGNALLED + received.number);
-            input.send(ConsoleInput::Interrupt);
-        }
+        io::Result::Ok(wait_for_exit(exit, signals, &input).await)
     };
 
     tokio::select! {
         // The tool starts first, so that its warnings precede the prompt.
         biased;
-        _ = shell::drive(parts, order_receiver) => Ok(1),
+        _ = shell::drive(parts, order_receiver) => Ok(NO_EXIT_CODE),
         code = supervise => code,
     }
 }
 
-/// Writes the tool's output until the tool exits, and returns its exit code. That is 1 if the tool has sent none.
+/// Waits for the tool's exit code, or for signals.
+///
+/// The first signal interrupts the tool, which then closes cleanly. A second signal exits at once, without waiting for
+/// the cluster or for a full pipe. In both cases the exit code is that of the first signal.
+async fn wait_for_exit(mut exit: oneshot::Receiver<i32>, mut signals: StopSignals, input: &ToolInput) -> i32 {
+    let first_signal = tokio::select! {
+        code = &mut exit => return code.unwrap_or(NO_EXIT_CODE),
+        signal = signals.next() => signal,
+    };
+
+    input.send(ConsoleInput::Interrupt);
+    tokio::select! {
+        _ = exit => {}
+        _ = signals.next() => {}
+    }
+    SIGNALLED + first_signal.number
+}
+
+/// Writes the tool's output until the tool exits, and returns its exit code.
 fn write_output(output: &Receiver<ConsoleOutput>, input: &ToolInput) -> i32 {
     let mut stdout = io::stdout().lock();
     // A Windows console rejects bytes that are not UTF-8.
     let is_text_only = cfg!(windows) && stdout.is_terminal();
 
     for item in output {
-        let item = match item {
-            ConsoleOutput::Stdout(bytes) if is_text_only => {
-                ConsoleOutput::Stdout(String::from_utf8_lossy(&bytes).into_owned().into())
-            }
-            item => item,
-        };
         match item {
-            ConsoleOutput::Stdout(bytes) => {
+            ConsoleOutput::Stdout(mut bytes) => {
+                if is_text_only {
+                    bytes = String::from_utf8_lossy(&bytes).into_owned().into();
+                }
                 let written = stdout.write_all(&bytes).and_then(|()| stdout.flush());
                 input.send(if written.is_ok() { ConsoleInput::OutputWritten } else { ConsoleInput::OutputClosed });
             }
@@ -196,7 +205,7 @@ fn write_output(output: &Receiver<ConsoleOutput>, input: &ToolInput) -> i32 {
             ConsoleOutput::Exit(code) => return code,
         }
     }
-    1
+    NO_EXIT_CODE
 }
 
 /// Passes the lines of standard input to the tool. `reserve_line` blocks while too many lines wait for the producer.

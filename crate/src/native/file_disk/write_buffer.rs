@@ -38,7 +38,9 @@ impl WriteBuffer {
         locked(&self.0).files.len() >= FILES_MAX
     }
 
-    /// Buffers an append at `position`, which is the file's length including what is buffered.
+    /// Buffers an append at `position`, which is the file's length including what is buffered. `parts` are a batch's
+    /// header and its records. `position` and `file` are used only if the file has no buffered append yet, because a
+    /// later append directly follows the earlier ones.
     pub(super) fn push(&self, id: FileId, position: u64, parts: [Bytes; 2], file: impl FnOnce() -> Arc<SharedFile>) {
         let files = &mut locked(&self.0).files;
         match files.iter_mut().find(|unwritten| unwritten.id == id) {
@@ -53,6 +55,7 @@ impl WriteBuffer {
         state.files.is_empty() && state.failure.is_none()
     }
 
+    /// Writes out and empties the buffer. Once a write has failed, all later appends are dropped.
     pub fn write(&self) -> Result<(), DiskError> {
         let State { files, failure } = &mut *locked(&self.0);
         for Unwritten { file, position, parts, .. } in files.drain(..) {
@@ -70,33 +73,40 @@ mod tests {
     use super::*;
     use crate::disk::Disk;
 
+    /// The length of a file that is large enough to have preallocated space.
     const LARGE: usize = 5 << 20;
 
     #[test]
     fn appends_to_a_large_file_wait_until_they_could_be_noticed() {
         type Operation = fn(&mut FileDisk, FileId);
-        let operations: [Operation; 7] = [
-            |disk, file| assert_eq!(disk.read(file, LARGE as u64, 9).unwrap(), "abcd"),
-            |disk, file| assert_eq!(disk.slice(file, LARGE as u64, 9).unwrap().to_bytes().unwrap(), "abcd"),
-            |disk, file| disk.flush_job(file)().unwrap(),
-            |disk, file| disk.set_len(file, LARGE as u64 + 4).unwrap(),
-            |disk, _| _ = disk.open_or_create("t-0/next").unwrap(),
-            |disk, _| disk.replace_deferred("checkpoint", b"4").unwrap(),
-            |disk, _| disk.buffer_appends().write().unwrap(),
+        let operations: [(&str, Operation); 7] = [
+            ("read", |disk, file| assert_eq!(disk.read(file, LARGE as u64, 9).unwrap(), "abcd")),
+            ("slice", |disk, file| assert_eq!(disk.slice(file, LARGE as u64, 9).unwrap().to_bytes().unwrap(), "abcd")),
+            ("flush", |disk, file| disk.flush_job(file)().unwrap()),
+            ("set the length", |disk, file| disk.set_len(file, LARGE as u64 + 4).unwrap()),
+            ("create another file", |disk, _| _ = disk.open_or_create("t-0/next").unwrap()),
+            ("replace a checkpoint", |disk, _| disk.replace_deferred("checkpoint", b"4").unwrap()),
+            ("write the buffer", |disk, _| disk.buffer_appends().write().unwrap()),
         ];
-        for operation in operations {
+        for (name, operation) in operations {
             let root = tempfile::tempdir().unwrap();
-            let tail = || std::fs::read(root.path().join("t-0/log")).unwrap().split_off(LARGE);
+            let tail_on_disk = || std::fs::read(root.path().join("t-0/log")).unwrap().split_off(LARGE);
             let mut disk = FileDisk::open(root.path()).unwrap();
             let buffer = disk.buffer_appends();
             let file = disk.open_or_create("t-0/log").unwrap();
             disk.append(file, &[&vec![0; LARGE]]).unwrap();
+
+            // The buffered appends count towards the length, but are not in the file yet.
             for (header, records) in [(b"a", "b"), (b"c", "d")] {
                 disk.append_buffered(file, header, records.into()).unwrap();
             }
-            assert_eq!((tail().len(), disk.len(file), buffer.is_written()), (0, Ok(LARGE as u64 + 4), false));
+            assert_eq!(disk.len(file), Ok(LARGE as u64 + 4));
+            assert!(tail_on_disk().is_empty());
+            assert!(!buffer.is_written());
+
             operation(&mut disk, file);
-            assert_eq!((tail().as_slice(), buffer.is_written()), (&b"abcd"[..], true));
+            assert_eq!(tail_on_disk(), b"abcd", "{name}");
+            assert!(buffer.is_written(), "{name}");
         }
     }
 }

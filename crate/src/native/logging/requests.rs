@@ -1,5 +1,7 @@
 //! Log lines for inbound connections and requests: why one was closed or rejected and, at debug, every request.
 //!
+//! The log only observes the server's inputs and effects, so it infers a reason from the effects around a `Close`.
+//!
 //! Unless the level is debug or trace, requests on the data path are not decoded, timed or stored.
 
 use std::collections::BTreeMap;
@@ -45,6 +47,7 @@ const ROUTINE_ERRORS: [ErrorCode; 3] =
 struct Connection {
     peer: Address,
     listener: ListenerKind,
+    /// Follows the frames' sizes at every level, to explain an invalid frame.
     framing: Framing,
     /// The bytes of the requests that the server has not taken yet. They are kept only at the debug level.
     frames: Option<FrameSplitter>,
@@ -160,7 +163,7 @@ impl RequestLog {
                     let error = ErrorCode(*error_code).name();
                     info!(target: REQUEST, api = "Produce", partition, error, suppressed, "Rejected a request");
                 }),
-                EffectKind::Close(conn) => self.close(*conn, effects.split_at(index), now),
+                EffectKind::Close(conn) => self.close(*conn, &effects[..index], &effects[index + 1..], now),
                 _ => {}
             }
         }
@@ -199,9 +202,11 @@ impl RequestLog {
     fn complete(&mut self, conn: ConnId, response: Option<&[Slice]>, now: Instant) {
         let Some(request) = self.pending.remove(&conn) else { return };
         let Some(Connection { peer, .. }) = self.connections.get(&conn) else { return };
-        let (error, detail) = response.and_then(|chunks| first_error(&request, chunks)).unzip();
         let api = request.api.name();
-        let detail = detail.flatten();
+        let (error, detail) = match response.and_then(|chunks| first_error(&request, chunks)) {
+            Some((code, message)) => (Some(code), message),
+            None => (None, None),
+        };
 
         debug!(
             target: REQUEST,
@@ -230,16 +235,16 @@ impl RequestLog {
         }
     }
 
-    /// Logs why the server closes a connection. `after` starts with the `Close` effect, and `before` has the earlier
-    /// effects of the same input.
-    fn close(&mut self, conn: ConnId, (before, after): (&[Effect], &[Effect]), now: Instant) {
+    /// Logs why the server closes a connection. `before` and `after` are the other effects of the same input, on either
+    /// side of the `Close`.
+    fn close(&mut self, conn: ConnId, before: &[Effect], after: &[Effect], now: Instant) {
         let Some(connection) = self.remove(conn, now) else { return };
         let peer = &connection.peer;
 
         // If the server refuses a request, a note directly follows the `Close`. Otherwise it closes a connection only
         // when it exits, or when the connection is idle.
         let is_refused = after
-            .get(1)
+            .first()
             .is_some_and(|next| next.kind == EffectKind::Note(Note::ConnectionRefused { conn }));
         let is_exiting = after
             .last()
@@ -256,6 +261,7 @@ impl RequestLog {
         }
     }
 
+    /// Forgets a connection, and logs its pending request as one without a response.
     fn remove(&mut self, conn: ConnId, now: Instant) -> Option<Connection> {
         self.complete(conn, None, now);
         self.connections.remove(&conn)
@@ -276,27 +282,37 @@ fn first_error(request: &Request, chunks: &[Slice]) -> Option<(ErrorCode, Option
     Some((code, message))
 }
 
+/// The effects since the connection's latest request was received or its latest response was sent. They start with the
+/// note of the request, if that has no response.
+fn latest_exchange(conn: ConnId, effects: &[Effect]) -> &[Effect] {
+    let start = effects.iter().rposition(|effect| match &effect.kind {
+        EffectKind::Note(Note::RequestReceived { conn: from, .. }) => *from == conn,
+        EffectKind::Send { conn: to, .. } => *to == conn,
+        _ => false,
+    });
+    &effects[start.unwrap_or(0)..]
+}
+
 /// Why the server closed a connection, inferred from the preceding effects.
 fn refusal_reason(conn: ConnId, connection: &Connection, before: &[Effect]) -> String {
-    // Look back for a request of this connection that has no response.
-    let mut produce_error = None;
-    let mut unanswered = None;
-    for effect in before.iter().rev() {
-        match &effect.kind {
-            EffectKind::Note(Note::Refused { error_code, .. }) => produce_error = Some(ErrorCode(*error_code)),
-            EffectKind::Note(Note::RequestReceived { conn: from, api_key, api_version, .. }) if *from == conn => {
-                unanswered = ApiKey(*api_key).api().map(|api| (api, *api_version));
-                break;
-            }
-            EffectKind::Send { conn: to, .. } if *to == conn => break,
-            _ => {}
-        }
-    }
+    let exchange = latest_exchange(conn, before);
 
-    let framing_problem = connection.framing.problem.clone();
+    // A Produce request with acks=0 has no response that could carry its error, so the server closes the connection.
+    let produce_error = exchange.iter().find_map(|effect| match &effect.kind {
+        EffectKind::Note(Note::Refused { error_code, .. }) => Some(ErrorCode(*error_code)),
+        _ => None,
+    });
     if let Some(error) = produce_error {
         return format!("a Produce request with acks=0 failed with {}", error.name());
     }
+
+    let unanswered = match exchange.first().map(|effect| &effect.kind) {
+        Some(EffectKind::Note(Note::RequestReceived { conn: from, api_key, api_version, .. })) if *from == conn => {
+            ApiKey(*api_key).api().map(|api| (api, *api_version))
+        }
+        _ => None,
+    };
+    let framing_problem = connection.framing.problem.clone();
     let Some((api, version)) = unanswered else {
         return framing_problem
             .unwrap_or_else(|| "malformed request header, or a request that cannot get a response".to_owned());

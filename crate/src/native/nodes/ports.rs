@@ -1,4 +1,10 @@
 //! Reserves ports for the nodes' listeners.
+//!
+//! A listener has three addresses, which are often the same:
+//!
+//! - The *advertised* address is the one that clients are given.
+//! - The *bound* address is where their connections arrive on this machine.
+//! - The *direct* address is where the node itself listens. It differs if a proxy listens on the bound address.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -22,8 +28,8 @@ pub enum ClientAccess {
 
 /// One reserved port per listener.
 ///
-/// The sockets stay bound but never listen. This keeps the kernel from assigning a node's port elsewhere while the node
-/// is down, for example as a client's ephemeral port, which would prevent the restart.
+/// On Linux, the sockets stay bound but never listen. This keeps the kernel from assigning a node's port elsewhere while
+/// the node is down, for example as a client's ephemeral port, which would prevent the restart.
 #[derive(Debug)]
 pub struct Ports {
     /// The port of each listener, by node id and role.
@@ -50,8 +56,8 @@ impl Ports {
     ) -> Result<Ports, (Address, io::Error)> {
         let mut numbers = BTreeMap::new();
         let mut held = Vec::new();
-        for (offset, listener) in (0..).zip(listeners) {
-            let host = bound_host(&clients, listener.1);
+        for (offset, &(node, role)) in (0..).zip(listeners) {
+            let host = bound_host(&clients, role);
             let failed = |port, error: io::Error| (Address { host: host.clone(), port }, error);
             let wanted = match clients.first_port {
                 Some(first) => first.checked_add(offset),
@@ -60,7 +66,7 @@ impl Ports {
             };
             let wanted = wanted.ok_or_else(|| failed(u16::MAX, io::Error::other("more ports are needed after it")))?;
             let bound = BoundPort::bind(&host, wanted).map_err(|error| failed(wanted, error))?;
-            numbers.insert(*listener, bound.port);
+            numbers.insert((node, role), bound.port);
             held.push(bound);
         }
 
@@ -74,6 +80,7 @@ impl Ports {
             ClientAccess::Proxied => Some(Box::new(Ports::reserve(&brokers, None)?)),
         };
 
+        // Where a reserved port would block its own node, the ports are only chosen, and then released.
         if !CAN_BIND_RESERVED_PORT {
             held.clear();
         }
@@ -153,6 +160,7 @@ mod tests {
         let (first, ports) = ports.unwrap();
         assert_eq!(ports.address(1, Role::Controller).port, first + 1);
         let _taken = TcpListener::bind((LOOPBACK, first + 1)).unwrap();
-        assert_eq!(Ports::reserve(&listeners, Some(first)).unwrap_err().0.port, first + 1);
+        let (unavailable, _) = Ports::reserve(&listeners, Some(first)).unwrap_err();
+        assert_eq!(unavailable.port, first + 1);
     }
 }

@@ -4,7 +4,8 @@
 //! until both directions have an [`End`]. The two ends then decide whether the sockets are closed normally or reset.
 //!
 //! A fault can cut the connection before or after a frame, hold a frame back, send a request twice, or make a request
-//! fail with an error code. A cut *link* is something else: frames wait, and the connection stays open.
+//! fail with an error code. For an error code, the [`ErrorInjector`] sends the broker a *substitute* request, and adds
+//! the error to the response. A cut *link* is something else: frames wait, and the connection stays open.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -171,28 +172,20 @@ impl<H: Hooks> Connection<H> {
         let (requests_end, responses_end) = tokio::join!(requests, responses);
         self.hooks.on_close();
 
-        let delay = match requests_end.max(responses_end) {
-            End::Finished | End::Stopped => return,
+        match requests_end.max(responses_end) {
+            End::Finished | End::Stopped => {}
             End::Reset => {
                 reset(to_client.as_ref());
-                return reset(to_server.as_ref());
+                reset(to_server.as_ref());
             }
-            End::Cut(delay) => delay,
-        };
-
-        // A fault has cut the connection. Forward nothing more, and close both ends normally after the delay. Keep
-        // reading meanwhile: with unread data the kernel would send a reset instead, which can discard data that was
-        // already delivered.
-        let _ = tokio::time::timeout(delay, async {
-            tokio::join!(discard(&mut from_client), discard(&mut from_server));
-            // Wait out the whole delay, even if both peers have closed.
-            std::future::pending::<()>().await;
-        })
-        .await;
-
-        let _ = tokio::join!(to_client.shutdown(), to_server.shutdown());
-        let ends = async { tokio::join!(discard(&mut from_client), discard(&mut from_server)) };
-        let _ = tokio::time::timeout(LINGER, ends).await;
+            // Both sockets are closed normally after the delay. They are read all the while: with unread data the
+            // kernel would send a reset instead, which can discard data that was already delivered.
+            End::Cut(delay) => {
+                discard_for(delay, &mut from_client, &mut from_server).await;
+                let _ = tokio::join!(to_client.shutdown(), to_server.shutdown());
+                let _ = tokio::time::timeout(LINGER, discard_until_closed(&mut from_client, &mut from_server)).await;
+            }
+        }
     }
 
     /// Forwards frames in one direction until it ends.
@@ -204,6 +197,7 @@ impl<H: Hooks> Connection<H> {
                 () = self.stop.wait() => return End::Stopped,
                 frame = read_frame(from, bytes_max) => frame,
             };
+            // A cut link delays whatever was read, even a close or an error.
             tokio::select! {
                 biased;
                 () = self.stop.wait() => return End::Stopped,
@@ -230,20 +224,14 @@ impl<H: Hooks> Connection<H> {
     }
 
     /// Forwards one frame, applying its fault if it has one.
-    async fn forward_frame(&self, direction: Direction, mut frame: Bytes, to: &mut OwnedWriteHalf) -> Result<(), End> {
+    async fn forward_frame(&self, direction: Direction, received: Bytes, to: &mut OwnedWriteHalf) -> Result<(), End> {
         let is_response = direction == Direction::Response;
-        let correlation_id = correlation_id(direction, &frame);
+        let correlation_id = correlation_id(direction, &received);
 
-        // To inject an error, the injector sends the broker a substitute request. Here it turns the response to that
-        // into the response that the client expects.
-        if is_response && correlation_id == Some(SUBSTITUTE_CORRELATION_ID) {
-            frame = self
-                .injector
-                .borrow_mut()
-                .on_response(frame)
-                .ok_or(End::Cut(Duration::ZERO))?;
-        }
-
+        // The hooks see frames as the client does. So an error is injected into a response before they run, and into a
+        // request after they have run.
+        let is_response_to_substitute = is_response && correlation_id == Some(SUBSTITUTE_CORRELATION_ID);
+        let mut frame = if is_response_to_substitute { self.response_with_error(received)? } else { received };
         let fault = self.hooks.on_frame(direction, &frame);
         let action = fault.as_ref().map(|fault| fault.kind);
         if !is_response {
@@ -300,6 +288,13 @@ impl<H: Hooks> Connection<H> {
         Ok(to_send.ok_or(End::Cut(Duration::ZERO))?.bytes().clone())
     }
 
+    /// Turns the broker's response to a substitute request into the response for the client. If the injector returns
+    /// none, the connection is cut.
+    fn response_with_error(&self, frame: Bytes) -> Result<Bytes, End> {
+        let response = self.injector.borrow_mut().on_response(frame);
+        response.ok_or(End::Cut(Duration::ZERO))
+    }
+
     /// Records a response, and returns whether it is the second response to a duplicated request.
     fn record_response(&self, correlation_id: i32) -> bool {
         let mut duplicated = self.duplicated.borrow_mut();
@@ -344,6 +339,19 @@ async fn write_frame(to: &mut OwnedWriteHalf, frame: &[u8]) -> Result<(), End> {
     to.write_all_buf(&mut Buf::chain(&size[..], frame))
         .await
         .map_err(|_| End::Reset)
+}
+
+/// Discards what both peers send during the whole `delay`, even if they close before its end.
+async fn discard_for(delay: Duration, from_client: &mut OwnedReadHalf, from_server: &mut OwnedReadHalf) {
+    let forever = async {
+        discard_until_closed(from_client, from_server).await;
+        std::future::pending::<()>().await;
+    };
+    let _ = tokio::time::timeout(delay, forever).await;
+}
+
+async fn discard_until_closed(from_client: &mut OwnedReadHalf, from_server: &mut OwnedReadHalf) {
+    tokio::join!(discard(from_client), discard(from_server));
 }
 
 async fn discard(from: &mut OwnedReadHalf) {

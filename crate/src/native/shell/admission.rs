@@ -4,7 +4,8 @@
 //! forgotten sockets lock out neither clients nor other nodes.
 //!
 //! The *protected* listener is the inter-broker listener, if the broker has others too. As in Kafka, the broker-wide
-//! `max.connections` neither blocks nor closes its connections.
+//! `max.connections` neither blocks nor closes its connections. At the socket limit, the protected listener and the
+//! controller's listeners have *priority*: their connections may replace a client's even if that is not idle.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -97,7 +98,7 @@ impl Admission {
         of_role.map(|(_, count)| count).sum()
     }
 
-    /// Whether the listener may take another connection. Warns if it may not.
+    /// Whether the listener may take another connection. Warns if it may not. A listener without limits always may.
     fn check_slots(&mut self, listener: ListenerId, now: Instant) -> bool {
         let Some(quota) = self.limits.listeners.get(listener.0 as usize) else { return true };
         let count = self.counts.by_listener.borrow().get(&listener).copied().unwrap_or(0);
@@ -186,7 +187,8 @@ impl<N> Core<N> {
         self.admission.counts.slot_freed.notify_waiters();
     }
 
-    /// Closes the least recently used connections above `max.connections`, except on the protected listener.
+    /// Closes the least recently used connections above `max.connections`, except on the protected listener. The limit
+    /// applies to the broker's listeners and to the controller's separately.
     fn close_excess_connections(&mut self) {
         for is_controller in [false, true] {
             while self.admission.count_of_role(is_controller) > self.admission.limits.total {
@@ -214,17 +216,26 @@ impl<N> Core<N> {
             warn!(target: NETWORK, limit, suppressed, "{}", SocketLimit::Sockets.warning());
         });
 
-        let idle = self.oldest(|connection, _| idle_since(connection).filter(|since| *since <= self.now));
-        let victim = match idle {
-            None if has_priority => self.oldest(|connection, listener| {
-                let is_client = !self.admission.has_priority(listener);
-                is_client.then(|| connection.activity.last.get())
-            }),
-            idle => idle,
-        };
-        let Some(conn) = victim else { return false };
+        let mut to_close = self.longest_idle();
+        if to_close.is_none() && has_priority {
+            to_close = self.least_recently_used_client();
+        }
+        let Some(conn) = to_close else { return false };
         self.disconnect(conn, CloseReason::Reset);
         true
+    }
+
+    fn longest_idle(&self) -> Option<ConnId> {
+        self.oldest(|connection, _| idle_since(connection).filter(|since| *since <= self.now))
+    }
+
+    /// Every connection to a listener without priority counts as a client's.
+    fn least_recently_used_client(&self) -> Option<ConnId> {
+        self.oldest(
+            |connection, listener| {
+                if self.admission.has_priority(listener) { None } else { Some(connection.activity.last.get()) }
+            },
+        )
     }
 
     /// The accepted connection for which `instant` returns the earliest time. Those for which it returns `None` are

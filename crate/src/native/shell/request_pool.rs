@@ -31,8 +31,7 @@ pub(super) struct RequestPool {
     large: Semaphore,
     /// Counts the waiting connections: each holds a clone.
     waiters: Rc<()>,
-    /// The rate limit of the warning that the pool is full.
-    full: std::cell::RefCell<Throttle>,
+    full_warning: std::cell::RefCell<Throttle>,
 }
 
 impl RequestPool {
@@ -44,7 +43,7 @@ impl RequestPool {
             all: Semaphore::new(all),
             large: Semaphore::new(large),
             waiters: Rc::default(),
-            full: Throttle::once_a_minute().into(),
+            full_warning: Throttle::once_a_minute().into(),
         }
     }
 
@@ -101,29 +100,37 @@ impl<'a> Receiver<'a> {
     }
 
     /// Follows received bytes. It looks only at size prefixes.
-    pub fn advance(&mut self, mut bytes: &[u8], now: Instant) {
-        self.bytes_since_progress += bytes.len();
-        loop {
-            // Skip what has arrived of the current frame's body. A complete frame releases its reservation.
-            let skipped = self.remaining.min(bytes.len());
-            self.remaining -= skipped;
-            if self.remaining == 0 {
-                self.reservation = None;
-            }
-
-            // Any further byte belongs to the next frame's size prefix, which is collected one byte per iteration.
-            let Some((byte, rest)) = bytes[skipped..].split_first() else { break };
-            bytes = rest;
-            self.prefix[self.prefix_len] = *byte;
-            self.prefix_len += 1;
-            if self.prefix_len == self.prefix.len() {
-                self.remaining = u32::from_be_bytes(self.prefix) as usize;
-                self.prefix_len = 0;
-            }
+    pub fn advance(&mut self, bytes: &[u8], now: Instant) {
+        let mut rest = self.skip_body(bytes);
+        while let Some((byte, after_byte)) = rest.split_first() {
+            self.push_prefix_byte(*byte);
+            rest = self.skip_body(after_byte);
         }
 
+        self.bytes_since_progress += bytes.len();
         if self.reservation.is_none() || self.bytes_since_progress >= PROGRESS_BYTES {
             self.record_progress(now);
+        }
+    }
+
+    /// Skips the bytes that belong to the current frame's body, and returns the rest. A complete frame releases its
+    /// reservation.
+    fn skip_body<'b>(&mut self, bytes: &'b [u8]) -> &'b [u8] {
+        let skipped = self.remaining.min(bytes.len());
+        self.remaining -= skipped;
+        if self.remaining == 0 {
+            self.reservation = None;
+        }
+        &bytes[skipped..]
+    }
+
+    /// Adds a byte to the next frame's size prefix. Once the prefix is complete, that frame's body begins.
+    fn push_prefix_byte(&mut self, byte: u8) {
+        self.prefix[self.prefix_len] = byte;
+        self.prefix_len += 1;
+        if self.prefix_len == self.prefix.len() {
+            self.remaining = u32::from_be_bytes(self.prefix) as usize;
+            self.prefix_len = 0;
         }
     }
 
@@ -152,14 +159,16 @@ impl<N: Node + 'static> Shell<N> {
 
         receiver.reservation = pool.try_reserve(size);
         if receiver.reservation.is_none() {
-            pool.full.borrow_mut().run(self.core.borrow().now, |suppressed| {
-                warn!(
-                    target: NETWORK,
-                    limit = pool.limits.queued_bytes_max,
-                    suppressed,
-                    "{}", SocketLimit::Requests.warning()
-                );
-            });
+            pool.full_warning
+                .borrow_mut()
+                .run(self.core.borrow().now, |suppressed| {
+                    warn!(
+                        target: NETWORK,
+                        limit = pool.limits.queued_bytes_max,
+                        suppressed,
+                        "{}", SocketLimit::Requests.warning()
+                    );
+                });
             // Boxed, since it would otherwise enlarge the task of every connection.
             receiver.reservation = Box::pin(tokio::time::timeout(WAIT_MAX, pool.reserve(size)))
                 .await
@@ -173,6 +182,7 @@ impl<N: Node + 'static> Shell<N> {
 }
 
 impl<N> Core<N> {
+    /// Closes the connections whose request has stalled, but only while others wait for a reservation.
     pub(super) fn close_stalled_requests(&mut self) {
         if !self.request_pool.as_ref().is_some_and(|pool| pool.has_waiters()) {
             return;
@@ -202,7 +212,10 @@ mod tests {
     #[test]
     fn the_unfinished_frame_is_found_however_the_stream_is_split() {
         let size = SMALL_BYTES_MAX + 1;
-        let stream = [&[0, 0, 0, 2, 9, 9, 0, 0, 0, 0][..], &size.to_be_bytes(), &[1, 2, 3]].concat();
+        let small_frame = [0, 0, 0, 2, 9, 9];
+        let empty_frame = [0, 0, 0, 0];
+        let body_start = [1, 2, 3];
+        let stream = [&small_frame[..], &empty_frame, &size.to_be_bytes(), &body_start].concat();
         let pool = pool(MIB, MIB);
         let activity = Activity::new(Instant::ZERO);
         for length in 1..=stream.len() {
@@ -212,8 +225,9 @@ mod tests {
                 .for_each(|chunk| receiver.advance(chunk, Instant::ZERO));
             assert_eq!(receiver.unreserved(), Some(size));
             receiver.reservation = pool.try_reserve(size);
-            receiver.advance(&vec![0; size as usize - 3], Instant::ZERO);
-            assert_eq!((receiver.unreserved(), pool.all.available_permits()), (None, MIB as usize));
+            receiver.advance(&vec![0; size as usize - body_start.len()], Instant::ZERO);
+            assert_eq!(receiver.unreserved(), None);
+            assert_eq!(pool.all.available_permits(), MIB as usize, "the complete frame has released its reservation");
         }
     }
 
@@ -222,7 +236,8 @@ mod tests {
         let roomy = pool(40 * MIB, 10 * MIB);
         let large: Vec<_> = std::iter::from_fn(|| roomy.try_reserve(10 * MIB)).collect();
         let ordinary: Vec<_> = std::iter::from_fn(|| roomy.try_reserve(MIB)).collect();
-        assert_eq!((large.len(), ordinary.len()), (3, 10));
+        assert_eq!(large.len(), 3, "large requests get three quarters of the pool");
+        assert_eq!(ordinary.len(), 10, "ordinary requests get the rest");
         assert!(pool(10 * MIB, 10 * MIB).try_reserve(10 * MIB).is_some());
     }
 }

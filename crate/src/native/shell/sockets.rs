@@ -1,4 +1,11 @@
 //! A shell's sockets: listens, connects, reads and writes, and turns each result into an input for the node.
+//!
+//! Each connection has a task that reads, and whose [`Gate`] is closed while reads are paused. Writes need no task at
+//! first: a send goes into the connection's [`Outbox`], and is written at once as far as the socket accepts it. A
+//! second task exists only while a rest remains. Sends can also be *held*, to be written later (`held_sends`).
+//!
+//! Inputs are queued in `core.inputs`, and `drain` hands the queue to the node. `feed` does both for one input. An
+//! inbound connection has a [`Slot`], which counts it against the connection limits.
 
 use std::io;
 use std::net::SocketAddr;
@@ -184,7 +191,7 @@ impl<N: Node + 'static> Shell<N> {
         writer.outbox.borrow_mut().push(chunks);
 
         if writer.waiting.get() {
-            // The socket is full, and a task is already waiting to write the outbox.
+            // The socket is full, and the task of `write_rest` will write these chunks too.
             connection.apply_backpressure();
         } else if core.must_hold_sends() {
             core.hold(conn, &writer);
@@ -209,18 +216,21 @@ impl<N: Node + 'static> Shell<N> {
 
     /// Writes the outbox as the socket takes more. Once the connection is closed, each wait is limited to [`LINGER`].
     async fn write_rest(self: Rc<Self>, conn: ConnId, writer: Rc<Writer>) {
-        let mut closed = false;
+        let mut is_closed = false;
         while !writer.outbox.borrow().is_empty() {
-            if closed {
-                match tokio::time::timeout(LINGER, writer.half.writable()).await {
-                    Ok(Ok(())) => {}
-                    _ => break,
+            if is_closed {
+                let wait = tokio::time::timeout(LINGER, writer.half.writable()).await;
+                let is_writable = matches!(wait, Ok(Ok(())));
+                if !is_writable {
+                    break;
                 }
             } else {
                 tokio::select! {
+                    // An error is ignored here, because the write below reports it.
                     _ = writer.half.writable() => {}
+                    // Wait again, now with the time limit.
                     () = writer.closed.notified() => {
-                        closed = true;
+                        is_closed = true;
                         continue;
                     }
                 }
@@ -241,19 +251,20 @@ impl<N: Node + 'static> Shell<N> {
 }
 
 impl<N> Core<N> {
-    /// Reports write progress to the node, unless it has closed the connection.
+    /// Updates a connection's backpressure, activity and unread bytes after a write, and reports the progress to the
+    /// node. Does nothing if the connection is closed.
     fn written(&mut self, conn: ConnId, writer: &Writer) {
-        if let Some(connection) = self.connections.get(&conn) {
-            connection.apply_backpressure();
-            connection.activity.last.set(self.now);
-            if writer.outbox.borrow().is_empty() {
-                writer.set_unread(0);
-            }
-            // Held sends are reported as written in advance, so those bytes are not reported again.
-            let up_to = writer.outbox.borrow().sent();
-            if up_to > writer.reported_written.get() {
-                self.inputs.push_back(Input::Written { conn, up_to });
-            }
+        let Some(connection) = self.connections.get(&conn) else { return };
+        connection.apply_backpressure();
+        connection.activity.last.set(self.now);
+        if writer.outbox.borrow().is_empty() {
+            writer.set_unread(0);
+        }
+
+        // Held sends are reported as written in advance, so those bytes are not reported again.
+        let up_to = writer.outbox.borrow().sent();
+        if up_to > writer.reported_written.get() {
+            self.inputs.push_back(Input::Written { conn, up_to });
         }
     }
 }

@@ -41,8 +41,10 @@ impl Part {
 /// Evaluates to the [`Plan`] for a request that lists topics with partitions. The substitute has only the partitions
 /// that do not fail. An error response is built for the others, and merged into the broker's response.
 ///
-/// `key` gives a topic's id and name, and is applied to topics of both the request and the response. `request` and
-/// `response` give the message's type and the fields that lead to its partitions. For example,
+/// `key` gives a topic's id and name, with `Uuid::ZERO` if the API has no ids. It is not a closure: the expression is
+/// pasted wherever a variable of that name is in scope, so it serves the topics of both the request and the response.
+///
+/// `request` and `response` give the message's type and the fields that lead to its partitions. For example,
 /// `ProduceRequest.topic_data.partition_data.index` names the list of topics, each topic's list of partitions, and each
 /// partition's index.
 macro_rules! split {
@@ -80,9 +82,10 @@ macro_rules! split {
 
         let handled = request_part($failure, Part::Handled)?;
         if handled.$topics.is_empty() {
-            return Some(($failure.placeholder()?, super::FAIL_WHOLE));
+            Some(($failure.placeholder()?, super::FAIL_WHOLE))
+        } else {
+            Some(($failure.substitute(&handled)?, add_errors))
         }
-        Some(($failure.substitute(&handled)?, add_errors))
     }};
 }
 
@@ -121,23 +124,33 @@ pub(super) fn plan(failure: &Failure) -> Plan {
         ),
         // A broker responds at once if a partition has an error, so the substitute must not wait for records.
         ApiKey::FETCH => {
-            Some((failure.substitute(&FetchRequest { max_wait_ms: 0, ..failure.request.read()? })?, fetch_response))
+            let without_wait = FetchRequest { max_wait_ms: 0, ..failure.request.read()? };
+            Some((failure.substitute(&without_wait)?, fetch_response))
         }
         ApiKey::OFFSET_FETCH => {
-            Some((failure.substitute::<OffsetFetchRequest>(&failure.request.read()?)?, offset_fetch_response))
+            let whole: OffsetFetchRequest = failure.request.read()?;
+            Some((failure.substitute(&whole)?, offset_fetch_response))
         }
         ApiKey::ADD_PARTITIONS_TO_TXN => Some((failure.placeholder()?, add_partitions_to_txn_response)),
         ApiKey::METADATA => plan_metadata(failure),
-        ApiKey::CREATE_TOPICS => plan_create_topics(failure),
-        ApiKey::DELETE_TOPICS => plan_delete_topics(failure),
+        ApiKey::CREATE_TOPICS => {
+            let handled = create_topics_part(failure, Part::Handled)?;
+            Some((failure.substitute(&handled)?, create_topics_response))
+        }
+        ApiKey::DELETE_TOPICS => {
+            let handled = delete_topics_part(failure, Part::Handled)?;
+            Some((failure.substitute(&handled)?, delete_topics_response))
+        }
         _ => None,
     }
 }
 
 impl Failure {
-    /// The response that fails all of `part`.
+    /// The response that fails all of `part`, which is a request with only the failing topics or partitions.
     fn error_response_to<R: Message>(&self, part: &impl Message) -> Option<R> {
-        self.decode(&error_response(&self.substitute(part)?, self.error)?)
+        // This frame is not sent. It only gives `part` the version of the client's request.
+        let frame = self.substitute(part)?;
+        self.decode(&error_response(&frame, self.error)?)
     }
 
     fn fails_topic(&self, id: Uuid, name: Option<&str>) -> bool {
@@ -158,6 +171,7 @@ fn fetch_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
             !partitions.is_empty()
         });
 
+    // A response with a top-level error gets no errors for partitions.
     if response.error_code != 0 {
         return failure.request.response(&response);
     }
@@ -236,42 +250,41 @@ fn add_partitions_to_txn_response(failure: &Failure, _: &Bytes) -> Option<Bytes>
     failure.request.response(&response)
 }
 
-/// Fails topics or partitions of a Metadata request. The response keeps its brokers. A topic that fails is not created
-/// automatically.
+/// Fails topics or partitions of a Metadata request. The response keeps its brokers.
 fn plan_metadata(failure: &Failure) -> Plan {
-    fn request_part(failure: &Failure, part: Part) -> Option<MetadataRequest> {
-        let mut request: MetadataRequest = failure.request.read()?;
-        request
-            .topics
-            .as_mut()?
-            .retain(|topic| part.includes(failure.fails_topic(topic.topic_id, topic.name.as_deref())));
-        Some(request)
-    }
-
     // Some errors are reported for each partition and not for the topic. The broker then handles the whole request.
     let is_partition_error = matches!(failure.error, ErrorCode::REPLICA_NOT_AVAILABLE | ErrorCode::LISTENER_NOT_FOUND);
     let selects_partitions = failure.failing.0.values().any(|indexes| !indexes.is_empty());
     if is_partition_error || selects_partitions {
-        return Some((
-            failure.substitute::<MetadataRequest>(&failure.request.read()?)?,
-            metadata_response_with_failed_partitions,
-        ));
+        let whole: MetadataRequest = failure.request.read()?;
+        return Some((failure.substitute(&whole)?, metadata_response_with_failed_partitions));
     }
 
-    Some((failure.substitute(&request_part(failure, Part::Handled)?)?, |failure, response| {
-        let mut response: MetadataResponse = failure.decode(response)?;
-        // If all topics fail, the substitute lists none. Version 0 takes that as a request for all topics, which the
-        // client must not get.
-        if request_part(failure, Part::Handled)?.topics?.is_empty() {
-            response.topics.clear();
-        }
-        response.topics.extend(
-            failure
-                .error_response_to::<MetadataResponse>(&request_part(failure, Part::Failing)?)?
-                .topics,
-        );
-        failure.request.response(&response)
-    }))
+    // The broker does not see the failing topics, so it does not create them automatically.
+    let handled = metadata_part(failure, Part::Handled)?;
+    Some((failure.substitute(&handled)?, metadata_response_with_failed_topics))
+}
+
+fn metadata_part(failure: &Failure, part: Part) -> Option<MetadataRequest> {
+    let mut request: MetadataRequest = failure.request.read()?;
+    request
+        .topics
+        .as_mut()?
+        .retain(|topic| part.includes(failure.fails_topic(topic.topic_id, topic.name.as_deref())));
+    Some(request)
+}
+
+fn metadata_response_with_failed_topics(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+    let mut response: MetadataResponse = failure.decode(response)?;
+    // If all topics fail, the substitute lists none. Version 0 takes that as a request for all topics, which the
+    // client must not get.
+    if metadata_part(failure, Part::Handled)?.topics?.is_empty() {
+        response.topics.clear();
+    }
+
+    let errors: MetadataResponse = failure.error_response_to(&metadata_part(failure, Part::Failing)?)?;
+    response.topics.extend(errors.topics);
+    failure.request.response(&response)
 }
 
 /// Sets the error on the selected partitions, or on all partitions of a topic for which none is selected. They also
@@ -279,64 +292,51 @@ fn plan_metadata(failure: &Failure) -> Plan {
 fn metadata_response_with_failed_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> {
     let mut response: MetadataResponse = failure.decode(response)?;
     for MetadataResponseTopic { topic_id, name, partitions, .. } in &mut response.topics {
-        let Some(indexes) = failure
-            .failing
-            .of_topic(*topic_id, name.as_deref().unwrap_or_default())
-        else {
-            continue;
-        };
-        for partition in partitions
-            .iter_mut()
-            .filter(|partition| indexes.is_empty() || indexes.contains(&partition.partition_index))
-        {
-            partition.error_code = failure.error.0;
-            if failure.error != ErrorCode::REPLICA_NOT_AVAILABLE {
-                partition.leader_id = -1;
+        let name = name.as_deref().unwrap_or_default();
+        let Some(selected) = failure.failing.of_topic(*topic_id, name) else { continue };
+
+        for partition in partitions {
+            if selected.is_empty() || selected.contains(&partition.partition_index) {
+                partition.error_code = failure.error.0;
+                if failure.error != ErrorCode::REPLICA_NOT_AVAILABLE {
+                    partition.leader_id = -1;
+                }
             }
         }
     }
     failure.request.response(&response)
 }
 
-fn plan_create_topics(failure: &Failure) -> Plan {
-    fn request_part(failure: &Failure, part: Part) -> Option<CreateTopicsRequest> {
-        let mut request: CreateTopicsRequest = failure.request.read()?;
-        request
-            .topics
-            .retain(|topic| part.includes(failure.fails_topic(Uuid::ZERO, Some(&topic.name))));
-        Some(request)
-    }
-
-    Some((failure.substitute(&request_part(failure, Part::Handled)?)?, |failure, response| {
-        let mut response: CreateTopicsResponse = failure.decode(response)?;
-        response.topics.extend(
-            failure
-                .error_response_to::<CreateTopicsResponse>(&request_part(failure, Part::Failing)?)?
-                .topics,
-        );
-        failure.request.response(&response)
-    }))
+fn create_topics_part(failure: &Failure, part: Part) -> Option<CreateTopicsRequest> {
+    let mut request: CreateTopicsRequest = failure.request.read()?;
+    request
+        .topics
+        .retain(|topic| part.includes(failure.fails_topic(Uuid::ZERO, Some(&topic.name))));
+    Some(request)
 }
 
-fn plan_delete_topics(failure: &Failure) -> Plan {
-    fn request_part(failure: &Failure, part: Part) -> Option<DeleteTopicsRequest> {
-        let mut request: DeleteTopicsRequest = failure.request.read()?;
-        request
-            .topics
-            .retain(|topic| part.includes(failure.fails_topic(topic.topic_id, topic.name.as_deref())));
-        request
-            .topic_names
-            .retain(|name| part.includes(failure.fails_topic(Uuid::ZERO, Some(name))));
-        Some(request)
-    }
+fn create_topics_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+    let mut response: CreateTopicsResponse = failure.decode(response)?;
+    let errors: CreateTopicsResponse = failure.error_response_to(&create_topics_part(failure, Part::Failing)?)?;
+    response.topics.extend(errors.topics);
+    failure.request.response(&response)
+}
 
-    Some((failure.substitute(&request_part(failure, Part::Handled)?)?, |failure, response| {
-        let mut response: DeleteTopicsResponse = failure.decode(response)?;
-        response.responses.extend(
-            failure
-                .error_response_to::<DeleteTopicsResponse>(&request_part(failure, Part::Failing)?)?
-                .responses,
-        );
-        failure.request.response(&response)
-    }))
+/// From version 6 the request lists `topics`, and before that `topic_names`.
+fn delete_topics_part(failure: &Failure, part: Part) -> Option<DeleteTopicsRequest> {
+    let mut request: DeleteTopicsRequest = failure.request.read()?;
+    request
+        .topics
+        .retain(|topic| part.includes(failure.fails_topic(topic.topic_id, topic.name.as_deref())));
+    request
+        .topic_names
+        .retain(|name| part.includes(failure.fails_topic(Uuid::ZERO, Some(name))));
+    Some(request)
+}
+
+fn delete_topics_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+    let mut response: DeleteTopicsResponse = failure.decode(response)?;
+    let errors: DeleteTopicsResponse = failure.error_response_to(&delete_topics_part(failure, Part::Failing)?)?;
+    response.responses.extend(errors.responses);
+    failure.request.response(&response)
 }

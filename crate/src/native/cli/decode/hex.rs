@@ -1,4 +1,13 @@
 //! Bytes from pasted hexadecimal: plain digits, byte lists and string literals from source code, and dumps with columns.
+//!
+//! [`parse_plain`] takes every digit as data. [`parse_dump`] expects rows of an offset, groups of bytes, and an optional
+//! *text column* that shows the same bytes as ASCII:
+//!
+//! ```text
+//! 00000000: 0012 0003 6162 6364  ....abcd
+//! ```
+//!
+//! The same text can be valid for both, so the caller tries both.
 
 use std::iter::once;
 
@@ -128,41 +137,21 @@ pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
         .skip_while(|(_, line)| split_offset(line).is_none() && parse_plain(line).is_err())
         .peekable();
 
-    // The first row shows which tool has made the dump.
-    let OffsetLine { offset, has_colon, rest } = split_offset(lines.peek()?.1)?;
-    let group_width = rest.split_whitespace().next()?.len();
-    // `od -x` and plain `hexdump` print little-endian words: the bytes 00 12 appear as `0000000 1200`. They are
-    // recognized by words of 4 digits after an offset of 6 or 7 digits without a colon.
-    let is_swapped = !has_colon && group_width == 4 && matches!(offset.len(), 6 | 7);
-    // Plain `od` prints words of six octal digits: `0000000 011000`.
-    if !has_colon && group_width == 6 && offset == "0000000" {
-        return Some(Err("this is an octal dump; use `od -A x -t x1`".to_owned()));
-    }
-    // xxd and tcpdump put a colon after the offset. Wireshark and `hexdump -C` print single bytes.
-    let is_known_format = has_colon || is_swapped || group_width == 2;
-    if !is_known_format {
-        return None;
-    }
-
-    let mut rows = Vec::new();
-    let mut follows_repeat = false;
-    for (number, line) in lines {
-        if line == "*" {
-            follows_repeat = true;
-        } else if let Some(OffsetLine { offset, rest, .. }) = split_offset(line) {
-            let Some(bytes) = row_bytes(rest, is_swapped) else {
-                return Some(Err(format!("line {number}: expected hexadecimal bytes after the offset")));
-            };
-            rows.push(Row { line_number: number, offset, bytes, follows_repeat: std::mem::take(&mut follows_repeat) });
-        } else if !is_tcpdump_remark(line) {
-            return Some(Err(format!("line {number}: expected an offset at the start of the line")));
-        }
-    }
+    let first_row = split_offset(lines.peek()?.1)?;
+    let is_swapped = match DumpFormat::of(&first_row)? {
+        DumpFormat::Bytes => false,
+        DumpFormat::SwappedWords => true,
+        DumpFormat::OctalWords => return Some(Err("this is an octal dump; use `od -A x -t x1`".to_owned())),
+    };
+    let rows = match parse_rows(lines, is_swapped) {
+        Ok(rows) => rows,
+        Err(error) => return Some(Err(error)),
+    };
 
     // In a single line such as `0012 00 03`, no later row confirms that `0012` is an offset. Unless it is zero or has
     // a colon, it is more likely the first field of the frame.
-    let is_offset_doubtful = rows.len() == 1 && !has_colon && offset.contains(|digit| digit != '0');
-    if is_offset_doubtful && parse_plain(rest).is_ok() {
+    let is_offset_doubtful = rows.len() == 1 && !first_row.has_colon && first_row.offset.contains(|digit| digit != '0');
+    if is_offset_doubtful && parse_plain(first_row.rest).is_ok() {
         return None;
     }
 
@@ -173,6 +162,54 @@ pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
             .map_err(|_| hex_error)
     });
     Some(bytes)
+}
+
+/// How a dump prints its bytes.
+enum DumpFormat {
+    /// In their order, as xxd, tcpdump, Wireshark and `hexdump -C` do.
+    Bytes,
+    /// As little-endian words, as `od -x` and plain `hexdump` do: the bytes 00 12 appear as `0000000 1200`.
+    SwappedWords,
+    /// As words of six octal digits, as plain `od` does: `0000000 011000`.
+    OctalWords,
+}
+
+impl DumpFormat {
+    /// Recognizes the format by a dump's first row. `None` if no known tool prints such a row.
+    fn of(row: &OffsetLine<'_>) -> Option<DumpFormat> {
+        let group_digits = row.rest.split_whitespace().next()?.len();
+        // xxd and tcpdump put a colon after the offset.
+        if row.has_colon {
+            return Some(DumpFormat::Bytes);
+        }
+
+        match group_digits {
+            2 => Some(DumpFormat::Bytes),
+            4 if matches!(row.offset.len(), 6 | 7) => Some(DumpFormat::SwappedWords),
+            6 if row.offset == "0000000" => Some(DumpFormat::OctalWords),
+            _ => None,
+        }
+    }
+}
+
+/// Parses the numbered lines of a dump. `is_swapped` says that the format is [`DumpFormat::SwappedWords`].
+fn parse_rows<'a>(lines: impl Iterator<Item = (usize, &'a str)>, is_swapped: bool) -> Result<Vec<Row<'a>>, String> {
+    let mut rows = Vec::new();
+    let mut follows_repeat = false;
+    for (line_number, line) in lines {
+        if line == "*" {
+            follows_repeat = true;
+        } else if let Some(OffsetLine { offset, rest, .. }) = split_offset(line) {
+            let Some(bytes) = row_bytes(rest, is_swapped) else {
+                return Err(format!("line {line_number}: expected hexadecimal bytes after the offset"));
+            };
+            rows.push(Row { line_number, offset, bytes, follows_repeat });
+            follows_repeat = false;
+        } else if !is_tcpdump_remark(line) {
+            return Err(format!("line {line_number}: expected an offset at the start of the line"));
+        }
+    }
+    Ok(rows)
 }
 
 /// Whether the line is tcpdump's summary of a packet, or its statistics at the end.

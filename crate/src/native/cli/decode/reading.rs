@@ -1,4 +1,8 @@
-//! Chooses between the ways to read pasted text as a frame: with or without an offset column, packet headers and a length prefix.
+//! Chooses between the ways to read pasted text as a frame.
+//!
+//! Up to three *layers* may surround the frame: the offset column of a dump, a packet's headers, and the length prefix.
+//! Each possible combination is decoded as one [`Reading`]. The best reading is used, and remarks tell the user what
+//! was skipped, and which other readings are valid.
 
 use bytes::Bytes;
 
@@ -64,9 +68,8 @@ impl Reading {
         }
     }
 
-    /// The sort key of a reading; lower is better. A *layer* is something that the reading skips: the offset column,
-    /// the packet headers or the length prefix. Among valid readings, the one that skips the fewest layers wins. Among
-    /// invalid readings, the one that skips the most wins, because it has the most useful error.
+    /// The sort key of a reading; lower is better. Among valid readings, the one that skips the fewest layers wins.
+    /// Among invalid readings, the one that skips the most wins, because it has the most useful error.
     fn rank(&self) -> (Fit, isize) {
         let layers = [self.has_offsets, self.packet_header_bytes > 0, self.has_prefix];
         let skipped_layers = layers.into_iter().filter(|is_skipped| *is_skipped).count() as isize;
@@ -109,22 +112,37 @@ impl Reading {
     }
 }
 
+/// The bytes that the text stands for, in one way to parse it.
+struct Input {
+    bytes: Bytes,
+    /// Whether the first column was read as the offsets of a dump, and not as data.
+    has_offsets: bool,
+}
+
+impl Input {
+    fn plain(bytes: Vec<u8>) -> Input {
+        Input { bytes: bytes.into(), has_offsets: false }
+    }
+
+    fn dump(bytes: Vec<u8>) -> Input {
+        Input { bytes: bytes.into(), has_offsets: true }
+    }
+}
+
 /// The best reading of `text`, with remarks for stderr. `response` is the API and version of a response.
 pub(super) fn choose(
     text: &str,
     response: Option<(ApiKey, i16)>,
     prefix: LengthPrefix,
 ) -> Result<(Reading, Vec<String>), String> {
-    // Each input is paired with whether its first column was read as offsets.
     let inputs = match (hex::parse_plain(text), hex::parse_dump(text)) {
-        (Ok(plain), Some(Ok(dump))) => vec![(plain, false), (dump, true)],
-        (_, Some(Ok(dump))) => vec![(dump, true)],
-        (Ok(plain), None) => vec![(plain, false)],
+        (Ok(plain), Some(Ok(dump))) => vec![Input::plain(plain), Input::dump(dump)],
+        (_, Some(Ok(dump))) => vec![Input::dump(dump)],
+        (Ok(plain), None) => vec![Input::plain(plain)],
         // The text looks like a damaged dump, whose offsets must not be misread as data. It is accepted as plain
         // digits only if these decode exactly. Otherwise the dump's error is reported.
         (Ok(plain), Some(Err(error))) => {
-            let has_offsets = false;
-            let exact = readings(plain.into(), has_offsets, response, prefix)
+            let exact = readings(Input::plain(plain), response, prefix)
                 .into_iter()
                 .find(|reading| reading.fit() == Fit::Exact);
             let reading = exact.ok_or(error)?;
@@ -133,14 +151,15 @@ pub(super) fn choose(
         }
         (Err(_), Some(Err(error))) | (Err(error), None) => return Err(error),
     };
-    if inputs.iter().all(|(bytes, _)| bytes.is_empty()) {
+    if inputs.iter().all(|input| input.bytes.is_empty()) {
         return Err("the input contains no bytes".to_owned());
     }
 
     let mut candidates = Vec::new();
-    for (bytes, has_offsets) in inputs {
-        candidates.extend(readings(bytes.into(), has_offsets, response, prefix));
+    for input in inputs {
+        candidates.extend(readings(input, response, prefix));
     }
+    // Unless a prefix is required, each input has at least the reading without one.
     if candidates.is_empty() {
         return Err("--length-prefix yes: the first 4 bytes do not match the length of the rest".to_owned());
     }
@@ -153,21 +172,30 @@ pub(super) fn choose(
 }
 
 /// Decodes the bytes with and without packet headers, and with and without a length prefix as far as `prefix` allows.
-fn readings(bytes: Bytes, has_offsets: bool, response: Option<(ApiKey, i16)>, prefix: LengthPrefix) -> Vec<Reading> {
-    let mut readings = Vec::new();
-    let payload = packet::tcp_payload(&bytes).map(|range| (range.start, bytes.slice(range)));
-    for (packet_header_bytes, bytes) in [(0, bytes)].into_iter().chain(payload) {
-        // Each candidate is a frame and the number of frames after it.
-        let prefixed = if prefix == LengthPrefix::No { None } else { split_frames(&bytes) };
-        let bare = (prefix != LengthPrefix::Yes).then_some((bytes, 0));
-        for (has_prefix, candidate) in [(false, bare), (true, prefixed)] {
-            let Some((frame, later_frames)) = candidate else { continue };
+fn readings(input: Input, response: Option<(ApiKey, i16)>, prefix: LengthPrefix) -> Vec<Reading> {
+    let Input { bytes, has_offsets } = input;
+    let whole_input = 0..bytes.len();
+    let payload_ranges = std::iter::once(whole_input).chain(packet::tcp_payload(&bytes));
 
+    let mut readings = Vec::new();
+    for range in payload_ranges {
+        let packet_header_bytes = range.start;
+        let payload = bytes.slice(range);
+        let without_prefix = |frame: Bytes| {
             let (tree, error) = match response {
                 Some((key, version)) => tree::response(&frame, key, version),
                 None => tree::request(&frame),
             };
-            readings.push(Reading { frame, tree, error, has_offsets, packet_header_bytes, has_prefix, later_frames });
+            Reading { frame, tree, error, has_offsets, packet_header_bytes, has_prefix: false, later_frames: 0 }
+        };
+
+        if prefix != LengthPrefix::Yes {
+            readings.push(without_prefix(payload.clone()));
+        }
+        if prefix != LengthPrefix::No
+            && let Some((frame, later_frames)) = split_frames(&payload)
+        {
+            readings.push(Reading { has_prefix: true, later_frames, ..without_prefix(frame) });
         }
     }
     readings

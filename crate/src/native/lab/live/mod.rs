@@ -1,6 +1,10 @@
 //! The host of `steplog lab --listen`: runs an embedded cluster on the real clock, and serves its brokers over TCP.
 //!
 //! One task owns the cluster. The sockets' tasks and the HTTP endpoints send it [`Message`]s.
+//!
+//! The cluster is a simulation with a virtual clock, which has already run during its start-up. So the cluster's time
+//! is the real time since the host started, plus `clock_offset`. Each round of [`Host::run`] sets the virtual clock to
+//! the present, applies the messages, handles a *slice* of the events that are due, and waits for more work.
 
 mod endpoints;
 mod socket;
@@ -116,7 +120,8 @@ impl Host {
     pub async fn run(mut self) -> Infallible {
         let mut messages = Vec::new();
         loop {
-            let limit = self.follow_clocks() + LOOKAHEAD;
+            let now = self.follow_clocks();
+            let limit = now + LOOKAHEAD;
             for message in messages.drain(..) {
                 self.handle_message(message);
             }
@@ -128,15 +133,19 @@ impl Host {
             // Sockets, the page and signals are served between slices, even under load.
             tokio::task::yield_now().await;
 
-            // Wait for messages until the next event is due in real time. If the slice has ended with events still due,
-            // only take the messages that are already there.
+            // If the slice has ended with events still due, only the messages that are already there are taken.
             let has_caught_up = next_event_at > limit;
             if has_caught_up || !self.messages.is_empty() {
-                // Subtracting `clock_offset` converts the cluster's time to that of `clock`.
-                let deadline = self.clock.deadline(next_event_at - self.clock_offset - LOOKAHEAD);
-                let _ = tokio::time::timeout_at(deadline, self.messages.recv_many(&mut messages, usize::MAX)).await;
+                self.receive_messages(&mut messages, next_event_at).await;
             }
         }
+    }
+
+    /// Takes all queued messages. If there is none, waits for one, but only until the cluster's next event may run.
+    async fn receive_messages(&mut self, messages: &mut Vec<Message>, next_event_at: Instant) {
+        // Subtracting `clock_offset` converts the cluster's time to that of `clock`.
+        let deadline = self.clock.deadline(next_event_at - self.clock_offset - LOOKAHEAD);
+        let _ = tokio::time::timeout_at(deadline, self.messages.recv_many(messages, usize::MAX)).await;
     }
 
     /// Sets the cluster's clock to the present, and returns that time. If the system's wall clock has jumped, as it

@@ -1,17 +1,26 @@
 //! Checks that a group's stored offset is that of its last acknowledged commit, or of a commit that was appended later.
 //!
-//! Offsets may decrease, so commits are ordered by the events in which a coordinator appended them.
+//! Offsets may decrease, so commits are ordered by the events in which a coordinator appended them. For example, a
+//! coordinator appends 9, 5 and 2, and the client gets an acknowledgement for 5. The stored offset may then be 5 or 2,
+//! but not 9.
 
 use super::{Call, Check, Scope, violation};
 use crate::node::{Command, Invariant, Reply, TopicPartition, TransactionCommand};
 use crate::ordered::BTreeMap;
 
+/// A commit that a coordinator has appended to its log.
+struct Append {
+    /// The ordinal of the event in which it was appended.
+    event: u64,
+    offset: i64,
+}
+
 /// The commits of one group for one partition.
 #[derive(Default)]
 struct Appends {
-    /// The event ordinal and the offset of each append, in order.
-    all: Vec<(u64, i64)>,
-    /// The index in `all` of the last append that was acknowledged.
+    /// Oldest first.
+    all: Vec<Append>,
+    /// The index in `all` of the last append that was acknowledged. `None` if there is none, or if it has expired.
     acknowledged: Option<usize>,
 }
 
@@ -31,7 +40,7 @@ pub(super) struct Commits {
 
 impl Commits {
     pub fn on_append(&mut self, event: u64, group: &str, partition: &TopicPartition, offset: i64) {
-        self.appends(group, partition).all.push((event, offset));
+        self.appends(group, partition).all.push(Append { event, offset });
     }
 
     pub fn on_expiry(&mut self, group: &str, partition: &TopicPartition) {
@@ -69,18 +78,20 @@ impl Commits {
     /// Checks the offsets of the group's current coordinator.
     pub fn check_stored(&self, group: &str, stored: &[(TopicPartition, i64)], scope: Scope<'_>) -> Check {
         for (partition, appends) in self.groups.get(group).into_iter().flatten() {
-            let Some(index) = appends.acknowledged else { continue };
+            let Some(acknowledged) = appends.acknowledged else { continue };
             if !scope(partition) {
                 continue;
             }
 
+            // `stored` includes the pending offsets of transactions, so it can have several for one partition.
             let found: Vec<i64> = stored
                 .iter()
                 .filter(|(stored_partition, _)| stored_partition == partition)
                 .map(|(_, offset)| *offset)
                 .collect();
-            if !appends.all[index..].iter().any(|(_, offset)| found.contains(offset)) {
-                let (_, offset) = appends.all[index];
+            let allowed = &appends.all[acknowledged..];
+            if !allowed.iter().any(|append| found.contains(&append.offset)) {
+                let offset = appends.all[acknowledged].offset;
                 let description = format!("group {group} committed offset {offset}, but its coordinator has {found:?}");
                 return violation(Invariant::AcknowledgedCommitIsKept, partition, description);
             }
@@ -96,7 +107,7 @@ impl Commits {
             let index = appends
                 .all
                 .iter()
-                .position(|(event, appended)| *event > commit.started && appended == offset);
+                .position(|append| append.event > commit.started && append.offset == *offset);
             if index.is_none() {
                 let description = format!("a commit of offset {offset} was acknowledged but never appended");
                 return violation(Invariant::AcknowledgedCommitIsKept, partition, description);

@@ -1,19 +1,29 @@
 //! Checks that a partition has one owner per generation, both in the coordinator's state and as the members see it.
+//!
+//! The members' view takes two steps. A rebalance listener reports which partitions a member owns, but not in which
+//! generation. When the member next reads its group metadata, it *claims* those partitions for that generation.
 
 use super::{Call, Check, Client, Scope, violation};
 use crate::node::{Command, GroupMetadata, Invariant, RebalanceEvent, Reply, TopicPartition};
 use crate::ordered::BTreeMap;
 
+/// A member's partitions, each with the last generation for which the member has claimed it, if any.
+type OwnedPartitions = BTreeMap<TopicPartition, Option<i32>>;
+
 #[derive(Default)]
 pub(super) struct Ownership {
-    /// The partitions of each client with a listener, and the last generation in which it reported each.
-    owned: BTreeMap<String, BTreeMap<TopicPartition, Option<i32>>>,
-    /// The name of the owning client, by group, generation and partition.
+    /// The partitions of each client that has a rebalance listener, by the client's name.
+    owned: BTreeMap<String, OwnedPartitions>,
+    /// The name of the client that has claimed a partition, by group, generation and partition.
     owners: BTreeMap<(String, i32, TopicPartition), String>,
 }
 
 impl Ownership {
     pub fn on_start(&mut self, client: &Client) {
+        self.forget_partitions(client);
+    }
+
+    fn forget_partitions(&mut self, client: &Client) {
         self.owned.remove(&client.name);
     }
 
@@ -25,8 +35,10 @@ impl Ownership {
     pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         let name = &call.client.name;
         match (call.command, call.reply) {
-            // Without a listener the client's partitions are unknown, so forget them, as at its start.
-            (Command::Subscribe { listener: false, .. } | Command::Assign { .. }, None) => self.on_start(call.client),
+            // Without a listener, the client's partitions are unknown.
+            (Command::Subscribe { listener: false, .. } | Command::Assign { .. }, None) => {
+                self.forget_partitions(call.client);
+            }
             (_, Some(Reply::Rebalance { event, partitions })) => {
                 let owned = self.owned.entry(name.clone()).or_default();
                 match event {
@@ -44,6 +56,7 @@ impl Ownership {
                     return violation(Invariant::OneOwnerPerGeneration, &record.partition, description);
                 }
             }
+            // A member that has not joined its group has no positive generation.
             (_, Some(Reply::GroupMetadata(group))) if group.generation_id > 0 => return self.claim(name, group, scope),
             _ => {}
         }
@@ -53,14 +66,19 @@ impl Ownership {
     /// Records a client as the owner of its partitions in this generation. Fails if one has another owner.
     fn claim(&mut self, name: &str, group: &GroupMetadata, scope: Scope<'_>) -> Check {
         let generation = group.generation_id;
-        for (partition, reported) in self.owned.get_mut(name).into_iter().flatten() {
-            let is_already_claimed = reported.replace(generation) == Some(generation);
+        let Some(owned) = self.owned.get_mut(name) else { return Ok(()) };
+        for (partition, claimed_in) in owned {
+            let is_already_claimed = *claimed_in == Some(generation);
+            *claimed_in = Some(generation);
             if is_already_claimed || !scope(partition) {
                 continue;
             }
 
             let key = (group.group_id.clone(), generation, partition.clone());
-            if let Some(other) = self.owners.insert(key, name.to_owned()).filter(|other| other != name) {
+            let previous_owner = self.owners.insert(key, name.to_owned());
+            if let Some(other) = previous_owner
+                && other != name
+            {
                 let description = format!("{other} and {name} both own the partition in generation {generation}");
                 return violation(Invariant::OneOwnerPerGeneration, partition, description);
             }

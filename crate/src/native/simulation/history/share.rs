@@ -3,6 +3,12 @@
 //!
 //! Locks exist only in a leader's memory, and a deposed leader may still deliver records. So, as in Kafka, there is one
 //! holder only within each leader epoch, and an acceptance binds only the leaders of its own epoch and of later ones.
+//!
+//! The checker combines two sources:
+//!
+//! - The leaders' transitions show each *acquisition*, which locks a record for a member, and each stored acceptance.
+//! - The members' calls show each *receipt*, which is a poll that returns the record, and what the application has
+//!   *processed*: accepted or rejected, whether or not that reached a leader.
 
 use super::{Call, Check, Client, Scope, violation};
 use crate::native::simulation::scenario::{OUTPUT_TOPIC, SHARE_GROUP, TOPIC};
@@ -25,7 +31,6 @@ struct Record {
     acquired_in: Option<i32>,
     /// The lowest leader epoch of a stored acceptance.
     accepted_in: Option<i32>,
-    /// Whether an application has accepted or rejected it, even if that did not reach the leader.
     is_processed: bool,
 }
 
@@ -98,14 +103,7 @@ impl ShareGroup {
                 if matches!(kind, AcknowledgeType::Accept | AcknowledgeType::Reject) {
                     record.is_processed = true;
                 }
-
-                // A new acknowledgement of a record replaces an earlier one that is not sent yet.
-                member.accepted.retain(|other| *other != id);
-                if *kind == AcknowledgeType::Accept {
-                    member.accepted.push(id);
-                } else if *kind == AcknowledgeType::Renew {
-                    member.renewed.insert(id);
-                }
+                member.acknowledge(id, *kind);
             }
             // These calls send the pending acceptances, so from their start the records count as processed.
             (Command::Poll { .. } | Command::CommitSync { .. } | Command::CommitAsync { .. }, None) => {
@@ -127,20 +125,7 @@ impl ShareGroup {
                 for polled in records.iter().filter(|polled| scope(&polled.partition)) {
                     let id = (polled.partition.clone(), polled.offset);
                     let record = self.records.entry(id.clone()).or_default();
-                    let was_renewed = member.renewed.remove(&id);
-                    if !was_renewed {
-                        record.receipts += 1;
-                    }
-
-                    if record.receipts > record.acquisitions {
-                        let description =
-                            format!("{} polled offset {} without a lock", call.client.name, polled.offset);
-                        return violation(Invariant::OneHolderPerRecord, &polled.partition, description);
-                    }
-                    // In implicit mode, the next poll or commit accepts every record of this poll.
-                    if !call.client.acknowledges_explicitly {
-                        member.accepted.push(id);
-                    }
+                    member.receive(call.client, id, record)?;
                 }
             }
             // The call has ended without confirming the acceptances, so it is unknown whether they are stored.
@@ -169,6 +154,38 @@ impl ShareGroup {
                 let description = format!("aborted read: a share consumer polled offset {offset}");
                 return violation(Invariant::NoAbortedReads, partition, description);
             }
+        }
+        Ok(())
+    }
+}
+
+impl Member {
+    /// Takes an explicit acknowledgement. It replaces an acceptance of the same record that is not sent yet.
+    fn acknowledge(&mut self, id: RecordId, kind: AcknowledgeType) {
+        self.accepted.retain(|other| *other != id);
+        if kind == AcknowledgeType::Accept {
+            self.accepted.push(id);
+        } else if kind == AcknowledgeType::Renew {
+            self.renewed.insert(id);
+        }
+    }
+
+    /// Takes a record that a poll has returned. Fails if the record now has more receipts than acquisitions.
+    fn receive(&mut self, client: &Client, id: RecordId, record: &mut Record) -> Check {
+        let was_renewed = self.renewed.remove(&id);
+        if !was_renewed {
+            record.receipts += 1;
+        }
+
+        if record.receipts > record.acquisitions {
+            let (partition, offset) = &id;
+            let description = format!("{} polled offset {offset} without a lock", client.name);
+            return violation(Invariant::OneHolderPerRecord, partition, description);
+        }
+
+        // In implicit mode, the next poll or commit accepts every record of this poll.
+        if !client.acknowledges_explicitly {
+            self.accepted.push(id);
         }
         Ok(())
     }
@@ -210,8 +227,10 @@ impl ShareGroups {
         self.groups.entry(id.to_owned()).or_default()
     }
 
+    /// Takes a call of any client. The polls of ordinary consumers show which records are committed.
     pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         if let Some(Reply::Polled { records, .. }) = call.reply {
+            // Transactions write the output topic, so only a read_committed consumer shows what is committed there.
             let is_committed = |topic: &str| topic == TOPIC || (topic == OUTPUT_TOPIC && call.client.is_read_committed);
             let records = records.iter().filter(|record| is_committed(&record.partition.topic));
             self.committed

@@ -2,11 +2,14 @@
 //! and torn transactions.
 //!
 //! A producer commits only after all of its sends are acknowledged, so a committed record is identified by its offset.
+//!
+//! Aborted reads are found at each poll. The other two are found at the end, after the *auditor* has read the topics:
+//! it is a read_committed consumer that starts once every transaction has ended.
 
 use bytes::Bytes;
 
 use super::{AUDITOR, Call, Check, Client, Scope, violation};
-use crate::node::{Command, ConsumerRecord, Invariant, Reply, TopicPartition, TransactionCommand};
+use crate::node::{Command, ConsumerRecord, Invariant, ProducerRecord, Reply, TopicPartition, TransactionCommand};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 type Position = (TopicPartition, i64);
@@ -37,6 +40,7 @@ struct Transaction {
 }
 
 impl Transaction {
+    /// Fails if one of the records was read although the transaction is open or aborted.
     fn check_read(&self) -> Check {
         let Some((partition, offset)) = &self.read else { return Ok(()) };
         let state = match self.state {
@@ -59,7 +63,8 @@ pub(super) struct Transactions {
     by_send: BTreeMap<u64, usize>,
     /// The transaction of each acknowledged record.
     by_position: BTreeMap<Position, usize>,
-    /// For each topic and record value, whether every send of it was part of a transaction.
+    /// For each topic and record value, whether every send of it was part of a transaction. A record that was never
+    /// acknowledged has no known offset, so it can only be recognized by its value.
     is_transactional: BTreeMap<(String, Option<Bytes>), bool>,
     /// The offsets that the auditor has read, for each partition that it was assigned.
     audited: BTreeMap<TopicPartition, BTreeSet<i64>>,
@@ -76,14 +81,7 @@ impl Transactions {
                     self.audited.insert(partition.clone(), BTreeSet::new());
                 }
             }
-            (Command::Send(record), None) => {
-                let key = (record.topic.clone(), record.value.clone());
-                let is_transactional = self.is_transactional.entry(key).or_insert(true);
-                match self.by_producer.get(&client.name) {
-                    Some(index) => _ = self.by_send.insert(call.started, *index),
-                    None => *is_transactional = false,
-                }
-            }
+            (Command::Send(record), None) => self.on_send(client, call.started, record),
             (_, Some(Reply::Acked(metadata))) => {
                 if let Some(index) = self.by_send.remove(&call.started) {
                     let position = (metadata.partition.clone(), metadata.offset);
@@ -93,7 +91,7 @@ impl Transactions {
             }
             (_, Some(Reply::Polled { records, .. })) if client.is_read_committed => {
                 for record in records.iter().filter(|record| scope(&record.partition)) {
-                    self.read(client, record)?;
+                    self.on_read(client, record)?;
                 }
             }
             _ => {}
@@ -104,13 +102,9 @@ impl Transactions {
     /// Checks that the auditor has read all of every transaction that was committed, or that anyone read a part of.
     pub fn audit(&self, scope: Scope<'_>) -> Check {
         for Transaction { producer, state, acknowledged, read } in &self.all {
-            let missing = acknowledged.iter().find(|(partition, offset)| {
-                scope(partition)
-                    && self
-                        .audited
-                        .get(partition)
-                        .is_some_and(|offsets| !offsets.contains(offset))
-            });
+            let missing = acknowledged
+                .iter()
+                .find(|(partition, offset)| scope(partition) && self.has_auditor_missed(partition, *offset));
             let Some((partition, offset)) = missing else { continue };
 
             if let Some((TopicPartition { topic, partition: index }, visible)) = read {
@@ -128,6 +122,26 @@ impl Transactions {
         Ok(())
     }
 
+    /// Whether the auditor was to read this partition, and has not seen this offset.
+    fn has_auditor_missed(&self, partition: &TopicPartition, offset: i64) -> bool {
+        self.audited
+            .get(partition)
+            .is_some_and(|offsets| !offsets.contains(&offset))
+    }
+
+    /// Attributes a send to its producer's latest transaction. A producer that has never begun one is not
+    /// transactional.
+    fn on_send(&mut self, client: &Client, started: u64, record: &ProducerRecord) {
+        let key = (record.topic.clone(), record.value.clone());
+        let is_transactional = self.is_transactional.entry(key).or_insert(true);
+        if let Some(index) = self.by_producer.get(&client.name) {
+            self.by_send.insert(started, *index);
+        } else {
+            *is_transactional = false;
+        }
+    }
+
+    /// Begins a transaction, or advances the producer's latest one. Fails if it is aborted after it was read.
     fn transition(&mut self, client: &Client, command: &TransactionCommand, phase: Phase) -> Check {
         if phase == Phase::Done && *command == TransactionCommand::Begin {
             let producer = client.name.clone();
@@ -148,7 +162,8 @@ impl Transactions {
         transaction.check_read()
     }
 
-    fn read(&mut self, client: &Client, record: &ConsumerRecord) -> Check {
+    /// Takes a record that a read_committed consumer has polled.
+    fn on_read(&mut self, client: &Client, record: &ConsumerRecord) -> Check {
         let position = (record.partition.clone(), record.offset);
         if client.name == AUDITOR {
             self.audited
@@ -164,7 +179,8 @@ impl Transactions {
 
         // No acknowledged send of a transaction has this offset. If only transactions sent this value, the record comes
         // from a send that no committed transaction includes.
-        if self.is_transactional.get(&(position.0.topic, record.value.clone())) == Some(&true) {
+        let key = (record.partition.topic.clone(), record.value.clone());
+        if self.is_transactional.get(&key) == Some(&true) {
             let description = format!("aborted read: offset {} is a failed, pending or duplicated send", record.offset);
             return violation(Invariant::NoAbortedReads, &record.partition, description);
         }

@@ -1,9 +1,14 @@
 //! Adds the random faults of a scenario to its experiment file, as `[[fault]]` tables.
 //!
-//! Times are in milliseconds: a fault starts at `at`, and its duration is `lasts`. Some scenarios have a *stable*
-//! broker, which is never stopped, paused or cut off.
+//! Some scenarios have a *stable* broker, which is never stopped, paused or cut off.
+//!
+//! The order of the random draws decides what a seed generates, so some values are drawn even if they are not used.
 
 use super::{BROKERS, FAULTS_END_MS, OUTPUT_TOPIC, Scenario, TOPIC, Workload};
+
+/// The range of times at which a fault starts.
+const EARLIEST_MS: u64 = 200;
+const LATEST_MS: u64 = FAULTS_END_MS - 1000;
 
 /// The kinds of faults. A seed uses a few kinds repeatedly, because many different faults would mask each other.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,17 +50,18 @@ impl Scenario {
 
     /// Adds `count_min` faults and up to five more, each of one of these kinds.
     pub(super) fn faults(&mut self, kinds: &[FaultKind], count_min: u64) {
-        let mut at = 200;
+        let mut at_ms = EARLIEST_MS;
         for _ in 0..count_min + self.rng.below(6) {
-            // Half of the faults follow the previous one closely.
-            at = if self.rng.below(2) == 0 {
-                at + self.rng.below(1000)
+            let follows_previous = self.rng.below(2) == 0;
+            if follows_previous {
+                at_ms += self.rng.below(1000);
             } else {
-                200 + self.rng.below(FAULTS_END_MS - 2000)
-            };
-            at = at.min(FAULTS_END_MS - 1000);
+                at_ms = EARLIEST_MS + self.rng.below(FAULTS_END_MS - 2000);
+            }
+            at_ms = at_ms.min(LATEST_MS);
+
             let kind = self.one_of(kinds);
-            self.fault(kind, at);
+            self.fault(kind, at_ms);
         }
     }
 
@@ -84,11 +90,13 @@ impl Scenario {
         let wait = self.rng.below(every);
 
         let mut loop_body = String::new();
-        // The last two assignments remove a replica. They are left out if there is a stable broker, which must keep its
-        // own.
+        // The last two assignments remove a replica. They are left out if there is a stable broker, because its replica
+        // must not be removed.
         let all_assignments = ["[2, 1, 3]", "[3, 1, 2]", "[2, 3]", "[3, 1]"];
         let assignments = if self.stable_broker.is_some() { &all_assignments[..2] } else { &all_assignments[..] };
-        for replicas in [self.one_of(assignments), "[1, 2, 3]"] {
+        let changed = self.one_of(assignments);
+        let restored = "[1, 2, 3]";
+        for replicas in [changed, restored] {
             for call in [format!("reassign({topic}-0, {replicas})"), format!("elect({topic}-0, preferred)")] {
                 loop_body += &format!("  {call}\n    on error: print \"{{class}}\"\n");
             }
@@ -106,33 +114,42 @@ impl Scenario {
         self.one_of(&choices)
     }
 
-    /// Adds a fault of this kind that starts at `at` milliseconds.
+    /// Chooses the broker that a fault of this kind affects.
+    fn choose_broker(&mut self, kind: FaultKind) -> u64 {
+        let random_broker = self.broker_except(None);
+        if kind != FaultKind::PowerCut {
+            return random_broker;
+        }
+
+        // Every power cut affects the same broker, so that only one loses data. The broker that is neither this one nor
+        // the stable one may crash meanwhile, but keeps its data.
+        (1..=BROKERS).find(|id| Some(*id) != self.stable_broker).unwrap_or(1)
+    }
+
+    /// Adds a fault of this kind. Here and below, `at` is a fault's start and `lasts` its duration, in milliseconds.
     fn fault(&mut self, kind: FaultKind, at: u64) {
-        let lasts =
-            if self.rng.below(2) == 0 { 50 + self.rng.below(1000) } else { 200 + self.rng.below(FAULTS_END_MS - at) };
+        let is_short = self.rng.below(2) == 0;
+        let lasts = if is_short { 50 + self.rng.below(1000) } else { 200 + self.rng.below(FAULTS_END_MS - at) };
         // After an outage, the next retry comes at most the outage's length later.
         self.settled_at_ms = self.settled_at_ms.max(at + 2 * lasts);
         let boot = self.one_of(&[0, 0, 300, 1000]);
-
-        let any_broker = self.broker_except(None);
-        let node = if kind == FaultKind::PowerCut {
-            // Always the same broker, so that only one loses data. The third may crash meanwhile, but keeps its data.
-            (1..=BROKERS).find(|id| Some(*id) != self.stable_broker).unwrap_or(1)
-        } else {
-            any_broker
-        };
+        let node = self.choose_broker(kind);
 
         let outage = format!("node = {node}\nat = \"{at} ms\"\nstart_after = \"{lasts} ms\"\nboot_ms = {boot}");
         let keys = match kind {
             FaultKind::Kill => format!("kind = \"kill\"\n{outage}\ndying_ms = {}", self.one_of(&[0, 0, 30])),
             FaultKind::Shutdown => format!("kind = \"shutdown\"\n{outage}"),
             FaultKind::PowerCut => format!("kind = \"power-cut\"\n{outage}"),
-            FaultKind::LogDir => format!(
-                "kind = \"log-dir-fails\"\nnode = {node}\nlog_dir = {}\nat = \"{at} ms\"\n\n[[fault]]\nkind = \
-                 \"kill\"\nnode = {node}\nat = \"{} ms\"\nstart_after = \"100 ms\"\nboot_ms = {boot}",
-                self.rng.below(2),
-                at + lasts
-            ),
+            // This kind takes two tables: the directory fails, and after `lasts` the broker is restarted.
+            FaultKind::LogDir => {
+                let log_dir = self.rng.below(2);
+                let failure = format!("kind = \"log-dir-fails\"\nnode = {node}\nlog_dir = {log_dir}\nat = \"{at} ms\"");
+                let restart = format!(
+                    "kind = \"kill\"\nnode = {node}\nat = \"{} ms\"\nstart_after = \"100 ms\"\nboot_ms = {boot}",
+                    at + lasts
+                );
+                format!("{failure}\n\n[[fault]]\n{restart}")
+            }
             FaultKind::Pause => format!("kind = \"pause\"\nnode = {node}\nat = \"{at} ms\"\nlasts = \"{lasts} ms\""),
             FaultKind::CutLink => self.cut_link_fault(node, at, lasts),
             FaultKind::Hold => self.hold_fault(node, at, lasts),
@@ -157,20 +174,21 @@ impl Scenario {
         )
     }
 
-    /// The keys of a fault that delays a request of `node`, or its response.
-    fn hold_fault(&mut self, node: u64, at: u64, lasts: u64) -> String {
-        let other = self.broker_except(Some(node));
+    /// The keys of a fault that delays a request of the broker `sender`, or the response to it. The request is an
+    /// AlterPartition to the dedicated controller, or a Fetch from another broker.
+    fn hold_fault(&mut self, sender: u64, at: u64, lasts: u64) -> String {
+        let other_broker = self.broker_except(Some(sender));
         let direction = self.one_of(&["request", "response"]);
-        let (to, api, lasts) = match self.controller {
-            // The broker's heartbeats wait behind the delayed request.
+        let (receiver_keys, api, held_ms) = match self.controller {
+            // This delay is limited, because the broker's heartbeats wait behind the delayed request.
             Some(controller) if self.rng.below(3) == 0 => {
-                (format!("{controller}\nlistener = \"controller\""), "AlterPartition", lasts.min(2500))
+                (format!("node = {controller}\nlistener = \"controller\""), "AlterPartition", lasts.min(2500))
             }
-            _ => (other.to_string(), "Fetch", lasts),
+            _ => (format!("node = {other_broker}"), "Fetch", lasts),
         };
         format!(
-            "kind = \"frame\"\naction = \"hold\"\nclient = {node}\nnode = {to}\napi = \"{api}\"\ndirection = \
-             \"{direction}\"\nnth = 1\nat = \"{at} ms\"\nfor = \"{lasts} ms\""
+            "kind = \"frame\"\naction = \"hold\"\nclient = {sender}\n{receiver_keys}\napi = \"{api}\"\ndirection = \
+             \"{direction}\"\nnth = 1\nat = \"{at} ms\"\nfor = \"{held_ms} ms\""
         )
     }
 

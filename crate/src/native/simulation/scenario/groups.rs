@@ -1,4 +1,7 @@
 //! A consumer group on the input topic, whose members join late, stall, leave and crash.
+//!
+//! Each member's program is a [`Service`], which is written in the script language of experiments. The members run
+//! until the *supervisor*, an admin client, has seen all input consumed and reaches the label `done`.
 
 use super::administration::SCRATCH_TOPIC;
 use super::{Scenario, TOPIC};
@@ -84,34 +87,45 @@ impl Scenario {
     pub(super) fn consumer_group(&mut self, partitions: u64) {
         let group = self.group();
         for index in 1..=self.one_of(&[2, 2, 3]) {
-            let topics = match self.rng.below(3) {
-                0 if self.has_scratch_topic => format!("{TOPIC}, {SCRATCH_TOPIC}"),
-                1 => format!("pattern \"{TOPIC}|{SCRATCH_TOPIC}\""),
-                _ => TOPIC.to_owned(),
-            };
-            let on_revoked = self.one_of(&["", "  on revoked: commit_sync\n"]);
-            let setup = format!("subscribe({topics})\n{LISTENER}{on_revoked}");
-
-            let commit = self.one_of(&[Some("commit_sync"), Some("commit_sync"), Some("commit_async"), None]);
-            let config = format!("\"enable.auto.commit\" = {}\n\"auto.commit.interval.ms\" = 500\n", commit.is_none());
-            let commit = commit.map_or_else(String::new, |call| format!("{call}\n  on error: print \"{{class}}\"\n"));
-            let iteration = format!("{POLL}{commit}");
-
-            // A run ends with a crash after a poll, a clean close, a stall before a commit, or a new subscription.
-            let stall = format!("{POLL}{}{commit}{}", self.stall(), iteration.repeat(3));
-            let resubscribe = format!("unsubscribe\n{setup}{}", iteration.repeat(3));
-            let endings = [POLL, "close\n", &stall, &resubscribe];
-
-            let program =
-                self.service(&Service { until: "done", setup: &setup, iteration: &iteration, endings: &endings });
-            self.member(&format!("member{index}"), group, &program, &config);
+            self.at_least_once_member(&format!("member{index}"), group);
         }
+        self.group_supervisor(partitions);
+    }
 
-        // The supervisor waits until every acknowledged record of producer `a` is polled, and then until the group has
-        // no lag. It skips the second wait if the scratch topic may be deleted, because the lag is then undefined.
-        let committed = if self.has_scratch_topic { String::new() } else { wait_for_commits(partitions) };
-        let polled = "repeat every 500 ms until count(minus(by(ok, a), polled)) == 0:\n  wait 1 ms\n";
-        self.client("supervisor", "admin", &format!("wait for reader\n{polled}{committed}reach done\nclose\n"), "");
+    /// Adds a member that polls and commits in a loop.
+    fn at_least_once_member(&mut self, name: &str, group: Group) {
+        let topics = match self.rng.below(3) {
+            0 if self.has_scratch_topic => format!("{TOPIC}, {SCRATCH_TOPIC}"),
+            1 => format!("pattern \"{TOPIC}|{SCRATCH_TOPIC}\""),
+            _ => TOPIC.to_owned(),
+        };
+        let on_revoked = self.one_of(&["", "  on revoked: commit_sync\n"]);
+        let setup = format!("subscribe({topics})\n{LISTENER}{on_revoked}");
+
+        let commit_call = self.one_of(&[Some("commit_sync"), Some("commit_sync"), Some("commit_async"), None]);
+        let commits_automatically = commit_call.is_none();
+        let config = format!("\"enable.auto.commit\" = {commits_automatically}\n\"auto.commit.interval.ms\" = 500\n");
+        let commit = commit_call.map_or_else(String::new, |call| format!("{call}\n  on error: print \"{{class}}\"\n"));
+        let iteration = format!("{POLL}{commit}");
+
+        let crash_after_poll = POLL;
+        let clean_close = "close\n";
+        let stall_before_commit = format!("{POLL}{}{commit}{}", self.stall(), iteration.repeat(3));
+        let resubscribe = format!("unsubscribe\n{setup}{}", iteration.repeat(3));
+        let endings = [crash_after_poll, clean_close, &stall_before_commit, &resubscribe];
+
+        let program = self.service(&Service { until: "done", setup: &setup, iteration: &iteration, endings: &endings });
+        self.member(name, group, &program, &config);
+    }
+
+    /// Adds the supervisor. It waits until every acknowledged record of producer `a` is polled, and then until the group
+    /// has no lag.
+    fn group_supervisor(&mut self, partitions: u64) {
+        let until_polled = "repeat every 500 ms until count(minus(by(ok, a), polled)) == 0:\n  wait 1 ms\n";
+        // The lag is undefined if the scratch topic may be deleted.
+        let until_committed = if self.has_scratch_topic { String::new() } else { wait_for_commits(partitions) };
+        let program = format!("wait for reader\n{until_polled}{until_committed}reach done\nclose\n");
+        self.client("supervisor", "admin", &program, "");
     }
 
     /// A pause that may exceed `max.poll.interval.ms` and `transaction.timeout.ms`.
@@ -133,9 +147,11 @@ impl Scenario {
             program += &format!("restart after {} ms\n", self.one_of(&[1, 300, 2500]));
         }
 
-        let until = format!("until reached({}):\n", service.until);
-        let last_run = format!("{setup}repeat every {every} ms {until}{iteration}close\n");
-        program + "repeat " + &until + &indent(&try_catch(&last_run, "restart after 300 ms\n"))
+        // The outer loop repeats the last run if an exception ends it before the label is reached.
+        let until_label = format!("until reached({}):\n", service.until);
+        let last_run = format!("{setup}repeat every {every} ms {until_label}{iteration}close\n");
+        let restarting_run = try_catch(&last_run, "restart after 300 ms\n");
+        format!("{program}repeat {until_label}{}", indent(&restarting_run))
     }
 
     /// Adds a member of the group, with random settings in addition to `config`, and faults for its requests.

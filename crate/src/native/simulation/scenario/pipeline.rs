@@ -1,4 +1,12 @@
 //! Transactional workloads: an exactly-once pipeline, a producer that commits and aborts, and read_committed consumers.
+//!
+//! The clients are written in the script language of experiments:
+//!
+//! - Each *worker* is a member of a consumer group, and has a transactional producer. It writes one output record for
+//!   each input record.
+//! - The *ledger writer* writes transactions to a topic of its own. Only some seeds have it.
+//! - `tail` reads one of those topics during the run.
+//! - The *supervisor* ends the run by reaching the label `done`. The *auditor* then reads the topics in full.
 
 use super::administration::SCRATCH_TOPIC;
 use super::groups::{Group, LISTENER, POLL, Service, try_catch, wait_for_commits};
@@ -6,6 +14,7 @@ use super::{AUDITOR, OUTPUT_TOPIC, Scenario, TOPIC};
 
 /// Written by transactions that are not part of the pipeline.
 const LEDGER_TOPIC: &str = "ledger";
+/// The number of partitions of the output topic and of the ledger.
 pub(super) const PARTITIONS: u64 = 2;
 const READ_COMMITTED: &str = "\"isolation.level\" = \"read_committed\"\n";
 
@@ -15,18 +24,20 @@ impl Scenario {
     pub(super) fn pipeline(&mut self, input_partitions: u64, min_isr: u64) {
         let version = self.one_of(&[0, 1, 2, 2, 2]);
         self.add(format_args!("[cluster.features]\n\"transaction.version\" = {version}\n\n"));
+
+        // The names of the clients that write transactions.
+        let mut writers = Vec::new();
         let group = self.group();
-        let mut programs: Vec<String> = (1..=self.one_of(&[1, 2, 2]))
-            .map(|index| format!("worker{index}"))
-            .collect();
-        for name in &programs {
-            self.worker(name, group, version);
+        for index in 1..=self.one_of(&[1, 2, 2]) {
+            let name = format!("worker{index}");
+            self.worker(&name, group, version);
+            writers.push(name);
         }
 
         let mut topics = vec![OUTPUT_TOPIC];
         if self.rng.below(3) == 0 {
             self.ledger_writer("writer", version);
-            programs.push("writer".to_owned());
+            writers.push("writer".to_owned());
             topics.push(LEDGER_TOPIC);
         }
         for topic in &topics {
@@ -39,7 +50,7 @@ impl Scenario {
         let config = format!("{READ_COMMITTED}\"max.partition.fetch.bytes\" = {fetch_bytes}\n");
         self.client("tail", "consumer", &tail, &config);
 
-        self.audit(input_partitions, &programs, &topics);
+        self.audit(input_partitions, &writers, &topics);
         self.inter_broker_faults(&["WriteTxnMarkers", "AddPartitionsToTxn"]);
     }
 
@@ -67,10 +78,13 @@ impl Scenario {
 
         let setup = format!("init_transactions\nsubscribe({TOPIC})\n{LISTENER}");
         let program = self.service(&Service { until: "done", setup: &setup, iteration: &iteration, endings: &endings });
+
+        // The worker's program runs on the consumer, and borrows the producer with `use`. So the producer has no program.
         let producer = format!("{name}_output");
+        let no_program = "";
         let config = format!("{READ_COMMITTED}\"enable.auto.commit\" = false\n");
         self.member(name, group, &format!("use {producer}\n{program}"), &config);
-        self.transactional_producer(&producer, "", version);
+        self.transactional_producer(&producer, no_program, version);
     }
 
     /// Adds a producer that alternates between aborts and commits. Its transactions may include a topic that is being
@@ -126,19 +140,19 @@ impl Scenario {
         self.client_faults(name, &apis);
     }
 
-    /// Stops the programs once the input is processed, waits until no transaction is open, and reads the topics.
-    fn audit(&mut self, input_partitions: u64, programs: &[String], topics: &[&str]) {
+    /// Adds the supervisor and the auditor. The supervisor stops the `writers` once the input is processed, and waits
+    /// until no transaction is open. The auditor then reads the `topics`.
+    fn audit(&mut self, input_partitions: u64, writers: &[String], topics: &[&str]) {
         let mut supervisor = format!("wait for reader\n{}reach done\n", wait_for_commits(input_partitions));
-        supervisor.extend(programs.iter().map(|name| format!("wait for {name}\n")));
-        let mut auditor = "wait for supervisor\n".to_owned();
+        supervisor.extend(writers.iter().map(|name| format!("wait for {name}\n")));
         for topic in topics {
             supervisor.extend((0..PARTITIONS).map(|index| {
                 format!("ends = markers({topic}-{index}) until ends.last_stable_offset == ends.high_watermark\n")
             }));
-            auditor += &format!("drain({topic})\n");
         }
-
         self.client("supervisor", "admin", &(supervisor + "close\n"), "");
-        self.client(AUDITOR, "consumer", &(auditor + "close\n"), READ_COMMITTED);
+
+        let drains: String = topics.iter().map(|topic| format!("drain({topic})\n")).collect();
+        self.client(AUDITOR, "consumer", &format!("wait for supervisor\n{drains}close\n"), READ_COMMITTED);
     }
 }

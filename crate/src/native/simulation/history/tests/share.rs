@@ -1,4 +1,7 @@
-//! Histories of one record in a share group with implicit acknowledgement, and a delivery limit of 2.
+//! Histories of one record in a share group with implicit acknowledgement.
+//!
+//! A history has two kinds of steps: a leader changes the record's state (`transition`), or a member makes a call
+//! (`member_call`). The members are `x` and `y`. The leader [`NEW`] has replaced [`OLD`], which may still be active.
 
 use super::*;
 use crate::native::simulation::scenario::SHARE_GROUP;
@@ -6,30 +9,24 @@ use crate::node::TransitionCause::{self, Acknowledged, Fetched, LockExpired};
 use crate::node::{AcknowledgeType, RecordState, ShareTransition};
 
 const LOCK_MS: u64 = 1000;
+const DELIVERY_LIMIT: i32 = 2;
 
-/// A broker and an epoch.
+/// The time of every transition whose time does not matter.
+const START_MS: u64 = 0;
+
 #[derive(Clone, Copy)]
-struct Leader(ProcessId, i32);
-
-const OLD: Leader = Leader(ProcessId(1), 0);
-const NEW: Leader = Leader(ProcessId(2), 1);
-
-/// A history in which the record exists, and both leaders have loaded its share partition.
-fn written() -> Script {
-    let mut script = script().poll("a", TOPIC, &[0]);
-    for Leader(process, epoch) in [OLD, NEW] {
-        script
-            .checkers
-            .share
-            .group(SHARE_GROUP)
-            .on_load(process, &partition(TOPIC), epoch);
-    }
-    script
+struct Leader {
+    process: ProcessId,
+    epoch: i32,
 }
 
+const OLD: Leader = Leader { process: ProcessId(1), epoch: 0 };
+const NEW: Leader = Leader { process: ProcessId(2), epoch: 1 };
+
 impl Script {
-    fn change(mut self, leader: Leader, at_ms: u64, member: &str, cause: TransitionCause) -> Self {
-        let change = ShareTransition {
+    /// A leader reports that the record's state has changed.
+    fn transition(mut self, leader: Leader, at_ms: u64, member: &str, cause: TransitionCause) -> Self {
+        let transition = ShareTransition {
             group: SHARE_GROUP.into(),
             partition: partition(TOPIC),
             first_offset: 0,
@@ -47,64 +44,101 @@ impl Script {
 
         let now = Instant::ZERO + Duration::from_ms(at_ms);
         let group = self.checkers.share.group(SHARE_GROUP);
-        self.found.extend(group.on_transition(leader.0, now, &change).err());
+        let result = group.on_transition(leader.process, now, &transition);
+        self.found.extend(result.err());
         self
     }
 
-    fn member_call(mut self, name: &str, command: Command, reply: Reply) -> Self {
-        for reply in [None, Some(&reply)] {
-            let call = Call { client: &client(name), started: 0, command: &command, reply };
-            self.found
-                .extend(self.checkers.share.group(SHARE_GROUP).on_call(call, &|_| true).err());
-        }
+    /// Adds a whole call of a member. Unlike [`Script::call`], it goes only to the checker of [`SHARE_GROUP`].
+    fn member_call(mut self, member: &str, command: Command, reply: Reply) -> Self {
+        let start = Call { client: &client(member), started: 0, command: &command, reply: None };
+        let end = Call { reply: Some(&reply), ..start };
+
+        let group = self.checkers.share.group(SHARE_GROUP);
+        self.found.extend(group.on_call(start, &every_partition).err());
+        self.found.extend(group.on_call(end, &every_partition).err());
         self
     }
 
-    fn receive(self, name: &str) -> Self {
-        self.member_call(
-            name,
-            POLL,
-            Reply::Acquired { records: vec![record(TOPIC, 0)], delivery_counts: vec![1], batches: Vec::new() },
-        )
+    /// A member's poll returns the record.
+    fn member_polls(self, member: &str) -> Self {
+        let reply = Reply::Acquired { records: vec![record(TOPIC, 0)], delivery_counts: vec![1], batches: Vec::new() };
+        self.member_call(member, POLL, reply)
+    }
+
+    /// Whether the final audit reports the record as lost.
+    fn is_record_lost(&self) -> bool {
+        self.checkers.share.audit(DELIVERY_LIMIT).is_err()
     }
 }
 
-/// A history in which the member `x` holds the record.
+/// A history in which the record exists, and both leaders have loaded its share partition.
+fn written() -> Script {
+    // The checker learns that a record exists from the poll of an ordinary consumer.
+    let mut script = script().poll("a", TOPIC, &[0]);
+
+    let group = script.checkers.share.group(SHARE_GROUP);
+    for leader in [OLD, NEW] {
+        group.on_load(leader.process, &partition(TOPIC), leader.epoch);
+    }
+    script
+}
+
+/// A history in which the old leader has locked the record for `x`, and `x` has polled it.
 fn held() -> Script {
-    written().change(OLD, 0, "x", Fetched).receive("x")
+    written().transition(OLD, START_MS, "x", Fetched).member_polls("x")
 }
 
-/// A history in which the member `x` has accepted the record with a successful commit.
-fn committed() -> Script {
+/// A history in which `x` has then accepted the record with a successful commit.
+fn accepted_by_commit() -> Script {
     held().member_call("x", Command::CommitSync { offsets: None }, Reply::Done)
+}
+
+/// Continues a history: the new leader locks the record for `y`.
+fn redelivered(script: Script) -> Script {
+    script.transition(NEW, START_MS, "y", Fetched)
 }
 
 #[test]
 fn a_second_member_gets_a_record_only_after_its_lock_has_expired() {
-    let after_expiry = |ms| {
+    let taken_over_at = |at_ms| {
         held()
-            .change(OLD, ms, "x", LockExpired)
-            .change(OLD, ms, "y", Fetched)
-            .receive("y")
+            .transition(OLD, at_ms, "x", LockExpired)
+            .transition(OLD, at_ms, "y", Fetched)
+            .member_polls("y")
     };
-    assert_eq!(after_expiry(LOCK_MS).first_violation(), None);
-    for script in [after_expiry(LOCK_MS - 1), held().change(OLD, 0, "y", Fetched), held().receive("y")] {
-        assert_eq!(script.first_violation(), Some(Invariant::OneHolderPerRecord));
+    assert_eq!(taken_over_at(LOCK_MS).first_violation(), None);
+
+    let violations = [
+        ("the lock expires too early", taken_over_at(LOCK_MS - 1)),
+        ("the leader locks the record twice", held().transition(OLD, START_MS, "y", Fetched)),
+        ("y polls the record without a lock", held().member_polls("y")),
+    ];
+    for (case, script) in violations {
+        assert_eq!(script.first_violation(), Some(Invariant::OneHolderPerRecord), "{case}");
     }
 }
 
 #[test]
 fn a_new_leader_delivers_only_records_that_were_not_accepted() {
-    let again = |script: Script| script.change(NEW, 0, "y", Fetched);
-    let accept = |script: Script| script.change(OLD, 0, "x", Acknowledged(AcknowledgeType::Accept));
-    assert_eq!(again(held()).first_violation(), None);
-    for script in [again(committed()), again(accept(held())), accept(again(held()))] {
-        assert_eq!(script.first_violation(), Some(Invariant::AcceptanceIsKept));
+    assert_eq!(redelivered(held()).first_violation(), None);
+
+    let accepted_at_old_leader =
+        |script: Script| script.transition(OLD, START_MS, "x", Acknowledged(AcknowledgeType::Accept));
+    let violations = [
+        ("redelivered after a successful commit", redelivered(accepted_by_commit())),
+        ("redelivered after the old leader's acceptance", redelivered(accepted_at_old_leader(held()))),
+        ("the old leader accepts after the redelivery", accepted_at_old_leader(redelivered(held()))),
+    ];
+    for (case, script) in violations {
+        assert_eq!(script.first_violation(), Some(Invariant::AcceptanceIsKept), "{case}");
     }
 }
 
 #[test]
 fn a_record_is_lost_unless_it_was_processed_or_reached_the_delivery_limit() {
-    let scripts = [written(), held(), committed(), held().change(NEW, 0, "y", Fetched)];
-    assert_eq!(scripts.map(|script| script.checkers.share.audit(2).is_err()), [true, true, false, false]);
+    assert!(written().is_record_lost(), "never delivered");
+    assert!(held().is_record_lost(), "delivered once, and not processed");
+    assert!(!accepted_by_commit().is_record_lost(), "processed");
+    assert!(!redelivered(held()).is_record_lost(), "delivered twice, which is the limit");
 }
